@@ -11,7 +11,7 @@
 
   <artifactId>raftkms-protocol</artifactId>
   <name>raftkms protocol</name>
-  <description>What travels between a validator node and a signer: pure functions and codecs</description>
+  <description>The protocol between a validator node and a signer: pure functions and codecs</description>
 
   <dependencies>
     <!-- The privval wire format is protobuf; messages are generated from .proto files written for this project. -->
@@ -29,7 +29,7 @@
       <groupId>tech.pegasys</groupId>
       <artifactId>jblst</artifactId>
     </dependency>
-    <!-- Scalars of Ed25519 for threshold keys; those of Bouncy Castle are private. Tests compare our points with its own. -->
+    <!-- Ed25519 scalars for threshold keys (private in Bouncy Castle). Also the reference for tests of Point. -->
     <dependency>
       <groupId>cafe.cryptography</groupId>
       <artifactId>curve25519-elisabeth</artifactId>
@@ -39,7 +39,7 @@
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
     </dependency>
-    <!-- Converges the versions that protobuf and Jackson name. -->
+    <!-- Aligns the versions that protobuf and Jackson depend on. -->
     <dependency>
       <groupId>com.google.errorprone</groupId>
       <artifactId>error_prone_annotations</artifactId>
@@ -50,7 +50,7 @@
       <artifactId>jqwik</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- Holds the arrows between modules and packages. -->
+    <!-- Enforces the allowed dependencies between modules and packages. -->
     <dependency>
       <groupId>com.tngtech.archunit</groupId>
       <artifactId>archunit-junit5</artifactId>

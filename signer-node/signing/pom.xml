@@ -11,10 +11,10 @@
 
   <artifactId>raftkms-signing</artifactId>
   <name>raftkms signing</name>
-  <description>The way of a signature: links, the leader, keys and shares. With protocol and consensus, this is the core</description>
+  <description>The signing path: links, the leader, keys and shares. With protocol and consensus, this is the core</description>
 
   <dependencies>
-    <!-- What travels between a validator node and a signer. -->
+    <!-- The protocol between a validator node and a signer. -->
     <dependency>
       <groupId>io.raftkms</groupId>
       <artifactId>raftkms-protocol</artifactId>
@@ -46,7 +46,7 @@
       <classifier>linux-aarch_64</classifier>
       <scope>runtime</scope>
     </dependency>
-    <!-- Logging face. -->
+    <!-- Logging facade. -->
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
@@ -62,7 +62,7 @@
       <artifactId>raftkms-simulator</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- Fixtures of the tests of simulator. -->
+    <!-- Test fixtures from the simulator module. -->
     <dependency>
       <groupId>io.raftkms</groupId>
       <artifactId>raftkms-simulator</artifactId>

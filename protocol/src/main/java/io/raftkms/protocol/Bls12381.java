@@ -5,12 +5,12 @@ import java.util.HexFormat;
 import java.util.Optional;
 
 /**
- * BLS signatures on the curve BLS12-381 as CometBFT uses them: the basic scheme of {@code
- * draft-irtf-cfrg-bls-signature}, public keys in G1, signatures in G2. Public keys are uncompressed points, signatures
- * compressed ones.
+ * BLS signatures on the curve BLS12-381 as CometBFT uses them: the basic scheme of
+ * {@code draft-irtf-cfrg-bls-signature}, public keys in G1, signatures in G2. Public keys are uncompressed points, and
+ * signatures are compressed points.
  *
- * <p>The native library {@link Blst} does the work. It is loaded at the first calculation, so a process without a BLS
- * key does not pay for it. On a host that cannot load it, {@link BouncyBls} gives the same results, far more slowly.
+ * <p>The native library {@link Blst} does the work. It is loaded on first use, so a process without a BLS key never
+ * loads it. On a host that cannot load it, {@link BouncyBls} computes the same results much more slowly.
  */
 public final class Bls12381 {
     /** Length of a private key, a number from 1 to the group order, big-endian. */
@@ -29,7 +29,10 @@ public final class Bls12381 {
 
     private Bls12381() {}
 
-    /** Whether the secret is above 0 and below the group order. Takes constant time and makes no copy. */
+    /**
+     * Returns whether the secret is above 0 and below the group order. Runs in constant time and does not copy the
+     * secret.
+     */
     public static boolean isSecret(byte[] secret) {
         if (secret.length != SECRET_BYTES) {
             return false;
@@ -43,7 +46,7 @@ public final class Bls12381 {
         return bits != 0 && borrow == 1;
     }
 
-    /** The public key; empty if this is no secret. */
+    /** Returns the public key, or empty if the bytes are not a valid private key. */
     public static Optional<ConsensusPublicKey> publicKey(byte[] secret) {
         return isSecret(secret)
                 ? Optional.of(new ConsensusPublicKey(KeyType.BLS12_381, Loaded.LIBRARY.publicKey(secret)))
@@ -53,7 +56,7 @@ public final class Bls12381 {
     /**
      * Signs a message.
      *
-     * @throws IllegalArgumentException if the secret has no public key
+     * @throws IllegalArgumentException if the secret is not a valid private key
      */
     public static byte[] sign(byte[] secret, byte[] message) {
         if (!isSecret(secret)) {
@@ -63,8 +66,8 @@ public final class Bls12381 {
     }
 
     /**
-     * A warning for the operator if this host cannot load the native library; else empty. Loads the library, so call it
-     * only for a BLS key.
+     * Returns a warning for the operator if this host cannot load the native library. This method loads the library, so
+     * call it only for a BLS key.
      */
     public static Optional<String> slownessWarning() {
         return Loaded.FAILURE.map(
@@ -72,9 +75,10 @@ public final class Bls12381 {
     }
 
     /**
-     * Verifies signatures under one public key. No signature verifies under bytes that are not a point of the group.
+     * Returns a verifier for one public key. If the key is not a point of the group, the verifier rejects every
+     * signature.
      *
-     * @throws IllegalArgumentException for a key of another type
+     * @throws IllegalArgumentException if the key has a different type
      */
     static SignatureVerifier verifier(ConsensusPublicKey key) {
         ByteString point = key.bytesOf(KeyType.BLS12_381);

@@ -10,6 +10,9 @@ interface BlsLibrary {
     /** The signature as a compressed point of G2. */
     byte[] sign(byte[] secret, byte[] message);
 
-    /** As in a node, false also if the key or the signature is malformed, at infinity or outside of its group. */
+    /**
+     * Verifies a signature as a validator node does. Also returns false if the key or the signature is malformed, is
+     * the point at infinity, or is outside its group.
+     */
     boolean verifies(ByteString publicKey, byte[] message, byte[] signature);
 }

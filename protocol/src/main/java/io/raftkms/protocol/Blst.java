@@ -11,8 +11,9 @@ import supranational.blst.P2_Affine;
 import supranational.blst.SecretKey;
 
 /**
- * BLS signatures by Supranational's blst, the C library that CometBFT uses. It signs in constant time, and selects its
- * instructions by the processor that it runs on. Its objects are arrays on the Java heap, so none has to be freed.
+ * BLS signatures using Supranational's blst, the C library that CometBFT uses. The library signs in constant time and
+ * selects the instruction set for the processor at run time. Its objects are arrays on the Java heap, so they do not
+ * need to be freed.
  */
 final class Blst implements BlsLibrary {
     private static final String DOMAIN = "BLS_SIG_BLS12381G2_XMD:SHA-256_SSWU_RO_NUL_";
@@ -21,8 +22,8 @@ final class Blst implements BlsLibrary {
     private static final String RESOURCE_PROPERTY = "supranational.blst.jniResource";
 
     /**
-     * Loads the library from {@code java.library.path}, where the distribution has it. If it is not there, the binding
-     * unpacks its own copy to the temporary directory, which a hardened host may not allow.
+     * Loads the library from {@code java.library.path}, where the distribution installs it. If it is not there, the
+     * binding unpacks its own copy to the temporary directory, which a hardened host may not allow.
      *
      * @return why the library cannot be used; empty if it is loaded
      */
@@ -55,9 +56,10 @@ final class Blst implements BlsLibrary {
     }
 
     /**
-     * Wipes the key after one call. JNI copies arrays to native memory and frees the copies without wiping them. The
-     * call that wipes the key copies two arrays of the same size, so glibc gives it the blocks that held the secret.
-     * Therefore nothing else may call the library in between.
+     * Runs one call with the key and then wipes the key. JNI copies arrays to native memory and frees the copies
+     * without wiping them. The call that wipes the key copies two arrays of the same size, so glibc reuses the blocks
+     * that held the secret, and they are overwritten too. For this to work, nothing else may call the library in
+     * between.
      */
     private static <T> T withKey(byte[] secret, Function<SecretKey, T> call) {
         SecretKey key = new SecretKey();

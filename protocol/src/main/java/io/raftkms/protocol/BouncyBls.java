@@ -24,7 +24,9 @@ final class BouncyBls implements BlsLibrary {
         return BLS12_381Serialization.compressG2(BLS12_381BasicScheme.sign(new BigInteger(1, secret), message));
     }
 
-    /** The first bits of a key mark other encodings; with one of them set, the number is no coordinate. */
+    /**
+     * The leading bits of a key are flags for other encodings. If a flag is set, the number is not a valid coordinate.
+     */
     @Override
     public boolean verifies(ByteString publicKey, byte[] message, byte[] signature) {
         int half = publicKey.size() / 2;

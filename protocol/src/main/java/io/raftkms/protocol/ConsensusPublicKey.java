@@ -40,7 +40,7 @@ public record ConsensusPublicKey(KeyType type, ByteString bytes) {
     }
 
     /**
-     * The key that these bytes are if nothing names their type: 33 bytes are a secp256k1 key.
+     * Infers the key type from the length alone. A key of 33 bytes is treated as secp256k1.
      *
      * @throws IllegalArgumentException if no type has keys of this length
      */
@@ -57,15 +57,18 @@ public record ConsensusPublicKey(KeyType type, ByteString bytes) {
         return type == KeyType.SECP256K1_ETH;
     }
 
-    /** What a text puts before the key's bytes: the type and a colon if their length suggests another type. */
+    /**
+     * Returns the prefix of the key's text form: the type and a colon if the length alone would imply a different type,
+     * and otherwise an empty string.
+     */
     public String typePrefix() {
         return needsName(type) ? type + ":" : "";
     }
 
     /**
-     * The bytes, for code that verifies signatures of one type alone.
+     * Returns the key bytes for code that supports only one key type.
      *
-     * @throws IllegalArgumentException for a key of another type
+     * @throws IllegalArgumentException if the key has a different type
      */
     ByteString bytesOf(KeyType expected) {
         if (type != expected) {
@@ -75,14 +78,14 @@ public record ConsensusPublicKey(KeyType type, ByteString bytes) {
     }
 
     /**
-     * The key as configurations, commands and reports have it: lower-case hexadecimal, after its {@link #typePrefix}.
-     * Two keys are equal exactly if these texts are.
+     * Returns the form used in configuration files, commands and reports: the {@link #typePrefix}, followed by
+     * lowercase hexadecimal. Two keys are equal if and only if these strings are equal.
      */
     public String hex() {
         return typePrefix() + HexFormat.of().formatHex(bytes.toByteArray());
     }
 
-    /** A key for a sentence: its {@link #hex} form, or only the beginning if that would fill the terminal. */
+    /** Formats a key for a message. Truncates the {@link #hex} form if it would fill the terminal. */
     public static String brief(String hex) {
         return hex.length() <= MOST_DIGITS ? hex : hex.substring(0, SHOWN_DIGITS) + "...";
     }

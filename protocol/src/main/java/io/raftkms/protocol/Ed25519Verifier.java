@@ -9,9 +9,9 @@ public final class Ed25519Verifier implements SignatureVerifier {
     private final PublicPoint point;
 
     /**
-     * @param key an Ed25519 key; bytes that are not a valid curve point are accepted here, but no signature
-     *     verifies under them
-     * @throws IllegalArgumentException for a key of another type
+     * @param key an Ed25519 key; bytes that are not a valid curve point are accepted here, but no signature verifies
+     *     under them
+     * @throws IllegalArgumentException if the key has a different type
      */
     public Ed25519Verifier(ConsensusPublicKey key) {
         this.point =

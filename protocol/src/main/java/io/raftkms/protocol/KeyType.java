@@ -3,7 +3,7 @@ package io.raftkms.protocol;
 import java.util.Arrays;
 import java.util.Optional;
 
-/** Signature schemes of consensus keys with which raftkms signs. The ledger can store keys of these types alone. */
+/** The signature schemes that raftkms supports for consensus keys. The ledger can store only keys of these types. */
 public enum KeyType {
     ED25519("ed25519", 32, true),
     SECP256K1("secp256k1", 33, true),
@@ -31,7 +31,7 @@ public enum KeyType {
                 .findFirst();
     }
 
-    /** True for the types that {@link Secp256k1} implements. One secret is a key of each of them. */
+    /** True for the types that {@link Secp256k1} implements. The same private key is valid for all of them. */
     public boolean onSecp256k1() {
         return this == SECP256K1 || this == SECP256K1_ETH || this == SECP256K1_ETH_UNCOMPRESSED;
     }

@@ -37,8 +37,8 @@ public final class MlDsa65 {
     }
 
     /**
-     * The public key; empty if these bytes are no private key. Damage in the last parts (s2, t0) may show only in
-     * signatures that do not verify.
+     * Returns the public key, or empty if the bytes are not a valid private key. Damage in the last components (s2, t0)
+     * may go undetected until a signature fails verification.
      */
     public static Optional<ConsensusPublicKey> publicKey(byte[] secret) {
         if (secret.length != SECRET_BYTES) {
@@ -57,7 +57,7 @@ public final class MlDsa65 {
     /**
      * Signs a message.
      *
-     * @param secret one that has a public key
+     * @param secret a valid private key
      */
     public static byte[] sign(byte[] secret, byte[] message) {
         MLDSAPrivateKeyParameters key = parameters(secret);
@@ -80,7 +80,7 @@ public final class MlDsa65 {
     /**
      * Verifies signatures under one public key.
      *
-     * @throws IllegalArgumentException for a key of another type
+     * @throws IllegalArgumentException if the key has a different type
      */
     static SignatureVerifier verifier(ConsensusPublicKey key) {
         MLDSAPublicKeyParameters parameters = new MLDSAPublicKeyParameters(

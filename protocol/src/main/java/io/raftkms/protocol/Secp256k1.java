@@ -20,10 +20,10 @@ import org.bouncycastle.util.BigIntegers;
 /**
  * ECDSA on the curve secp256k1, for the three key types that use it. {@link KeyType#SECP256K1} signs the SHA-256 of the
  * message, and the signature is r and s, 32 bytes each. The other two sign its Keccak-256, as Ethereum does, and append
- * a recovery byte, 0 or 1. The nonce follows from key and digest (RFC 6979), so there is no random number that could
- * repeat and reveal the key.
+ * a recovery byte, 0 or 1. The nonce is derived from the key and the digest (RFC 6979), so there is no random number
+ * that could repeat and reveal the key.
  *
- * <p>Every method throws {@link IllegalArgumentException} for a key type of another curve.
+ * <p>Every method throws {@link IllegalArgumentException} for a key type that uses a different curve.
  */
 public final class Secp256k1 {
     /** Length of a private key, a number from 1 to the group order, big-endian. */
@@ -46,7 +46,10 @@ public final class Secp256k1 {
                 .map(scalar -> key(type, new FixedPointCombMultiplier().multiply(GROUP.getG(), scalar)));
     }
 
-    /** The public key that is this point, compressed or not (SEC 1); empty if the bytes are no point of the curve. */
+    /**
+     * Decodes a compressed or uncompressed point (SEC 1) as a public key. Returns empty if the bytes are not a point on
+     * the curve.
+     */
     public static Optional<ConsensusPublicKey> ofPoint(KeyType type, byte[] encoded) {
         return point(encoded).map(point -> key(type, point.getQ()));
     }
@@ -87,11 +90,11 @@ public final class Secp256k1 {
     }
 
     /**
-     * Turns the two numbers of any ECDSA signer, such as a device, into the signature that a node accepts: with the
-     * smaller s, and with the recovery byte if the key's type has one.
+     * Converts the r and s values from any ECDSA signer, such as a device, to the form that a node accepts. The result
+     * uses the low s, and includes the recovery byte if the key type has one.
      *
      * @param digest the {@link #digest} that was signed
-     * @return empty if the numbers are no signature of this digest under this key
+     * @return empty if the numbers are not a valid signature of this digest under this key
      */
     public static Optional<byte[]> signature(ConsensusPublicKey key, byte[] digest, BigInteger r, BigInteger s) {
         int length = signatureBytes(key.type());
@@ -113,9 +116,9 @@ public final class Secp256k1 {
     }
 
     /**
-     * Recomputes the nonce's point as verification does. Its x is r, and the recovery byte says whether its y is odd.
-     * Empty if x is not r. That includes an x above the group order, which no recovery byte of 0 or 1 can express and
-     * which occurs once in 2^128 signatures.
+     * Recomputes the nonce point in the same way as verification. The x coordinate of that point must equal r, and the
+     * recovery byte indicates whether y is odd. Returns empty if x is not r. This includes an x above the group order,
+     * which cannot be expressed with a recovery byte of 0 or 1, and which occurs once in 2^128 signatures.
      */
     private static Optional<Byte> recoveryByte(ECPoint key, byte[] digest, BigInteger r, BigInteger s) {
         if (!isScalar(r) || !isScalar(s)) {
@@ -146,9 +149,9 @@ public final class Secp256k1 {
     }
 
     /**
-     * Verifies signatures under one public key, which is decoded once. No signature verifies under bytes that are not a
-     * valid curve point. As CometBFT, refuses the larger of the two possible values of s. Nodes with compressed keys
-     * check the recovery byte; those with uncompressed keys only require that it is there.
+     * Returns a verifier for one public key, which is decoded once. If the key is not a valid curve point, the verifier
+     * rejects every signature. Like CometBFT, it rejects the larger of the two possible values of s. Nodes with
+     * compressed secp256k1eth keys check the recovery byte. Nodes with uncompressed keys only require it to be present.
      */
     static SignatureVerifier verifier(ConsensusPublicKey key) {
         int length = signatureBytes(key.type());

@@ -8,7 +8,7 @@ import java.util.HexFormat;
 public final class Sha256 {
     public static final int BYTES = 32;
 
-    /** Gets no input and is only copied, which is much faster than searching the providers. */
+    /** A prototype that never receives input. Cloning it is much faster than searching the security providers. */
     private static final MessageDigest EMPTY = find();
 
     private Sha256() {}

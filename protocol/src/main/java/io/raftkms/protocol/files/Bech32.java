@@ -15,7 +15,7 @@ public record Bech32(String prefix, ByteString groups) {
     private static final String CHARSET = "qpzry9x8gf2tvdw0s3jn54khce6mua7l";
     private static final int[] GENERATOR = {0x3b6a57b2, 0x26508e6d, 0x1ea119fa, 0x3d4233dd, 0x2a1462b3};
     private static final int CHECKSUM_GROUPS = 6;
-    /** Only up to this length is the checksum certain to detect four errors. */
+    /** The checksum is guaranteed to detect up to four errors only in strings of at most this length. */
     private static final int MAX_CHARS = 90;
 
     /**
@@ -39,8 +39,8 @@ public record Bech32(String prefix, ByteString groups) {
     }
 
     /**
-     * A prefix as people write it, in the lower case that this class and the checksum use. BIP-173 allows every
-     * character from 33 to 126, in lower or upper case.
+     * Converts a prefix entered by a user to lowercase, which this class and the checksum require. BIP-173 allows every
+     * character from 33 to 126, in either lowercase or uppercase.
      *
      * @return empty if it is not a prefix: mixed case, invalid character, or not 1-83 characters
      */
@@ -49,7 +49,7 @@ public record Bech32(String prefix, ByteString groups) {
         return isVisible(text) && !isMixed(text) && isPrefix(lower) ? Optional.of(lower) : Optional.empty();
     }
 
-    /** Whole bytes, padded with zero bits to a multiple of five. */
+    /** Encodes the bytes, padding them with zero bits to a multiple of five bits. */
     public static Bech32 ofBytes(String prefix, ByteString bytes) {
         ByteString.Output groups = ByteString.newOutput();
         int buffer = 0;
@@ -68,13 +68,13 @@ public record Bech32(String prefix, ByteString groups) {
     }
 
     /**
-     * Returns empty if the text is not bech32: mixed case, foreign character, missing part, wrong length or checksum.
+     * Returns empty if the text is not bech32: mixed case, invalid character, missing part, wrong length or checksum.
      */
     public static Optional<Bech32> decode(String text) {
         return text.length() > MAX_CHARS ? Optional.empty() : decode(text, Bech32::new);
     }
 
-    /** The bytes of a text of any length: public keys exceed the limit of BIP-173. */
+    /** Decodes without a length limit, because public keys can exceed the limit of BIP-173. */
     static Optional<ByteString> bytesOfAnyLength(String text) {
         return decode(text, (prefix, groups) -> groups).flatMap(Bech32::toBytes);
     }

@@ -10,13 +10,14 @@ import org.bouncycastle.crypto.digests.RIPEMD160Digest;
 import org.bouncycastle.crypto.digests.SHA256Digest;
 
 /**
- * A validator's address: the first 20 bytes of SHA-256 of the public key; for secp256k1 RIPEMD-160 of SHA-256 of the
- * compressed key; for secp256k1eth the last 20 bytes of Keccak-256 of both coordinates, as on Ethereum.
+ * A validator's address. By default, this is the first 20 bytes of the SHA-256 of the public key. For secp256k1, it is
+ * the RIPEMD-160 of the SHA-256 of the compressed key. For secp256k1eth, it is the last 20 bytes of the Keccak-256 of
+ * both coordinates, as on Ethereum.
  *
  * @param bytes 20 bytes
  */
 public record ConsensusAddress(ByteString bytes) {
-    /** The whole bech32 prefix of addresses in Amino JSON, where validators have no prefix of their own. */
+    /** The complete bech32 prefix of addresses in Amino JSON, which has no separate prefix for validators. */
     public static final String AMINO_PREFIX = "g";
 
     private static final int BYTES = 20;
@@ -36,7 +37,7 @@ public record ConsensusAddress(ByteString bytes) {
         };
     }
 
-    /** Bytes that are no point are hashed as they are, so that a mistyped key can still be shown. */
+    /** Bytes that are not a curve point are hashed unchanged, so that a mistyped key can still be displayed. */
     private static ConsensusAddress ethereum(ByteString key) {
         ByteString point = Secp256k1.ofPoint(KeyType.SECP256K1_ETH_UNCOMPRESSED, key.toByteArray())
                 .map(ConsensusPublicKey::bytes)
@@ -53,7 +54,7 @@ public record ConsensusAddress(ByteString bytes) {
     /**
      * The address as Cosmos SDK chains show it.
      *
-     * @param prefix the chain's consensus address prefix, as {@code cosmosvalcons}
+     * @param prefix the chain's consensus address prefix, such as {@code cosmosvalcons}
      * @throws IllegalArgumentException if bech32 does not allow the prefix
      */
     public String bech32(String prefix) {

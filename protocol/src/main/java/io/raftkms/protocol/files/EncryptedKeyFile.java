@@ -46,15 +46,15 @@ import org.bouncycastle.crypto.params.KeyParameter;
 import org.bouncycastle.crypto.params.ParametersWithIV;
 
 /**
- * A key as encrypted PKCS#8 in PEM, as {@code openssl pkcs8 -topk8 -scrypt -v2 aes-256-cbc} writes it. AES-CBC
- * does not show whether a file was changed. So raftkms writes the public key in a line above, which OpenSSL skips, and
- * compares it after decryption. Two equal files are equal objects.
+ * An encrypted PKCS#8 key in PEM format, as written by {@code openssl pkcs8 -topk8 -scrypt -v2 aes-256-cbc}. AES-CBC
+ * does not detect modifications. Therefore raftkms writes the public key on a line above the PEM block, and compares it
+ * with the decrypted key. OpenSSL ignores that line. Equal files result in equal objects.
  *
- * <p>OpenSSL can use only Ed25519 keys. The other types have an algorithm identifier of raftkms, and the line of
- * their public key says which type they are.
+ * <p>OpenSSL can use only the files of Ed25519 keys. All other key types share an algorithm identifier that is specific
+ * to raftkms, and the public key line states the type.
  *
- * @param ciphertext whole blocks, at least one
- * @param publicKey empty for a file that OpenSSL wrote
+ * @param ciphertext one or more complete blocks
+ * @param publicKey empty for a file written by OpenSSL
  */
 public record EncryptedKeyFile(ScryptAes encryption, ByteString ciphertext, Optional<ConsensusPublicKey> publicKey) {
     private static final String BEGIN = "-----BEGIN ENCRYPTED PRIVATE KEY-----";
@@ -63,17 +63,19 @@ public record EncryptedKeyFile(ScryptAes encryption, ByteString ciphertext, Opti
     private static final Pattern PUBLIC_KEY_LINE = Pattern.compile("(?m)^" + PUBLIC_KEY + "((?:\\w+:)?)(\\S*)\\s*$");
     private static final int LINE = 64;
 
-    /** Whether the content of a key file is an encrypted key, damaged or not. */
+    /** Returns whether the content looks like an encrypted key, even if it is damaged. */
     public static boolean isEncryptedKey(byte[] content) {
         return ForeignText.indexOf(content, BEGIN.getBytes(StandardCharsets.US_ASCII)) >= 0;
     }
 
-    /** Encrypts a key, which remains the caller's. */
+    /** Encrypts a key. The caller keeps ownership of the key. */
     public static EncryptedKeyFile of(SecretSeed seed, Passphrase passphrase, SecureRandom random) {
         return of(seed, ShareLock.random(passphrase, random), random);
     }
 
-    /** Encrypts a key with the salt of the lock. Do not use the same lock for share files, which have another cipher. */
+    /**
+     * Encrypts a key with the salt of the lock. Do not use the same lock for share files, which use a different cipher.
+     */
     public static EncryptedKeyFile of(SecretSeed seed, ShareLock lock, SecureRandom random) {
         ScryptAes encryption = ScryptAes.usual(lock.salt(), random);
         byte[] plain = seed.type() == KeyType.ED25519 ? Ed25519Pkcs8.encode(seed) : OtherPkcs8.encode(seed);
@@ -88,9 +90,10 @@ public record EncryptedKeyFile(ScryptAes encryption, ByteString ciphertext, Opti
     }
 
     /**
-     * Reads the file without opening the key.
+     * Parses the file without decrypting the key.
      *
-     * @throws FileFormatException if it is cut or damaged, encrypted in another way, or would cost too much to open
+     * @throws FileFormatException if the file is truncated or damaged, uses an unsupported algorithm, or would be too
+     *     expensive to decrypt
      */
     public static EncryptedKeyFile parse(byte[] content) throws FileFormatException {
         FileKind.ENCRYPTED_KEY.check(content);
@@ -100,7 +103,7 @@ public record EncryptedKeyFile(ScryptAes encryption, ByteString ciphertext, Opti
             throw damaged("a file without an encrypted key");
         }
         int body = begin + BEGIN.length();
-        // The two lines could share their dashes.
+        // Search after the BEGIN line, because the BEGIN and END lines could overlap in their dashes.
         int end = text.indexOf(END, body);
         if (end < 0) {
             throw damaged("a truncated file");
@@ -116,7 +119,7 @@ public record EncryptedKeyFile(ScryptAes encryption, ByteString ciphertext, Opti
             }
             return new EncryptedKeyFile(encryption, ciphertext, publicKey(text.substring(0, begin)));
         } catch (IOException | RuntimeException e) {
-            // Bouncy Castle has no exception of its own for what it cannot read.
+            // Bouncy Castle has no specific exception for input that it cannot parse.
             throw damaged("damaged content inside the base64 text");
         }
     }
@@ -151,22 +154,26 @@ public record EncryptedKeyFile(ScryptAes encryption, ByteString ciphertext, Opti
     }
 
     /**
-     * Opens the key. This takes up to 32 MiB of memory.
+     * Decrypts the key. This takes up to 32 MiB of memory.
      *
      * @return the secret, which the caller destroys
-     * @throws FileFormatException with {@link FileProblem#WRONG_PASSPHRASE}; with {@link FileProblem#UNSUPPORTED_KEY} for a key
-     *     of another type; otherwise if the file was changed
+     * @throws FileFormatException with {@link FileProblem#WRONG_PASSPHRASE} if the passphrase is wrong, with
+     *     {@link FileProblem#UNSUPPORTED_KEY} if the key type is unsupported, and with a different problem if the file
+     *     was modified
      */
     public SecretSeed open(Passphrase passphrase) throws FileFormatException {
         return parsed(encryption.decrypt(ciphertext, passphrase));
     }
 
-    /** The salt, if a {@link ShareLock} can open this file: OpenSSL can also write files of another cost. */
+    /**
+     * Returns the salt if a {@link ShareLock} can decrypt this file. Returns empty if the file uses different scrypt
+     * cost parameters, which OpenSSL allows.
+     */
     public Optional<ByteString> lockSalt() {
         return Optional.of(encryption.salt()).filter(any -> encryption.hasUsualCost());
     }
 
-    /** As {@link #open(Passphrase)}, with the lock for {@link #lockSalt}, and without a slow derivation. */
+    /** Like {@link #open(Passphrase)}, but avoids the slow key derivation by using the lock for {@link #lockSalt}. */
     public SecretSeed open(ShareLock lock) throws FileFormatException {
         return parsed(encryption.apply(false, ciphertext.toByteArray(), lock.key()));
     }
@@ -200,14 +207,15 @@ public record EncryptedKeyFile(ScryptAes encryption, ByteString ciphertext, Opti
         }
     }
 
-    /** Without the encrypted key, which could be attacked offline. */
+    /** Omits the encrypted key, which could be attacked offline. */
     @Override
     public String toString() {
         return "EncryptedKeyFile[hidden]";
     }
 
     /**
-     * How a key file is encrypted: PBES2 (RFC 8018). scrypt (RFC 7914) makes the key of AES-256-CBC from a passphrase.
+     * The PBES2 (RFC 8018) parameters of a key file. The AES-256-CBC key is derived from the passphrase with scrypt
+     * (RFC 7914).
      *
      * @param cost scrypt's N, a power of two
      * @param blockSize scrypt's r
@@ -226,7 +234,9 @@ public record EncryptedKeyFile(ScryptAes encryption, ByteString ciphertext, Opti
         /** OpenSSL refuses to read files that need more. */
         private static final long MOST_MEMORY = 32L << 20;
 
-        /** With a new IV, and OpenSSL's defaults for the cost, which {@link ShareLock} has too: 16 MiB. */
+        /**
+         * Creates parameters with a new IV and OpenSSL's default cost (16 MiB). {@link ShareLock} uses the same cost.
+         */
         static ScryptAes usual(ByteString salt, SecureRandom random) {
             byte[] iv = new byte[BLOCK];
             random.nextBytes(iv);
@@ -240,8 +250,9 @@ public record EncryptedKeyFile(ScryptAes encryption, ByteString ciphertext, Opti
         /**
          * Reads the parameters.
          *
-         * @throws FileFormatException for another algorithm, by its name, and for parameters that cost too much
-         * @throws RuntimeException if they are damaged
+         * @throws FileFormatException if the algorithm is unsupported (the message names it), or if the parameters are
+         *     too expensive
+         * @throws RuntimeException if the parameters are damaged
          */
         static ScryptAes of(AlgorithmIdentifier encryption) throws FileFormatException {
             require(PKCSObjectIdentifiers.id_PBES2, encryption.getAlgorithm());
@@ -276,7 +287,10 @@ public record EncryptedKeyFile(ScryptAes encryption, ByteString ciphertext, Opti
             }
         }
 
-        /** Greater numbers than an int can hold become the next power of two, which is refused as too large. */
+        /**
+         * Caps the number at 2^30, so that it fits in an int. That value is a power of two, and is later rejected as
+         * too large.
+         */
         private static int number(ASN1Encodable value) {
             BigInteger number = ASN1Integer.getInstance(value).getPositiveValue();
             if (number.signum() == 0) {
@@ -334,7 +348,7 @@ public record EncryptedKeyFile(ScryptAes encryption, ByteString ciphertext, Opti
             }
         }
 
-        /** The caller wipes it. */
+        /** Derives the AES key, which the caller must wipe. */
         private KeyParameter key(Passphrase passphrase) {
             byte[] secret = passphrase.copy();
             try {
@@ -349,21 +363,21 @@ public record EncryptedKeyFile(ScryptAes encryption, ByteString ciphertext, Opti
     }
 
     /**
-     * What is inside an encrypted key file: PKCS#8 of an Ed25519 key (RFC 8410) and the padding of CBC. The seed is
-     * always at the same place, so it is read without a parser, which would leave copies behind in memory.
+     * The plaintext of an encrypted key file: an Ed25519 key in PKCS#8 (RFC 8410), followed by CBC padding. The seed is
+     * always at the same offset. It is read directly, because a parser would leave copies in memory.
      */
     static final class Ed25519Pkcs8 {
         /** Everything before the seed: lengths, version, algorithm. */
         private static final byte[] HEAD = HexFormat.of().parseHex("302e020100300506032b657004220420");
 
-        /** Where the version begins; two bytes later if the length before it needs them, as for longer keys. */
+        /** The offset of the version. For longer keys, the length field before it takes up to two more bytes. */
         private static final int VERSION_AT = 2;
 
         private static final int ALGORITHM_AT = 5;
 
         private Ed25519Pkcs8() {}
 
-        /** Whole blocks, which the caller wipes. */
+        /** Returns the padded plaintext, which the caller must wipe. */
         static byte[] encode(SecretSeed seed) {
             seed.requireEd25519();
             byte[] secret = seed.copy();
@@ -376,7 +390,7 @@ public record EncryptedKeyFile(ScryptAes encryption, ByteString ciphertext, Opti
         }
 
         /**
-         * Reads decrypted blocks. The first one shows whether the passphrase was right.
+         * Parses the decrypted blocks. The first block shows whether the passphrase was correct.
          *
          * @param plain at least one block
          */
@@ -396,7 +410,10 @@ public record EncryptedKeyFile(ScryptAes encryption, ByteString ciphertext, Opti
             return SecretSeed.copyOf(plain, HEAD.length, HEAD.length + SecretSeed.BYTES);
         }
 
-        /** Where the algorithm begins, behind a sequence's length and the version 0 or 1; -1 if this is no PKCS#8. */
+        /**
+         * Returns the offset of the algorithm, which follows the sequence length and the version (0 or 1). Returns -1
+         * if the data is not PKCS#8.
+         */
         private static int algorithmAt(byte[] plain) {
             int version = plain[1] >= 0 ? VERSION_AT : VERSION_AT + (plain[1] & 0x7f);
             boolean key = plain[0] == HEAD[0]
@@ -408,7 +425,7 @@ public record EncryptedKeyFile(ScryptAes encryption, ByteString ciphertext, Opti
             return key ? version + 3 : -1;
         }
 
-        /** Newer programs add the public key behind the seed, so the length varies. */
+        /** Newer programs add the public key after the seed, so the length varies. */
         private static boolean endsWithPadding(byte[] plain) {
             int length = 2 + plain[1];
             int padding = plain.length - length;
@@ -437,15 +454,18 @@ public record EncryptedKeyFile(ScryptAes encryption, ByteString ciphertext, Opti
         }
     }
 
-    /** A key of another type than Ed25519 in PKCS#8: the bytes of {@link SecretSeed}, as CometBFT stores them. */
+    /**
+     * The PKCS#8 encoding of all key types except Ed25519. It contains the bytes of {@link SecretSeed}, as CometBFT
+     * stores them.
+     */
     private static final class OtherPkcs8 {
-        /** Made from a random UUID (ITU-T X.667), which needs no registration. */
+        /** Derived from a random UUID (ITU-T X.667), which needs no registration. */
         private static final ASN1ObjectIdentifier ALGORITHM =
                 new ASN1ObjectIdentifier("2.25.7851099419966108677537721380365851377");
 
         private OtherPkcs8() {}
 
-        /** Whole blocks, which the caller wipes. */
+        /** Returns the padded plaintext, which the caller must wipe. */
         static byte[] encode(SecretSeed seed) {
             byte[] secret = seed.copy();
             byte[] frame = frame(seed.type());
@@ -457,7 +477,7 @@ public record EncryptedKeyFile(ScryptAes encryption, ByteString ciphertext, Opti
             return plain;
         }
 
-        /** @param plain at least one block; the first one shows whether the passphrase was right */
+        /** @param plain at least one block; the first block shows whether the passphrase was correct */
         static SecretSeed parse(KeyType type, byte[] plain) throws FileFormatException {
             byte[] frame = frame(type);
             if (!Arrays.equals(plain, 0, ScryptAes.BLOCK, frame, 0, ScryptAes.BLOCK)) {
@@ -475,7 +495,7 @@ public record EncryptedKeyFile(ScryptAes encryption, ByteString ciphertext, Opti
             }
         }
 
-        /** The encoding with zeros instead of the secret, which is its end. */
+        /** Returns the encoding with zeros in place of the secret. The secret is the last element. */
         private static byte[] frame(KeyType type) {
             try {
                 return new DERSequence(new ASN1Encodable[] {

@@ -8,8 +8,8 @@ import java.util.Optional;
 import org.bouncycastle.crypto.digests.SHA256Digest;
 
 /**
- * The expanded form of an Ed25519 key, which tmkms reads: base64 of the scalar and of 32 bytes from which nonces are
- * made. It is all that can be had of a key whose seed is lost.
+ * The expanded form of an Ed25519 key, which tmkms can read: base64 of the scalar, followed by the 32 bytes from which
+ * nonces are derived. This is the only form that can be recovered if the seed is lost.
  */
 public final class ExpandedKey {
     /** The order of the group, little-endian. */
@@ -24,11 +24,12 @@ public final class ExpandedKey {
      * The content of the file, which the caller wipes.
      *
      * @param scalar 32 bytes, little-endian and below the order of the group; the caller wipes it
-     * @return empty if no seed has this scalar, so that tmkms would read another key
+     * @return empty if no seed can produce this scalar, in which case tmkms would read a different key
      */
     public static Optional<byte[]> encode(byte[] scalar) {
-        // tmkms clamps what it reads (RFC 8032, section 5.1.5). Adding the order leaves the key the same, and since
-        // the order is odd, one of the first eight sums is the clamped number that the seed gave.
+        // tmkms clamps the scalar that it reads (RFC 8032, section 5.1.5). Adding the group order does not change the
+        // key. Because the order is odd, one of the first eight sums is the clamped number originally derived from the
+        // seed.
         byte[] expanded = Arrays.copyOf(scalar, 2 * ORDER.length);
         while ((expanded[0] & 7) != 0) {
             int carry = 0;

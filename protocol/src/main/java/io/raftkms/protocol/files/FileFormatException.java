@@ -44,7 +44,8 @@ public final class FileFormatException extends Exception {
     }
 
     /**
-     * Path of the field inside the file, as {@code priv_key.value}; empty if the problem concerns the file as a whole.
+     * Path of the field inside the file, such as {@code priv_key.value}; empty if the problem concerns the file as a
+     * whole.
      */
     public String field() {
         return field;

@@ -14,7 +14,7 @@ public enum FileKind {
     KEY_SHARE("share file", 16 * 1024, true),
     HORCRUX_SHARD("Horcrux shard", 16 * 1024, true),
     PASSPHRASE("passphrase file", 1024, true),
-    /** Google's key file of a service account, in JSON. */
+    /** The JSON key file of a Google service account. */
     SERVICE_ACCOUNT_KEY("service account key file", 16 * 1024, true),
     /** The private key of a certificate, in PEM. */
     TLS_KEY("TLS key file", 16 * 1024, true),

@@ -12,21 +12,22 @@ import java.util.Base64;
 import java.util.List;
 
 /**
- * {@code CHAIN_shard.json} of a Horcrux cosigner: {@code pubKey}, {@code privateShard} and {@code id}. A shard is a share
- * of the key's scalar as it is. The file does not say how many shards sign together; {@code config.yaml} does. In
- * Horcrux 2 the file is {@code share.json}, and the first two fields are {@code pub_key} and {@code secret_share}.
+ * The {@code CHAIN_shard.json} file of a Horcrux cosigner, with the fields {@code pubKey}, {@code privateShard} and
+ * {@code id}. A shard is a share of the key's scalar and needs no conversion. The threshold is stored in
+ * {@code config.yaml}, not in this file. In Horcrux 2, the file is named {@code share.json}, and the first two fields
+ * are {@code pub_key} and {@code secret_share}.
  */
 public final class HorcruxShardFile {
     private static final String SHARD = "privateShard";
     private static final String SHARD_OF_V2 = "secret_share";
     private static final int SHARD_BYTES = 32;
-    /** What stands before an Ed25519 public key: in protobuf, and in the amino of files from before Tendermint v0.34. */
+    /** The prefixes of an Ed25519 public key in protobuf and in Amino. Files from before Tendermint v0.34 use Amino. */
     private static final List<ByteString> KEY_PREFIXES =
             List.of(ByteString.fromHex("0a20"), ByteString.fromHex("1624de6420"));
 
     private HorcruxShardFile() {}
 
-    /** Whether the content of a file is a shard, damaged or not. */
+    /** Returns whether the content looks like a shard, even if it is damaged. */
     public static boolean isShard(byte[] content) {
         return hasField(content, SHARD) || hasField(content, SHARD_OF_V2);
     }
@@ -36,9 +37,10 @@ public final class HorcruxShardFile {
     }
 
     /**
-     * Reads a shard as a share of generation 1. Other fields are ignored: before v3 the file had RSA keys, too.
+     * Reads a shard as a share of generation 1. Other fields are ignored, because the file also contained RSA keys
+     * before v3.
      *
-     * @param threshold how many shards sign together, 2 to {@link KeyShare#HIGHEST_INDEX}
+     * @param threshold the number of shards needed to sign, from 2 to {@link KeyShare#HIGHEST_INDEX}
      * @throws FileFormatException if the file is damaged
      */
     public static KeyShare parse(byte[] content, int threshold) throws FileFormatException {
@@ -64,7 +66,8 @@ public final class HorcruxShardFile {
     }
 
     /**
-     * Whether the content of a file is a shard of this key. It leaves no copy of the shard in memory, so it parses no JSON.
+     * Returns whether the content is a shard of this key. Does not parse the JSON, to avoid leaving a copy of the shard
+     * in memory.
      */
     public static boolean isShardOf(byte[] content, ConsensusPublicKey key) {
         return isShard(content)
@@ -81,7 +84,7 @@ public final class HorcruxShardFile {
                 return new ConsensusPublicKey(KeyType.ED25519, encoded.substring(prefix.size()));
             }
         }
-        throw file.error(FileProblem.BAD_VALUE, field, "unrecognized bytes", "an Ed25519 public key in the Horcrux format");
+        throw file.error(FileProblem.BAD_VALUE, field, "unrecognized bytes", "an Ed25519 public key in Horcrux format");
     }
 
     private static byte[] base64(JsonFields file, String field) throws FileFormatException {

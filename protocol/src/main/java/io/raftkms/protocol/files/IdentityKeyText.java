@@ -1,8 +1,8 @@
 package io.raftkms.protocol.files;
 
 /**
- * The key file of a link's identity ({@code secret_key} of {@code [[validator]]}): base64 of a 32-byte Ed25519
- * seed. The {@code identity.json} of cosmos/kms is read as it is.
+ * The key file of a link's identity ({@code secret_key} of {@code [[validator]]}): base64 of a 32-byte Ed25519 seed.
+ * The {@code identity.json} of cosmos/kms is also accepted.
  */
 public final class IdentityKeyText {
     private IdentityKeyText() {}

@@ -16,11 +16,11 @@ public final class ImportedKey {
     /**
      * Reads the key.
      *
-     * @param hexIsPrivate whether the user confirmed that 64 hexadecimal digits are a private key; a public key
-     *     looks the same
+     * @param hexIsPrivate whether the user confirmed that 64 hexadecimal digits are a private key; a public key looks
+     *     the same
      * @return the secret, which the caller destroys
-     * @throws FileFormatException if it is damaged, of another type, or not certain to be a private key; the
-     *     message says what it is
+     * @throws FileFormatException if the key is damaged, has an unsupported type, or is not certain to be a private
+     *     key; the message describes the content
      */
     public static SecretSeed parse(byte[] content, boolean hexIsPrivate) throws FileFormatException {
         FileKind.CONSENSUS_KEY.check(content);
@@ -42,11 +42,11 @@ public final class ImportedKey {
     }
 
     /**
-     * Reads a private key of a type that the user has named. The file may then hold the 32 bytes alone, in base64 or
+     * Reads a private key whose type the user has specified. The file may then contain just the 32 bytes, in base64 or
      * hexadecimal, with or without {@code 0x}.
      *
      * @return the secret, which the caller destroys
-     * @throws FileFormatException if it is damaged, or names another type
+     * @throws FileFormatException if the file is damaged or states a different type
      */
     public static SecretSeed parse(byte[] content, KeyType type) throws FileFormatException {
         FileKind.CONSENSUS_KEY.check(content);

@@ -10,7 +10,7 @@ import io.raftkms.protocol.signbytes.CanonicalMessage;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import java.util.Optional;
 
-/** What can be imported from a state file for one key on one chain. */
+/** The result of importing a state file for one key on one chain. */
 public sealed interface ImportedState {
     /**
      * The file's signature verifies for its sign bytes under the key, and the sign bytes are for this chain and the
@@ -27,11 +27,11 @@ public sealed interface ImportedState {
     record FloorOnly(HeightRoundStep at, String why) implements ImportedState {}
 
     /**
-     * The file contradicts the key, the chain or itself, so its position says nothing about what this key signed.
-     * The import is refused: every validator has a file of this name, and a foreign position can be far below the
-     * key's own.
+     * The file contradicts the key, the chain or itself, so its position is not evidence of what this key signed. The
+     * import is refused, because every validator has a file with this name, and a different validator's position can be
+     * far below this key's position.
      *
-     * @param why as the end of a sentence about the file
+     * @param why the reason, worded as the end of a sentence about the file
      */
     record Foreign(String why) implements ImportedState {}
 
@@ -72,8 +72,8 @@ public sealed interface ImportedState {
                             + file.at() + ", but its last signature is for " + signedAt.get() + ": the file was"
                             + " modified");
         }
-        // The signature in the file of a Horcrux share is only a part of one, and verifies under no key. Whoever
-        // knows the file's name has to ask HorcruxStateFile.whyForeign as well.
+        // The state file of a Horcrux share contains only a signature share, which does not verify under any key.
+        // Callers that know the file name must also call HorcruxStateFile.whyForeign.
         return verified
                 ? new Reusable(file.at(), last.signBytes())
                 : new FloorOnly(file.at(), "its signature may be a signature share, which does not prove which key"

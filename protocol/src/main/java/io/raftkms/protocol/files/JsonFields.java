@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * One JSON object of a file, read strictly: every accessor either gives a value of the right type and range or throws
+ * One JSON object of a file, read strictly: every accessor either returns a value of the right type and range or throws
  * an error that names the field.
  */
 final class JsonFields {
@@ -74,7 +74,7 @@ final class JsonFields {
                 "one JSON object with no duplicate fields and nothing after it");
     }
 
-    /** The same object as another kind of file, once the kind is known. */
+    /** Returns the same object with a more specific file kind, once the kind is known. */
     JsonFields as(FileKind known) {
         return new JsonFields(known, path, node);
     }
@@ -124,7 +124,7 @@ final class JsonFields {
         return value.textValue();
     }
 
-    /** A whole number in quotes, as Go and Rust write 64-bit numbers. */
+    /** Reads a quoted integer, which is how Go and Rust write 64-bit numbers. */
     long quotedNumber(String field, long max) throws FileFormatException {
         String expected = "an integer from 0 to " + max + " in quotes";
         String text = text(field, expected);
@@ -134,7 +134,7 @@ final class JsonFields {
         return inRange(field, new BigInteger(text), max, expected);
     }
 
-    /** A whole number without quotes. */
+    /** Reads an unquoted integer. */
     long plainNumber(String field, long max) throws FileFormatException {
         String expected = "an integer from 0 to " + max + " without quotes";
         JsonNode value = present(field, expected);

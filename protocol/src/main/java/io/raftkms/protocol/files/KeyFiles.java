@@ -9,8 +9,8 @@ import java.util.Base64;
 import java.util.Optional;
 
 /**
- * Files with one private key: of the softsign provider, of a link's identity, and of other programs. The plain form is
- * base64 of a 32-byte seed; anything that editors add around it is ignored.
+ * Reads files that contain one private key: softsign keys, link identity keys, and the keys of other programs. The
+ * plain form is base64 of a 32-byte seed; anything that editors add around it is ignored.
  */
 public final class KeyFiles {
     private static final String EXPECTED = "base64 of " + SecretSeed.BYTES + " bytes (an Ed25519 seed)";
@@ -26,7 +26,9 @@ public final class KeyFiles {
         }
     }
 
-    /** The error for a file that is no share file, though one is expected: says what it is. */
+    /**
+     * Creates the error for a file that should be a share file but is not. The message describes the actual content.
+     */
     static FileFormatException noShareFile(byte[] content) {
         String expected = "a share file created by softsign split";
         if (HorcruxShardFile.isShard(content)) {
@@ -53,8 +55,8 @@ public final class KeyFiles {
     }
 
     /**
-     * Whether the content of a file is this whole key, in any form that shows it without a passphrase. It leaves no copy
-     * of the key in memory, so it parses no JSON.
+     * Returns whether the content is this whole key, in any form that can be identified without a passphrase. Does not
+     * parse JSON, to avoid leaving a copy of the key in memory.
      */
     public static boolean holds(byte[] content, ConsensusPublicKey key) {
         if (EncryptedKeyFile.isEncryptedKey(content)) {
@@ -109,7 +111,10 @@ public final class KeyFiles {
         }
     }
 
-    /** The error for any other text: says what the text is, and which command turns it into a softsign key file. */
+    /**
+     * Creates the error for content in any other form. The message describes the content and names the command that
+     * converts it to a softsign key file.
+     */
     static FileFormatException refusal(FileKind kind, KeyText text) {
         return switch (text.form()) {
             case SEED_AND_PUBLIC_KEY -> refusal(kind, text, "softsign import", "converts the file");
@@ -138,8 +143,8 @@ public final class KeyFiles {
     }
 
     /**
-     * The error for an identity key file. It names no command for a consensus key in another form, because a consensus
-     * key must not become an identity.
+     * Creates the error for an identity key file. The message does not suggest a command for converting a consensus
+     * key, because a consensus key must never be used as an identity key.
      */
     private static FileFormatException noIdentity(KeyText text) {
         return new FileFormatException(

@@ -10,7 +10,7 @@ import java.util.Optional;
  * Classifies the text of a key file. Operators keep a validator's private key in several forms, and only some of them
  * are certain to be a private key.
  *
- * @param form the form that was recognised
+ * @param form the form that was recognized
  * @param found a description for error messages: the kind and length of the content, nothing else
  * @param seed the seed, for the first three forms; the caller destroys it
  */
@@ -24,7 +24,7 @@ record KeyText(Form form, String found, Optional<SecretSeed> seed) {
         HEX,
         /** 64 other bytes: possibly the expanded secret of tmkms. */
         EXPANDED,
-        /** 64 hexadecimal digits after {@code 0x}: a secret of secp256k1, whose key type is not known. */
+        /** 64 hexadecimal digits after {@code 0x}: a secp256k1 private key whose exact key type is unknown. */
         ETHEREUM,
         JSON,
         OTHER
@@ -107,8 +107,8 @@ record KeyText(Form form, String found, Optional<SecretSeed> seed) {
     }
 
     /**
-     * Recognises, by form alone, texts that people mistake for a validator's private key. Works on bytes, because such
-     * a text may hold another secret.
+     * Recognizes content that is often mistaken for a validator's private key, based only on its format. Works on
+     * bytes, because the content may be a different secret.
      */
     static final class ForeignText {
         private static final byte[] PEM = ascii("-----BEGIN ");
@@ -204,9 +204,9 @@ record KeyText(Form form, String found, Optional<SecretSeed> seed) {
     }
 
     /**
-     * The text of a file as bytes, without what editors, shells and other systems add to it: a byte order mark, the
-     * second byte of each UTF-16 character, surrounding white space, one pair of quotes. Never creates a
-     * {@code String}, because a {@code String} cannot be wiped.
+     * Removes the bytes that editors, shells and other systems add to a text file: a byte order mark, the second byte
+     * of each UTF-16 character, surrounding white space, one pair of quotes. Never creates a {@code String}, because a
+     * {@code String} cannot be wiped.
      */
     static final class StrippedText {
         private StrippedText() {}

@@ -5,7 +5,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/** What other programs call the key types in JSON. */
+/** The names that other programs use for key types in JSON. */
 final class KeyTypeNames {
     static final String AMINO_PUBLIC = "/tm.PubKeyEd25519";
     static final String AMINO_PRIVATE = "/tm.PrivKeyEd25519";

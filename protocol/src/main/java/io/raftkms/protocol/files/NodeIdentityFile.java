@@ -35,7 +35,7 @@ final class NodeIdentityFile {
         return PrivValidatorKeyFile.read(key, KeyType.ED25519).secret();
     }
 
-    /** The error for such a file where another is expected. */
+    /** Creates the error for an identity file that was supplied in place of a different kind of file. */
     static FileFormatException refusal(FileKind kind, String expected) {
         return new FileFormatException(
                 kind,

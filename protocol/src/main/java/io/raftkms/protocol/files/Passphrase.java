@@ -20,10 +20,10 @@ public final class Passphrase implements Destroyable, AutoCloseable {
     }
 
     /**
-     * Reads a passphrase file: one line, whose line feed does not count. OpenSSL would use the first of several lines,
-     * and counts a carriage return.
+     * Reads a passphrase file, which must contain one line. The trailing line feed is not part of the passphrase.
+     * OpenSSL would use the first of several lines, and treats a carriage return as part of the passphrase.
      *
-     * @param content stays the caller's, who wipes it
+     * @param content the file content, which the caller must wipe
      * @throws FileFormatException if there is no passphrase, or more than one line
      */
     public static Passphrase ofFile(byte[] content) throws FileFormatException {
@@ -41,9 +41,9 @@ public final class Passphrase implements Destroyable, AutoCloseable {
     }
 
     /**
-     * A passphrase that somebody has typed; empty if nothing was typed.
+     * Returns the passphrase that the user entered, or empty if nothing was entered.
      *
-     * @param typed is wiped
+     * @param typed the input, which this method wipes
      */
     public static Optional<Passphrase> ofTyped(char[] typed) {
         ByteBuffer utf8 = StandardCharsets.UTF_8.encode(CharBuffer.wrap(typed));
@@ -70,7 +70,7 @@ public final class Passphrase implements Destroyable, AutoCloseable {
         return bytes.clone();
     }
 
-    /** Whether both are the same, as when somebody types a new passphrase twice. */
+    /** Compares two passphrases, for example when the user enters a new passphrase twice. */
     public boolean sameAs(Passphrase other) {
         byte[] mine = copy();
         byte[] theirs = other.copy();

@@ -13,15 +13,17 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * CometBFT's {@code priv_validator_key.json}: address in upper-case hex, public and private key each as type name and
- * base64. The private value of Ed25519 is 64 bytes, seed then public key; of other types the bytes of {@link
- * SecretSeed}. CometBFT recomputes address and public key and ignores the values in the file. Here a difference is an
- * error, because it means that somebody assembled the file by hand. Other fields are ignored, as CometBFT does.
+ * CometBFT's {@code priv_validator_key.json}. It contains the address in uppercase hexadecimal, and the public and
+ * private keys, each as a type name and a base64 value. For Ed25519, the private value has 64 bytes: the seed followed
+ * by the public key. For other types, it is the bytes of {@link SecretSeed}. CometBFT recomputes the address and the
+ * public key and ignores the values in the file. Here a difference is an error, because it means that somebody
+ * assembled the file by hand. Other fields are ignored, as CometBFT does.
  *
- * <p>The same file in Amino JSON has {@code @type} instead of {@code type}, other type names, and the address in bech32.
+ * <p>The same file in Amino JSON has {@code @type} instead of {@code type}, other type names, and the address in
+ * bech32.
  *
- * @param publicKey belongs to the secret
- * @param secret the caller destroys it
+ * @param publicKey the public key that matches the secret
+ * @param secret the private key, which the caller must destroy
  */
 public record PrivValidatorKeyFile(ConsensusPublicKey publicKey, SecretSeed secret) {
     private static final FileKind KIND = FileKind.PRIV_VALIDATOR_KEY;
@@ -29,16 +31,16 @@ public record PrivValidatorKeyFile(ConsensusPublicKey publicKey, SecretSeed secr
     /** Messages may quote a type name. Any other text in this field may be a misplaced secret. */
     private static final Pattern TYPE_NAME = Pattern.compile("([a-z]{1,20}/|/tm\\.)(PubKey|PrivKey)[A-Za-z0-9_]{1,20}");
 
-    /** The file for a key; the secret remains the caller's. */
+    /** Creates the file for a key. The caller keeps ownership of the secret. */
     public PrivValidatorKeyFile(SecretSeed secret) {
         this(secret.publicKey(), secret);
     }
 
     /**
-     * Reads the file and checks that its parts belong together.
+     * Reads the file and checks that its fields are consistent.
      *
-     * @throws FileFormatException if anything is missing, damaged or contradictory; with {@link
-     *     FileProblem#UNSUPPORTED_KEY} for any other key type
+     * @throws FileFormatException if anything is missing, damaged or contradictory; with
+     *     {@link FileProblem#UNSUPPORTED_KEY} for an unsupported key type
      */
     public static PrivValidatorKeyFile parse(byte[] content) throws FileFormatException {
         JsonFields file = JsonFields.parse(KIND, content);
@@ -223,7 +225,7 @@ public record PrivValidatorKeyFile(ConsensusPublicKey publicKey, SecretSeed secr
         }
     }
 
-    /** Without the secret. */
+    /** Omits the secret. */
     @Override
     public String toString() {
         return "PrivValidatorKeyFile[" + ConsensusAddress.of(publicKey).hex() + "]";

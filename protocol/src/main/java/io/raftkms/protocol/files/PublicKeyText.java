@@ -27,7 +27,7 @@ public final class PublicKeyText {
 
     private static final int COMPRESSED_BLS_BYTES = 48;
 
-    /** The fields in which answers of nodes and of the Cosmos SDK nest a validator's key. */
+    /** The fields in which responses from nodes and the Cosmos SDK nest a validator's key. */
     private static final List<String> WRAPPERS = List.of(
             "result",
             "validator_info",
@@ -46,10 +46,11 @@ public final class PublicKeyText {
     private PublicKeyText() {}
 
     /**
-     * Reads a key as a user gives it: in hexadecimal, base64 or bech32, or as the JSON that nodes, the Cosmos SDK and
+     * Reads a key supplied by a user in hexadecimal, base64 or bech32, or as the JSON that nodes, the Cosmos SDK and
      * raftkms print.
      *
-     * @throws IllegalArgumentException with the cause. It never repeats the text, which may be a private key by mistake.
+     * @throws IllegalArgumentException if the key is invalid. The message states the cause but never quotes the input,
+     *     which may be a private key entered by mistake.
      */
     public static ConsensusPublicKey parse(String given) {
         String text = given.strip();
@@ -139,8 +140,9 @@ public final class PublicKeyText {
     /**
      * The amino form in bech32, as tmkms shows it with {@code type = "bech32"}.
      *
-     * @param prefix {@code consensus_key_prefix}, as {@code cosmosvalconspub}
-     * @throws IllegalArgumentException if bech32 does not allow the prefix, or for a type that came after this form
+     * @param prefix {@code consensus_key_prefix}, such as {@code cosmosvalconspub}
+     * @throws IllegalArgumentException if bech32 does not allow the prefix, or if the key type is newer than this
+     *     format
      */
     public static String bech32(ConsensusPublicKey key, String prefix) {
         ByteString amino = switch (key.type()) {

@@ -34,7 +34,7 @@ public final class SecretSeed implements Destroyable, AutoCloseable {
     /**
      * Creates an Ed25519 seed from a copy of the bytes.
      *
-     * @param bytes 32 bytes; they stay the caller's, who wipes them
+     * @param bytes 32 bytes, which the caller must wipe
      * @throws IllegalArgumentException for any other length
      */
     public static SecretSeed copyOf(byte[] bytes) {
@@ -48,7 +48,7 @@ public final class SecretSeed implements Destroyable, AutoCloseable {
         return new SecretSeed(KeyType.ED25519, Arrays.copyOfRange(bytes, from, to));
     }
 
-    /** Creates a secret from a copy of the bytes; empty if they are no private key of this type. */
+    /** Creates a secret from a copy of the bytes; empty if they are not a valid private key of this type. */
     public static Optional<SecretSeed> of(KeyType type, byte[] bytes) {
         if (bytes.length != length(type)) {
             return Optional.empty();
@@ -89,7 +89,7 @@ public final class SecretSeed implements Destroyable, AutoCloseable {
         return secret.get();
     }
 
-    /** The type of key whose secret this is. The same bytes are another key in another type. */
+    /** Returns the key type. The same bytes represent a different key when used with a different type. */
     public KeyType type() {
         return type;
     }
@@ -106,7 +106,7 @@ public final class SecretSeed implements Destroyable, AutoCloseable {
         return bytes.clone();
     }
 
-    /** A second seed with the same bytes, which is destroyed by itself. */
+    /** Returns an independent copy, which must be destroyed separately. */
     public synchronized SecretSeed duplicate() {
         return new SecretSeed(type, copy());
     }
@@ -138,14 +138,14 @@ public final class SecretSeed implements Destroyable, AutoCloseable {
     /**
      * The public key of an Ed25519 seed.
      *
-     * @throws IllegalStateException if this is the secret of another type of key
+     * @throws IllegalStateException if this is the secret of a different key type
      */
     public ConsensusPublicKey ed25519PublicKey() {
         requireEd25519();
         return publicKey();
     }
 
-    /** For code that cannot use or store any other type. */
+    /** Throws unless this is an Ed25519 seed. Guards code that cannot use or store any other key type. */
     void requireEd25519() {
         if (type != KeyType.ED25519) {
             throw new IllegalStateException("the secret of a " + type + " key is not an Ed25519 seed");

@@ -19,18 +19,19 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * The file of {@code [[providers.threshold]]}, as JSON. It has one member's share of a key; two or more generations of it
- * while a resharing is not finished; and none if the member waits for a repair.
+ * The JSON file of {@code [[providers.threshold]]}. It normally contains one member's key share. It contains two or
+ * more generations of the share while a resharing is unfinished, and no share while the member waits for a repair.
  *
- * <p>The field {@code secret} is base64. For each share it has the generation (8 bytes, big-endian), the length of the
- * value (1 byte) and the value; then the SHA-256 of the other fields and these bytes. If the field {@code salt} is there,
- * all that is encrypted with ChaCha20-Poly1305 behind a nonce of 12 bytes, and scrypt (N=16384, r=8, p=1) makes the key.
+ * <p>The {@code secret} field is base64. For each share, it contains the generation (8 bytes, big-endian), the length
+ * of the value (1 byte) and the value. A SHA-256 checksum follows, which covers the public key, the threshold, the
+ * index and the preceding bytes. If the {@code salt} field is present, all of this is encrypted with ChaCha20-Poly1305
+ * and prefixed with a 12-byte nonce. The encryption key is derived with scrypt (N=16384, r=8, p=1).
  *
- * <p>Version 2 exists only while the threshold changes: each generation is followed by its own threshold (1 byte). All other
- * files have version 1, which every release opens.
+ * <p>Version 2 is used only while the threshold is being changed. In that version, each generation is followed by its
+ * own threshold (1 byte). All other files use version 1, which every release can read.
  *
- * @param threshold of the newest generation
- * @param index 0 if the file has no share
+ * @param threshold the threshold of the newest generation
+ * @param index the share index, or 0 if the file contains no share
  * @param salt empty if the file is not encrypted
  */
 public record ShareFile(
@@ -45,17 +46,17 @@ public record ShareFile(
     private static final int SEVERAL_THRESHOLDS = 2;
     static final int NONCE_BYTES = 12;
 
-    /** Whether the content of a file is a share file, damaged or not. */
+    /** Returns whether the content looks like a share file, even if it is damaged. */
     public static boolean isShareFile(byte[] content) {
         return ForeignText.indexOf(content, FORMAT.getBytes(StandardCharsets.US_ASCII)) >= 0;
     }
 
     /**
-     * Makes a file.
+     * Creates a share file.
      *
-     * @param threshold of the first share, if there is one
-     * @param shares of this key, all with the same index; may be none
-     * @param lock encrypts them
+     * @param threshold the threshold, which must match the first share if there is one
+     * @param shares zero or more shares of this key, all with the same index
+     * @param lock encrypts the shares, if present
      */
     public static ShareFile of(
             ConsensusPublicKey key,
@@ -105,7 +106,7 @@ public record ShareFile(
                 .getBytes(StandardCharsets.US_ASCII);
     }
 
-    /** Reads the file without opening the shares. */
+    /** Parses the file without decoding or decrypting the shares. */
     public static ShareFile parse(byte[] content) throws FileFormatException {
         if (!isShareFile(content)) {
             throw KeyFiles.noShareFile(content);
@@ -113,8 +114,8 @@ public record ShareFile(
         JsonFields json = JsonFields.parse(FileKind.KEY_SHARE, content);
         int version = (int) json.plainNumber("version", Integer.MAX_VALUE);
         if (version != ONE_THRESHOLD && version != SEVERAL_THRESHOLDS) {
-            throw json.bad("version", "an unsupported version", "version 1 or 2; the file may have been written by a newer"
-                    + " raftkms");
+            throw json.bad(
+                    "version", "an unsupported version", "version 1 or 2; a newer raftkms may have written the file");
         }
         json.allowOnly(List.of("format", "version", "public_key", "threshold", "index", "salt", "secret"));
         String hex = json.text("public_key", "64 hexadecimal digits");
@@ -131,11 +132,11 @@ public record ShareFile(
     }
 
     /**
-     * Opens the shares.
+     * Decodes the shares, decrypting them if necessary.
      *
-     * @param lock is present if the file is encrypted
-     * @return in the order in which they were given
-     * @throws FileFormatException with {@link FileProblem#WRONG_PASSPHRASE} if the lock does not open it
+     * @param lock must be present if the file is encrypted
+     * @return the shares in the order in which they were stored
+     * @throws FileFormatException with {@link FileProblem#WRONG_PASSPHRASE} if the lock cannot decrypt the file
      */
     public List<KeyShare> shares(Optional<ShareLock> lock) throws FileFormatException {
         byte[] plain = salt.isPresent() ? lock.orElseThrow().decrypt(secret) : secret.toByteArray();
@@ -194,7 +195,7 @@ public record ShareFile(
         return Base64.getEncoder().encodeToString(bytes.toByteArray());
     }
 
-    /** Without the secret. */
+    /** Omits the secret. */
     @Override
     public String toString() {
         return "ShareFile[index " + index + "]";

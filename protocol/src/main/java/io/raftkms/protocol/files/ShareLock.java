@@ -10,8 +10,8 @@ import org.bouncycastle.crypto.params.AEADParameters;
 import org.bouncycastle.crypto.params.KeyParameter;
 
 /**
- * The key that a passphrase gives for one salt. A member keeps it, so that it can store a refreshed share, and so that many
- * files with one salt need only one slow derivation.
+ * The encryption key derived from a passphrase and a salt. A member keeps it in order to store refreshed shares, and so
+ * that files with the same salt need only one slow key derivation.
  */
 public final class ShareLock {
     private static final int SALT_BYTES = 16;
@@ -21,7 +21,7 @@ public final class ShareLock {
     private final ByteString salt;
     private final KeyParameter key;
 
-    /** @param passphrase stays the caller's */
+    /** @param passphrase remains owned by the caller */
     public ShareLock(Passphrase passphrase, ByteString salt) {
         byte[] typed = passphrase.copy();
         this.salt = salt;
@@ -29,7 +29,7 @@ public final class ShareLock {
         Arrays.fill(typed, (byte) 0);
     }
 
-    /** For a new file. */
+    /** Creates a lock with a random salt, for a new file. */
     public static ShareLock random(Passphrase passphrase, SecureRandom random) {
         byte[] salt = new byte[SALT_BYTES];
         random.nextBytes(salt);

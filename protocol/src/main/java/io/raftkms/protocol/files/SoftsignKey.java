@@ -28,7 +28,10 @@ public final class SoftsignKey {
         return type == KeyType.ED25519 ? SoftsignFormat.BASE64 : SoftsignFormat.JSON;
     }
 
-    /** The content of a key file in the form {@link #formatOf} the key's type; the caller wipes it. */
+    /**
+     * Encodes a key file in the format that {@link #formatOf} selects for the key type. The caller must wipe the
+     * result.
+     */
     public static byte[] encode(SecretSeed secret) {
         return switch (formatOf(secret.type())) {
             case BASE64 -> KeyFiles.base64(secret);
@@ -36,7 +39,9 @@ public final class SoftsignKey {
         };
     }
 
-    /** Rejects a key in another form with an error that names the form, which a plain "not JSON" would not do. */
+    /**
+     * Rejects a key in a different format with an error that names the format, which is more helpful than "not JSON".
+     */
     private static byte[] json(byte[] content) throws FileFormatException {
         FileKind.PRIV_VALIDATOR_KEY.check(content);
         KeyFiles.refuseShare(FileKind.PRIV_VALIDATOR_KEY, content);

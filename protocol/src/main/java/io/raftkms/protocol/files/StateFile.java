@@ -25,11 +25,11 @@ public sealed interface StateFile {
 
     FileKind kind();
 
-    /** What was signed there, if the program stores it. */
+    /** The last signature and its sign bytes, if the program stores them. */
     Optional<Signed> last();
 
     /**
-     * Recognises by the fields which program wrote the file, and parses it accordingly.
+     * Detects from the fields which program wrote the file, and parses it accordingly.
      *
      * <p>A file with a quoted round but neither {@code block_id} nor {@code signature} is ambiguous: it was edited by
      * hand or written by a very old version. It is read as a tmkms file, whose step numbers are one lower than
@@ -57,7 +57,9 @@ public sealed interface StateFile {
             throw file.error(
                     FileProblem.CONTRADICTION,
                     "block_id",
-                    filePv ? "this field together with \"signature\" or \"signbytes\"" : "this field together with Horcrux fields",
+                    filePv
+                            ? "this field together with \"signature\" or \"signbytes\""
+                            : "this field together with Horcrux fields",
                     "either tmkms fields or the fields of a different program, but not both");
         }
         if (horcrux) {
@@ -73,13 +75,14 @@ public sealed interface StateFile {
     }
 
     /**
-     * CometBFT's {@code priv_validator_state.json}: height as a quoted number, round and step (0-3) as plain numbers
-     * (up to v0.33 the round is quoted), signature in base64 and sign bytes in hexadecimal, both absent until something
-     * was signed. Parsed strictly, so that a mistake from manual editing is found before the file becomes a mark. In
-     * Amino JSON the round is quoted, and the sign bytes are in base64.
+     * CometBFT's {@code priv_validator_state.json}. The height is a quoted number. The round and the step (0-3) are
+     * plain numbers, except that the round is quoted up to v0.33. The signature is base64 and the sign bytes are
+     * hexadecimal; both are absent until something has been signed. In Amino JSON, the round is quoted and the sign
+     * bytes are base64. The file is parsed strictly, so that an editing mistake is found before the file becomes a
+     * mark.
      *
      * @param at the last signed position
-     * @param last what was signed there, if the file contains it
+     * @param last the last signature, if the file contains it
      */
     public record PrivValidatorStateFile(HeightRoundStep at, Optional<Signed> last) implements StateFile {
         private static final FileKind KIND = FileKind.PRIV_VALIDATOR_STATE;
@@ -90,7 +93,7 @@ public sealed interface StateFile {
          * The last signature.
          *
          * @param signBytes the bytes that were signed, length prefix included
-         * @param signature of the key's type, 64 bytes for Ed25519
+         * @param signature the signature, whose length depends on the key type: 64 bytes for Ed25519
          */
         public record Signed(ByteString signBytes, ByteString signature) {}
 
@@ -119,7 +122,10 @@ public sealed interface StateFile {
             Optional<Signed> last = signed(file);
             if (height == 0 && last.isPresent()) {
                 throw file.error(
-                        FileProblem.CONTRADICTION, "height", "0 together with a signature", "the height that was signed");
+                        FileProblem.CONTRADICTION,
+                        "height",
+                        "0 together with a signature",
+                        "the height that was signed");
             }
             return last;
         }
@@ -147,7 +153,7 @@ public sealed interface StateFile {
             return Optional.of(new Signed(amino.isPresent() ? amino.get() : hex(file, signBytes), signatureBytes));
         }
 
-        /** Hexadecimal digits are base64 too, but never that of a vote or a proposal. */
+        /** Hexadecimal digits can also be valid base64, but they never decode to a vote or a proposal. */
         private static Optional<ByteString> aminoSignBytes(String text) {
             return Base64Text.decode(text.getBytes(StandardCharsets.UTF_8))
                     .map(ByteString::copyFrom)
@@ -208,12 +214,12 @@ public sealed interface StateFile {
      * A state file of Horcrux ({@code CHAIN_priv_validator_state.json} and {@code CHAIN_share_sign_state.json}, up to
      * v3.3): CometBFT's fields, but with a quoted round, as Go writes 64-bit numbers, and two fields of its own:
      * {@code nonce_public}, which is always present and was called {@code ephemeral_public} up to v3.0, and
-     * {@code vote_ext_signature} since v3.3. Steps are numbered as in CometBFT. The signature in a share file is only
-     * that of one share and verifies under no key, but its position is valid. Both files have the same fields, so only
-     * their names tell them apart.
+     * {@code vote_ext_signature} since v3.3. Steps are numbered as in CometBFT. The signature in a share file is only a
+     * signature share and does not verify under any key, but the file's position is valid. Both files have the same
+     * fields, so only their names tell them apart.
      *
      * @param at the last signed position
-     * @param last what was signed there, if the file contains it
+     * @param last the last signature, if the file contains it
      */
     public record HorcruxStateFile(HeightRoundStep at, Optional<Signed> last) implements StateFile {
         private static final FileKind KIND = FileKind.HORCRUX_STATE;
@@ -236,14 +242,14 @@ public sealed interface StateFile {
         }
 
         /**
-         * Whether the file belongs to another key, which {@link ImportedState} cannot tell from the content alone. Horcrux
-         * verifies a signature before it writes {@code CHAIN_priv_validator_state.json} (v2.1 to v3.3), so only a share
-         * file may have a signature that does not verify. A file that was renamed may be a share file if it comes together
-         * with a file that proves the key.
+         * Checks whether the file belongs to a different key, which {@link ImportedState} cannot tell from the content
+         * alone. Horcrux verifies a signature before it writes {@code CHAIN_priv_validator_state.json} (v2.1 to v3.3),
+         * so only a share file may have a signature that does not verify. A file that was renamed may be a share file
+         * if it comes together with a file that proves the key.
          *
-         * @param name of the file, without its directory
-         * @param keyProven whether another file that was given with it has a signature by the key
-         * @return why the file is refused, as the end of a sentence; empty if it may be the key's
+         * @param name the file name, without its directory
+         * @param keyProven whether another file in the same import contains a valid signature from the key
+         * @return why the file is refused, as the end of a sentence; empty if the file may belong to the key
          */
         public Optional<String> whyForeign(String name, ConsensusPublicKey key, boolean keyProven) {
             boolean whole = name.contains(WHOLE_NAME);
@@ -278,7 +284,7 @@ public sealed interface StateFile {
                     file.text(field, "base64");
                 }
             }
-            // Horcrux' own "state set" and "state import" leave both fields as empty texts.
+            // The Horcrux commands "state set" and "state import" write empty strings in both fields.
             boolean unsigned = isEmpty(file, "signature") && isEmpty(file, "signbytes");
             return new HorcruxStateFile(
                     new HeightRoundStep(height, round, step),
@@ -296,10 +302,11 @@ public sealed interface StateFile {
     }
 
     /**
-     * tmkms' state file: one line, height and round as quoted numbers, step as a number one below CometBFT's (0
-     * proposal, 1 prevote, 2 precommit), and the id of the signed block, empty for nil. Version 0.15.0 writes
-     * {@code parts} inside the id, other versions wrote {@code part_set_header}. Early versions left the id out or
-     * wrote null for nil, wrote the round without quotes and the total with quotes. The file contains no sign bytes.
+     * The state file of tmkms, which is a single line. The height and the round are quoted numbers. The step is one
+     * lower than in CometBFT (0 proposal, 1 prevote, 2 precommit). The id of the signed block is empty for nil. Version
+     * 0.15.0 writes {@code parts} inside the id, while other versions wrote {@code part_set_header}. Early versions
+     * omitted the id or wrote null for nil, did not quote the round, and quoted the total. The file contains no sign
+     * bytes.
      *
      * @param at the last signed position, or {@link HeightRoundStep#ZERO} for height 0, where the step has no meaning
      * @param block the block that was signed, or nil

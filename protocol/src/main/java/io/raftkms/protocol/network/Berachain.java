@@ -23,8 +23,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Berachain (berachain/cometbft bera-v1.x) aggregates the BLS signatures of a commit, so its votes are signed without a time.
- * Requests and replies have Go's zero time. With tag 9, {@code {1 bytes}}, its nodes may ask for the signature of an SSZ root.
+ * Berachain (berachain/cometbft bera-v1.x) aggregates the BLS signatures of a commit, so its votes are signed without a
+ * timestamp. Requests and replies carry Go's zero time. With tag 9, {@code {1 bytes}}, its nodes may ask for the
+ * signature of an SSZ root.
  */
 record Berachain() implements Network {
     private static final String ROOT = "sszRoot";
@@ -61,7 +62,10 @@ record Berachain() implements Network {
         return message instanceof SignVote sign && sign.vote().timestamp().equals(GoTime.ZERO);
     }
 
-    /** A vote with a time keeps it, and then does not {@link #fits fit}: it comes from a node of another network. */
+    /**
+     * Keeps the timestamp of a vote that has one. Such a vote comes from a node of a different network, so
+     * {@link #fits} rejects it.
+     */
     @Override
     public PrivvalRequest decode(byte[] body) throws UndecodableMessageException {
         PrivvalRequest request = RequestCodec.decode(body);
@@ -99,7 +103,10 @@ record Berachain() implements Network {
         return List.of(ROOT);
     }
 
-    /** A root is signed as it is. A nil vote or an extension can have 32 bytes too, which {@link #violation} refuses. */
+    /**
+     * A root is signed unchanged. The sign bytes of a nil vote or an extension can also be 32 bytes long;
+     * {@link #violation} rejects those.
+     */
     @Override
     public Optional<String> fault(SignRawBytes request) {
         int size = request.rawBytes().size();
@@ -112,7 +119,10 @@ record Berachain() implements Network {
                 .filter(root -> fault(root).isEmpty());
     }
 
-    /** 4 and 5 are for the block, 6 and 7 for nil; the first of each pair has the aggregate, the second no signature. */
+    /**
+     * Flags 4 and 5 are votes for the block, and 6 and 7 are votes for nil. The first flag of each pair carries the
+     * aggregate signature, and the second carries no signature.
+     */
     @Override
     public int stockFlag(int flag) {
         return switch (flag) {
@@ -150,7 +160,7 @@ record Berachain() implements Network {
         @Override
         public List<SignRawBytes> extras(String chainId, long height) {
             byte[] root = Sha256.of((chainId + " " + height).getBytes(StandardCharsets.UTF_8));
-            // The first byte is fixed, so that no height has a root that could be sign bytes.
+            // The first byte is fixed, so that the root can never be mistaken for sign bytes.
             root[0] = 0;
             return List.of(new SignRawBytes(chainId, ByteString.copyFrom(root), ROOT));
         }

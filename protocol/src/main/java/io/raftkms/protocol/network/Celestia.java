@@ -15,8 +15,9 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Celestia (celestia-core v0.40.8, since celestia-app v6) signs votes and proposals as upstream does. With tag 9 its nodes ask
- * for raw bytes (CIP-40), which are signed behind a fixed text, with their chain id and their kind.
+ * Celestia (celestia-core v0.40.8, since celestia-app v6) signs votes and proposals as upstream does. Its nodes use tag
+ * 9 to request signatures of raw bytes (CIP-40). The signed message consists of a fixed prefix, the chain id, the raw
+ * bytes and their kind.
  */
 record Celestia() implements Network {
     private static final Pattern CHAIN_IDS = Pattern.compile("celestia|(mocha|arabica)-[0-9]+");

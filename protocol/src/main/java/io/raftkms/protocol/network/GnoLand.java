@@ -16,8 +16,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * gno.land ({@code tm2/pkg/bft/privval/upstream}) signs as upstream does, but rejects a reply that does not repeat the request.
- * Every reply repeats it, so no setting is needed. Its RPC answers have another shape.
+ * gno.land ({@code tm2/pkg/bft/privval/upstream}) signs as upstream does, but rejects a reply that does not echo the
+ * request. raftkms always echoes the request, so no setting is needed. The RPC responses of gno.land have a different
+ * structure.
  */
 record GnoLand() implements Network {
     private static final int ABSENT = 1;
@@ -38,7 +39,10 @@ record GnoLand() implements Network {
         return Optional.of("g");
     }
 
-    /** A commit lists whole votes, the validators come on one page, and the consensus state has no votes. */
+    /**
+     * On gno.land, a commit lists complete votes, the validator set is not paginated, and the consensus state contains
+     * no votes.
+     */
     @Override
     public JsonNode stockAnswer(JsonNode answer) {
         JsonNode result = answer.path("result");
@@ -56,7 +60,7 @@ record GnoLand() implements Network {
         return answer;
     }
 
-    /** Each vote keeps its own block id: unlike upstream, a commit may have a vote for another block. */
+    /** Each vote keeps its own block id: unlike upstream, a commit may contain a vote for a different block. */
     private static void rewrite(ObjectNode commit) {
         hashesToHex(commit.path("block_id"));
         ArrayNode signatures = commit.putArray("signatures");

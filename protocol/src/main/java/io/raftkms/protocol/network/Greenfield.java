@@ -20,9 +20,9 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * BNB Greenfield (greenfield-cometbft v1.3.2) signs votes and proposals as upstream does. Before a proposal its nodes ask for a
- * RANDAO reveal: a signature of SHA-256 of the chain id and a slash, followed by the height in 8 bytes. The reveal has taken
- * the tags of the ping:
+ * BNB Greenfield (greenfield-cometbft v1.3.2) signs votes and proposals as upstream does. Before a proposal its nodes
+ * ask for a RANDAO reveal: a signature of SHA-256 of the chain id and a slash, followed by the height in 8 bytes. The
+ * reveal uses upstream's ping tags, and the ping uses the next two tags:
  *
  * <pre>
  * 7   {1 {1 height}, 2 chain id}             9    ping
@@ -33,7 +33,7 @@ record Greenfield() implements Network {
     private static final Pattern CHAIN_IDS = Pattern.compile("greenfield_(1017|5600)-[0-9]+");
     private static final String REVEAL = "randaoReveal";
 
-    /** A proposer has voted at the height before, unless it has just missed a few blocks. */
+    /** A proposer has voted at the previous height, unless it has just missed a few blocks. */
     private static final long MOST_HEIGHTS_AHEAD = 10;
 
     @Override
@@ -108,7 +108,7 @@ record Greenfield() implements Network {
                 : Optional.empty();
     }
 
-    /** A reveal far ahead of the chain gives away future randomness. */
+    /** A reveal far ahead of the chain would disclose future randomness. */
     @Override
     public boolean isPremature(SignRawBytes request, long markHeight) {
         return height(request) - markHeight > MOST_HEIGHTS_AHEAD;

@@ -2,7 +2,10 @@ package io.raftkms.protocol.network;
 
 import java.util.List;
 
-/** Holds {@link Network#all}. In the interface itself, the list would make it and the networks initialize each other. */
+/**
+ * Holds the list for {@link Network#all}. Declaring the list in the interface would cause a class initialization cycle
+ * between the interface and its implementations.
+ */
 final class KnownNetworks {
     static final List<Network> ALL = List.of(
             new CometBft(), new Celestia(), new Berachain(), new Polygon(), new Greenfield(), new GnoLand(), new Sei());

@@ -22,16 +22,17 @@ import java.util.function.Predicate;
  * How the nodes of a network talk to a signer. The defaults describe upstream CometBFT, and each fork overrides what
  * differs. To add a fork, write its file and add it to {@code KnownNetworks}.
  *
- * <p>A network reads its nodes' messages into requests that say everything about the bytes to sign. Whatever it signs besides
- * votes and proposals is a {@link SignRawBytes}, and must pass its {@link #violation allow-list} (promise S8).
+ * <p>A network decodes the messages of its nodes into requests that fully determine the bytes to sign. Everything that
+ * it signs other than votes and proposals is a {@link SignRawBytes}, and must pass the network's
+ * {@link #violation allow-list} (promise S8).
  */
 public interface Network {
-    /** Upstream CometBFT first. */
+    /** Returns all networks, starting with upstream CometBFT. */
     static List<Network> all() {
         return KnownNetworks.ALL;
     }
 
-    /** Upstream CometBFT, which a chain without a setting is taken for. */
+    /** Returns upstream CometBFT, the default for a chain without a {@code network} setting. */
     static Network stock() {
         return new CometBft();
     }
@@ -46,34 +47,37 @@ public interface Network {
         return first(network -> network.name().equalsIgnoreCase(name));
     }
 
-    /** The network that needs a setting and is known to use this chain id. */
+    /** Finds the network that is known to use this chain id. Only networks that need a setting are considered. */
     static Optional<Network> ofChainId(String chainId) {
         return first(network -> network.hasChainId(chainId));
     }
 
-    /** The network that needs a setting and is the only one with keys of this type. */
+    /** Finds the only network that uses this key type. Only networks that need a setting are considered. */
     static Optional<Network> ofKey(ConsensusPublicKey key) {
         return first(network -> network.isShownBy(key));
     }
 
-    /** The network that needs a setting and is the only one whose nodes send such a message. */
+    /** Finds the only network whose nodes send such a message. Only networks that need a setting are considered. */
     static Optional<Network> ofMessage(PrivvalRequest message) {
         return first(network -> network.isShownBy(message));
     }
 
-    /** The network that a vote or proposal and its key show; {@link #stock} if they show none. */
+    /** Detects the network from a vote or proposal and its key. Returns {@link #stock} if neither indicates a fork. */
     static Network of(PrivvalRequest.Sign request, ConsensusPublicKey key) {
         return ofKey(key).or(() -> ofMessage(request)).orElseGet(Network::stock);
     }
 
-    /** The network that signs raw bytes of this kind. Nodes of {@link #ofRawBytes} name kinds themselves, also unknown ones. */
+    /**
+     * Returns the network that signs this kind of raw bytes. An unknown kind is attributed to {@link #ofRawBytes},
+     * because the nodes of that network choose the name of the kind themselves.
+     */
     static Network of(SignRawBytes request) {
         return first(network -> network.kinds().contains(request.uniqueId())).orElseGet(Network::ofRawBytes);
     }
 
     /**
-     * The network that key or chain id show, if the chain is not configured for it. A chain id is only a hint, which
-     * any explicit setting overrules.
+     * Returns the network indicated by the key or the chain id, if the chain is not configured for it. A chain id is
+     * only a hint, which any explicit setting overrides.
      */
     static Optional<Network> missing(Optional<Network> setting, String chainId, Optional<ConsensusPublicKey> key) {
         return key.flatMap(Network::ofKey)
@@ -82,8 +86,8 @@ public interface Network {
     }
 
     /**
-     * Upstream's {@code block_id_flag} for a flag of any network. If it differs from the argument, the entry of the commit
-     * has no signature of its own.
+     * Converts the {@code block_id_flag} of any network to upstream's value. If the result differs from the argument,
+     * the commit entry has no signature of its own.
      */
     static int stockCommitFlag(int flag) {
         int stock = flag;
@@ -93,7 +97,10 @@ public interface Network {
         return stock;
     }
 
-    /** A node's whole JSON-RPC answer as upstream would give it. Needs no setting; may change its argument. */
+    /**
+     * Converts a node's complete JSON-RPC response to upstream's structure. Needs no setting, and may modify its
+     * argument.
+     */
     static JsonNode toStockAnswer(JsonNode answer) {
         JsonNode stock = answer;
         for (Network network : all()) {
@@ -111,12 +118,12 @@ public interface Network {
         return Optional.empty();
     }
 
-    // Names and signs.
+    // Names and detection.
 
     /** The value of the setting {@code network}, such as {@code berachain}. */
     String name();
 
-    /** The name in a sentence, such as {@code Berachain}. */
+    /** The name used in messages, such as {@code Berachain}. */
     String title();
 
     /** False if the network is served correctly as {@link #stock}. */
@@ -124,7 +131,7 @@ public interface Network {
         return false;
     }
 
-    /** The setting as a sentence names it. */
+    /** The setting as it is quoted in messages. */
     default String setting() {
         return "network = \"" + name() + "\"";
     }
@@ -144,7 +151,7 @@ public interface Network {
         return false;
     }
 
-    /** Whether only this network has such keys. */
+    /** Returns whether this is the only network that uses such keys. */
     default boolean isShownBy(ConsensusPublicKey key) {
         return false;
     }
@@ -154,12 +161,18 @@ public interface Network {
         return true;
     }
 
-    /** Whether only nodes of this network send such a message, whichever network has {@link #decode decoded} it. */
+    /**
+     * Returns whether only nodes of this network send such a message, regardless of which network
+     * {@link #decode decoded} it.
+     */
     default boolean isShownBy(PrivvalRequest message) {
         return false;
     }
 
-    /** Whether no node of this network sends such a message, although it may vote as this network does. */
+    /**
+     * Returns whether the message proves that the node does not belong to this network, even if its votes have this
+     * network's format.
+     */
     default boolean isRuledOutBy(PrivvalRequest message) {
         return false;
     }
@@ -171,7 +184,10 @@ public interface Network {
         return RequestCodec.decode(body);
     }
 
-    /** Whether the sign bytes of a request are those that this network verifies. Nothing else may be signed. */
+    /**
+     * Returns whether the request's sign bytes have the format that this network verifies. No other request may be
+     * signed.
+     */
     default boolean fits(PrivvalRequest.Sign request, ConsensusPublicKey key) {
         return request.isStock() && of(request, key).equals(stock());
     }
@@ -194,31 +210,37 @@ public interface Network {
         return Optional.empty();
     }
 
-    /** Whether a {@link #secondExtension} states something that a signer cannot check, and so goes into the audit log. */
+    /**
+     * Returns whether a {@link #secondExtension} asserts something that a signer cannot verify, and must therefore be
+     * written to the audit log.
+     */
     default boolean needsRecord(SignRawBytes secondExtension) {
         return false;
     }
 
     // Raw bytes.
 
-    /** The request that a message with tag 7 or 9 is on this network; any other message is returned as it is. */
+    /** Interprets a message with tag 7 or 9 according to this network. Returns any other message unchanged. */
     default PrivvalRequest read(PrivvalRequest message, String chainId) {
         return message;
     }
 
-    /** The kinds of raw bytes that a node may ask for by themselves. No two networks have a kind in common. */
+    /** The kinds of raw bytes that a node may request separately from a vote. No two networks have a kind in common. */
     default List<String> kinds() {
         return List.of();
     }
 
-    /** What is wrong with raw bytes of one of the {@link #kinds}, as the end of a sentence. Callers use {@link #violation}. */
+    /**
+     * Returns the problem with raw bytes of one of the {@link #kinds}, worded as the end of a sentence. Callers should
+     * use {@link #violation} instead.
+     */
     default Optional<String> fault(SignRawBytes request) {
         return Optional.of("are not allowed");
     }
 
     /**
-     * The allow-list: says why the raw bytes of a request are not signed, in a sentence that is safe to log. Empty if they
-     * may be signed, or if the request has none.
+     * Checks a request against the allow-list. Returns the reason why its raw bytes must not be signed, in a form that
+     * is safe to log. Returns empty if they may be signed, or if the request contains no raw bytes.
      */
     default Optional<String> violation(PrivvalRequest request) {
         if (!(request instanceof SignRawBytes raw)) {
@@ -235,7 +257,7 @@ public interface Network {
         return fault.map(end -> "the raw bytes of " + raw.uniqueId() + " " + end);
     }
 
-    /** What the key signs for raw bytes without a {@link #violation}. */
+    /** Returns the exact bytes to sign for a request that has no {@link #violation}. */
     default ByteString signBytes(SignRawBytes request) {
         return request.rawBytes();
     }
@@ -245,12 +267,15 @@ public interface Network {
         return Optional.empty();
     }
 
-    /** Whether raw bytes without a {@link #violation} must wait until the key's mark is higher than this height. */
+    /**
+     * Returns whether raw bytes that have no {@link #violation} must still be refused until the key's mark is above
+     * this height.
+     */
     default boolean isPremature(SignRawBytes request, long markHeight) {
         return false;
     }
 
-    /** The reply to a message that {@link #read} has made a ping. */
+    /** The reply to a message that {@link #read} interpreted as a ping. */
     default byte[] pong() {
         return ReplyCodec.pong();
     }
@@ -259,22 +284,24 @@ public interface Network {
         return ReplyCodec.rawBytes(signature);
     }
 
-    /** Refuses raw bytes. */
+    /** Encodes the reply that refuses a request for raw bytes. */
     default byte[] refusal(int code, String description) {
         return ReplyCodec.rawBytesError(code, description);
     }
 
     // RPC.
 
-    /** Upstream's {@code block_id_flag} for one of this network's own; any other flag is returned as it is. */
+    /**
+     * Converts a {@code block_id_flag} specific to this network to upstream's value. Returns any other flag unchanged.
+     */
     default int stockFlag(int flag) {
         return flag;
     }
 
     /**
-     * Rewrites an RPC answer that has this network's shape, and returns any other answer unchanged. Never throws. Beyond
-     * upstream's shape, an address may be bech32, an entry of a commit may have its own {@code block_id}, and {@code
-     * height_vote_set} is null if the node shows no votes.
+     * Converts an RPC response from this network's structure to upstream's, and returns any other response unchanged.
+     * Never throws. The result can still differ from upstream in three ways: an address may be bech32, a commit entry
+     * may have its own {@code block_id}, and {@code height_vote_set} is null if the node does not report votes.
      */
     default JsonNode stockAnswer(JsonNode answer) {
         return answer;

@@ -22,15 +22,15 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Polygon's Heimdall (0xPolygon/cometbft v0.3.8-polygon) has uncompressed secp256k1 keys that sign Keccak-256. A proposal may
- * name a blob in field 8, which is signed. Every precommit for a block has a second extension, which is signed as it is, so only
- * the forms that Heimdall makes are allowed (heimdall-v2, {@code app/vote_ext_utils.go}):
+ * Polygon's Heimdall (0xPolygon/cometbft v0.3.8-polygon) has uncompressed secp256k1 keys that sign Keccak-256. A
+ * proposal may name a blob in field 8, which is signed. Every precommit for a block has a second extension, which is
+ * signed unchanged, so only the forms that Heimdall creates are allowed (heimdall-v2, {@code app/vote_ext_utils.go}):
  *
  * <ul>
- *   <li>nothing, on a chain whose application has no use for it;
+ *   <li>an empty extension, on a chain whose application does not use it;
  *   <li>a placeholder: a fixed text, the height of the vote and its chain id;
- *   <li>a checkpoint for Ethereum: byte 1 and six words of 32 bytes. The first word is an address. Without its leading zeros,
- *       the bytes could be an Ethereum transaction of type 1.
+ *   <li>a checkpoint for Ethereum: byte 1 and six words of 32 bytes. The first word is an address. If its leading zeros
+ *       were not required, the bytes could be an Ethereum transaction of type 1.
  * </ul>
  */
 record Polygon() implements Network {

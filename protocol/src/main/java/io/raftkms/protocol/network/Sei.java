@@ -15,11 +15,14 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Sei (sei-chain v6.6.2) signs as upstream does. Its proposals have fields 8 to 12, which are neither signed nor repeated, and
- * its RPC answers have another shape.
+ * Sei (sei-chain v6.6.2) signs as upstream does. Its proposals have fields 8 to 12, which are neither signed nor
+ * echoed, and its RPC responses have a different structure.
  */
 record Sei() implements Network {
-    /** A vote in {@code /consensus_state} labels its index, and has the whole address in place of six bytes. */
+    /**
+     * A vote in {@code /consensus_state} labels its index, and contains the full address instead of the first six
+     * bytes.
+     */
     private static final Pattern VOTE = Pattern.compile("^Vote\\{index=([0-9]+:[0-9A-F]{12})[0-9A-F]*");
 
     @Override
@@ -37,7 +40,7 @@ record Sei() implements Network {
         return Optional.of("seivalcons");
     }
 
-    /** The answer to a GET request is the bare result or the bare error. */
+    /** Sei responds to a GET request with the result or the error alone, without a JSON-RPC envelope. */
     @Override
     public JsonNode stockAnswer(JsonNode answer) {
         ObjectNode envelope = JsonNodeFactory.instance.objectNode();

@@ -11,7 +11,10 @@ import io.raftkms.protocol.privval.RequestCodec;
 import io.raftkms.protocol.privval.UndecodableMessageException;
 import java.util.List;
 
-/** How a node of a {@link Network} asks, and how it reads replies. A signer never uses this. */
+/**
+ * Simulates how a node of a {@link Network} sends requests and reads replies. The signer itself never uses this
+ * interface.
+ */
 public interface SimulatedNode {
     default Dialect dialect() {
         return Dialect.V0_38;
@@ -21,7 +24,7 @@ public interface SimulatedNode {
         return KeyType.ED25519;
     }
 
-    /** What this node asks in place of upstream's vote or proposal. */
+    /** Returns the request that this node sends in place of an upstream vote or proposal. */
     default PrivvalRequest.Sign asks(PrivvalRequest.Sign stock) {
         return stock;
     }

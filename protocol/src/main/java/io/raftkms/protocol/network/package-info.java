@@ -1,2 +1,5 @@
-/** What the nodes of each network do differently from upstream CometBFT: one file for each, and no other code names one. */
+/**
+ * Describes how the nodes of each network differ from upstream CometBFT. Each network has one file, and no other code
+ * refers to a specific network.
+ */
 package io.raftkms.protocol.network;

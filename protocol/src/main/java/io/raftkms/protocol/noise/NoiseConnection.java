@@ -14,8 +14,8 @@ import java.util.Arrays;
 import org.bouncycastle.math.ec.rfc8032.Ed25519;
 
 /**
- * The signer's end of a {@code noise://} link. Every message follows its length, as two big-endian bytes. In the
- * handshake, each end sends its Ed25519 identity key, and signs its static Noise key with it.
+ * The signer's end of a {@code noise://} link. Every message is prefixed with its length as two big-endian bytes. In
+ * the handshake, each end sends its Ed25519 identity key, and signs its static Noise key with it.
  *
  * <pre>
  * phase          left by                then
@@ -25,13 +25,13 @@ import org.bouncycastle.math.ec.rfc8032.Ed25519;
  * CLOSED                                every call fails; any failure in any phase leads here
  * </pre>
  *
- * <p>The node does not confirm the handshake. If it does not admit our identity, it closes the socket.
+ * <p>The node does not confirm the handshake. If it does not accept our identity, it closes the socket.
  *
- * <p>Does no input or output itself: the caller transports the bytes, in chunks of any size, and enforces the
- * deadlines. At most one message is buffered. Confined to one thread.
+ * <p>Does no I/O itself: the caller transports the bytes, in chunks of any size, and enforces the deadlines. At most
+ * one message is buffered. Confined to one thread.
  */
 public final class NoiseConnection {
-    /** The longest handshake message accepted, in bytes; that of a real node has about 200. */
+    /** The longest handshake message accepted, in bytes. A real node sends about 200. */
     private static final int MAX_HANDSHAKE_MESSAGE = 1024;
 
     private static final int MAX_MESSAGE = 65_535;
@@ -60,7 +60,7 @@ public final class NoiseConnection {
 
     /**
      * @param identity the identity of this end; not destroyed by this connection
-     * @param pin id of the key that the node must prove
+     * @param pin the id of the key with which the node must authenticate
      * @param random source of this connection's keys
      */
     public NoiseConnection(IdentityKey identity, NodeId pin, SecureRandom random) {
@@ -155,7 +155,7 @@ public final class NoiseConnection {
         return new Inbound(toSend, plaintext.toByteArray());
     }
 
-    /** Takes input up to the end of the message that is arriving; false if the input ends before that. */
+    /** Consumes input up to the end of the current message. Returns false if the input ends first. */
     private boolean completesMessage(ByteBuffer input) throws NoiseException {
         if (message == null) {
             if (!fill(length, input)) {
@@ -177,7 +177,7 @@ public final class NoiseConnection {
         return !target.hasRemaining();
     }
 
-    /** Checks who the node is, and returns the message that says who this end is. */
+    /** Verifies the node's identity, and returns the handshake message that contains our identity. */
     private byte[] authenticate(byte[] second) throws NoiseException {
         byte[] payload = handshake.readSecond(second);
         PeerId node = verify(payload, handshake.remoteStaticKey());
@@ -204,7 +204,10 @@ public final class NoiseConnection {
                 .array();
     }
 
-    /** The identity that has signed this static key. Other fields offer extensions of libp2p; a signer needs none. */
+    /**
+     * Returns the identity that signed this static key. Other fields advertise libp2p extensions, which a signer does
+     * not need.
+     */
     static PeerId verify(byte[] payload, byte[] staticKey) throws NoiseException {
         ByteString key = ByteString.EMPTY;
         byte[] signature = NOTHING;

@@ -1,8 +1,8 @@
 package io.raftkms.protocol.noise;
 
 /**
- * The connection must end because the peer, or somebody in between, sent invalid data: close the socket. Messages
- * contain no secret and no plaintext.
+ * The peer, or a third party on the network path, sent invalid data. The caller must close the socket. Messages contain
+ * no secret and no plaintext.
  */
 public class NoiseException extends Exception {
     private static final long serialVersionUID = 1;

@@ -9,8 +9,8 @@ import java.util.Optional;
 import org.bouncycastle.util.BigIntegers;
 
 /**
- * Identifies one end of a {@code noise://} link. libp2p's peer id of an Ed25519 key is the key itself behind six fixed
- * bytes, in base58: 52 characters that begin with {@code 12D3KooW}. {@code toString()} gives this text.
+ * Identifies one end of a {@code noise://} link. libp2p's peer id of an Ed25519 key is the key itself with a fixed
+ * six-byte prefix, in base58: 52 characters that begin with {@code 12D3KooW}. {@code toString()} returns this text.
  *
  * @param publicKey the Ed25519 identity key, 32 bytes
  */
@@ -18,9 +18,9 @@ public record PeerId(ByteString publicKey) {
     private static final String DIGITS = "123456789ABCDEFGHJKLMNPQRSTUVWXYZabcdefghijkmnopqrstuvwxyz";
     private static final BigInteger BASE = BigInteger.valueOf(DIGITS.length());
     private static final int CHARACTERS = 52;
-    /** The start of a multihash of 36 bytes that are not hashed. */
+    /** The prefix of an identity multihash, which contains 36 bytes without hashing them. */
     private static final ByteString MULTIHASH = ByteString.fromHex("0024");
-    /** The start of libp2p's protobuf of a key: type 1, and 32 bytes. libp2p allows only this one encoding. */
+    /** The prefix of a key in libp2p's protobuf encoding: type 1, length 32. libp2p allows only this encoding. */
     private static final ByteString ED25519 = ByteString.fromHex("08011220");
 
     public PeerId {
@@ -34,7 +34,7 @@ public record PeerId(ByteString publicKey) {
         return new PeerId(ByteString.copyFrom(identity.publicKey()));
     }
 
-    /** Reads libp2p's protobuf of a key; empty if it is no Ed25519 key. */
+    /** Decodes a key in libp2p's protobuf encoding. Returns empty if it is not an Ed25519 key. */
     static Optional<PeerId> ofEncodedKey(ByteString encoded) {
         return encoded.startsWith(ED25519) && encoded.size() == ED25519.size() + IdentityKey.PUBLIC_KEY_BYTES
                 ? Optional.of(new PeerId(encoded.substring(ED25519.size())))
@@ -45,7 +45,7 @@ public record PeerId(ByteString publicKey) {
         return ED25519.concat(publicKey);
     }
 
-    /** Reads a peer id; empty if the text is none, or that of a key of another type. */
+    /** Parses a peer id. Returns empty if the text is not the peer id of an Ed25519 key. */
     public static Optional<PeerId> parse(String text) {
         if (text.length() != CHARACTERS || !text.chars().allMatch(digit -> DIGITS.indexOf(digit) >= 0)) {
             return Optional.empty();
@@ -60,7 +60,7 @@ public record PeerId(ByteString publicKey) {
             return Optional.empty();
         }
         PeerId id = new PeerId(ByteString.copyFrom(Arrays.copyOfRange(bytes, keyAt, bytes.length)));
-        // The text comes out the same only if the bytes before the key are the fixed ones.
+        // Encoding the key again reproduces the text only if the prefix was correct.
         return Optional.of(id).filter(read -> read.toString().equals(text));
     }
 

@@ -1,6 +1,6 @@
 package io.raftkms.protocol.noise;
 
-/** The peer has proved another identity than the pinned one. It has learned nothing about this end. */
+/** The peer authenticated with an identity other than the pinned identity. It has learned nothing about this end. */
 public final class WrongPeerException extends NoiseException {
     private static final long serialVersionUID = 1;
 

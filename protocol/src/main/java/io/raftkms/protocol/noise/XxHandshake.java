@@ -16,7 +16,7 @@ import org.bouncycastle.util.Pack;
 
 /**
  * The initiator of {@code Noise_XX_25519_ChaChaPoly_SHA256} without prologue. Names are those of the Noise Protocol
- * Framework, revision 34, section 5. The caller goes through the rows once, in this order:
+ * Framework, revision 34, section 5. The caller calls each method once, in this order:
  *
  * <pre>
  * writeFirst    -&gt; e
@@ -25,8 +25,8 @@ import org.bouncycastle.util.Pack;
  * split         the two ciphers for all later messages
  * </pre>
  *
- * <p>The static key is made anew for each handshake, as in libp2p: an end is known by the identity key that signs it.
- * Confined to one thread.
+ * <p>As in libp2p, a new static key is generated for each handshake. Each end is identified by the identity key that
+ * signs its static key. Confined to one thread.
  */
 final class XxHandshake {
     static final int KEY_BYTES = X25519.POINT_SIZE;
@@ -126,9 +126,9 @@ final class XxHandshake {
         }
     }
 
-    /** The hash of everything that was said so far, and the key that follows from all secrets so far. */
+    /** The hash of the handshake so far, and the key derived from all shared secrets so far. */
     static final class SymmetricState {
-        /** Exactly as long as a hash, so it is used as it is. */
+        /** The name is exactly as long as a hash, so it is used without hashing or padding. */
         private static final String PROTOCOL = "Noise_XX_25519_ChaChaPoly_SHA256";
 
         private final byte[] chainingKey = PROTOCOL.getBytes(StandardCharsets.US_ASCII);
@@ -176,7 +176,7 @@ final class XxHandshake {
             }
         }
 
-        /** Noise's HKDF is that of RFC 5869 with the chaining key as salt. The library's copies cannot be wiped. */
+        /** Noise uses HKDF (RFC 5869) with the chaining key as salt. The library's copies cannot be wiped. */
         private HKDFBytesGenerator derive(byte[] secret) {
             HKDFBytesGenerator keys = new HKDFBytesGenerator(new SHA256Digest());
             keys.init(new HKDFParameters(secret, chainingKey, NOTHING));

@@ -1,11 +1,12 @@
 /**
- * The encrypted channel of {@code noise://} links (CometBFT v0.40): libp2p's variant of {@code
- * Noise_XX_25519_ChaChaPoly_SHA256}, from the signer's side. State machines over bytes, without sockets or threads. Any
- * package may use this one; it takes identity keys from {@code secretconnection}.
+ * The encrypted channel of {@code noise://} links (CometBFT v0.40): libp2p's variant of
+ * {@code Noise_XX_25519_ChaChaPoly_SHA256}, from the signer's side. The classes are state machines over bytes, without
+ * sockets or threads. Any package may use this one; it takes identity keys from {@code secretconnection}.
  *
- * <p>The handshake is written here, over Bouncy Castle's primitives, and not taken from a library. Maven Central has
- * forks of noise-java, a reference implementation of 2016. It brings its own X25519, ChaCha20 and Poly1305, which would
- * be a second set of primitives in the program, and it lacks libp2p's part: framing, signed identities and peer ids.
- * What it would replace is one role of one pattern, {@code XxHandshake}, which the tests compare with public vectors.
+ * <p>The handshake is implemented here with Bouncy Castle's primitives instead of using a Noise library. Maven Central
+ * offers forks of noise-java, a reference implementation from 2016. That library includes its own X25519, ChaCha20 and
+ * Poly1305, which would add a second set of primitives to the program. It also lacks the libp2p features: framing,
+ * signed identities and peer ids. It would replace only {@code XxHandshake}, which implements one role of one pattern
+ * and is tested against public vectors.
  */
 package io.raftkms.protocol.noise;

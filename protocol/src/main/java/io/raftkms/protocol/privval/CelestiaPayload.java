@@ -7,13 +7,13 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * What Celestia nodes have signed as raw bytes. Nothing else is signed: new kinds come only with a new release of
- * Celestia, and only after somebody has read what a signature over them can do.
+ * The kinds of raw bytes that Celestia nodes request. No other kind is signed. New kinds appear only with a new
+ * Celestia release, and are added here only after a review of what a signature over them authorizes.
  */
 public enum CelestiaPayload {
     /**
-     * The proposer's announcement of its block: one protobuf message behind its length. Its fields are not checked,
-     * so that a new one does not cost the validator its proposals.
+     * The proposer's announcement of its block: one length-prefixed protobuf message. The fields are not checked, so
+     * that a new field does not cause the validator to miss proposals.
      */
     COMPACT_BLOCK("compactBlock") {
         @Override
@@ -23,7 +23,7 @@ public enum CelestiaPayload {
         }
     },
 
-    /** A promise to keep a blob of Fibre: seven fields of fixed length. */
+    /** A promise to store a Fibre blob: seven fields of fixed length. */
     PAYMENT_PROMISE("fibre/pp:v0") {
         @Override
         public Optional<String> fault(ByteString bytes) {
@@ -65,7 +65,9 @@ public enum CelestiaPayload {
         return uniqueId;
     }
 
-    /** What is wrong with the bytes, as the end of a sentence; empty if they have the form of this kind. */
+    /**
+     * Returns the problem with the bytes, worded as the end of a sentence, or empty if they are valid for this kind.
+     */
     public abstract Optional<String> fault(ByteString bytes);
 
     /** @throws java.util.NoSuchElementException if no kind has this id */

@@ -5,9 +5,9 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * Splits a byte stream into message bodies. Each message is a varint length, then that many bytes, and may arrive
- * in pieces of any size. Buffers at most one body, and never uses more than twice the memory of what has arrived of
- * it. Not thread-safe.
+ * Splits a byte stream into message bodies. Each message is a varint length, then that many bytes, and may arrive in
+ * pieces of any size. Buffers at most one body, and never uses more than twice as much memory as the bytes received so
+ * far, apart from a small initial buffer. Not thread-safe.
  */
 public final class DelimitedReader {
     private static final int FIRST_BUFFER_BYTES = 512;

@@ -9,9 +9,9 @@ import io.raftkms.protocol.privval.UndecodableMessageException.Reason;
 import java.io.IOException;
 
 /**
- * Reads and writes single protobuf fields by their numbers. Forks give one number different meanings, so what a fork adds
- * cannot be part of the common schema. As strict as {@link Envelope}: a field that is read must have the right wire type,
- * and occur at most once.
+ * Reads and writes single protobuf fields by their numbers. Different forks use the same field number for different
+ * purposes, so their additions cannot be part of the common schema. This class is as strict as {@link Envelope}: a
+ * field that is read must have the right wire type, and occur at most once.
  */
 public final class Fields {
     private Fields() {}
@@ -19,7 +19,7 @@ public final class Fields {
     /**
      * Reads bytes, text or a message; empty if absent.
      *
-     * @param path the number of the field, after those of the messages around it
+     * @param path the field numbers, from the outermost message to the field itself
      */
     public static ByteString bytes(ByteString message, int... path) throws UndecodableMessageException {
         ByteString found = message;
@@ -75,7 +75,7 @@ public final class Fields {
                 .concat(message.substring(inner.end()));
     }
 
-    /** @param value all that follows the tag; empty if the field is absent */
+    /** @param value the bytes of the field after the tag; empty if the field is absent */
     private record Found(int start, int end, ByteString value) {}
 
     private static Found find(ByteString message, int number, int wireType) throws UndecodableMessageException {

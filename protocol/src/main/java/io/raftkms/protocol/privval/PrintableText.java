@@ -14,7 +14,7 @@ public final class PrintableText {
         return quote(text, MAX_QUOTED_CHARS);
     }
 
-    /** Like {@link #quote(String)}, with another limit, for whole sentences. */
+    /** Like {@link #quote(String)}, but with a custom limit, for whole sentences. */
     public static String quote(String text, int maxChars) {
         StringBuilder quoted = new StringBuilder("\"");
         truncate(text, maxChars).chars().forEach(c -> {

@@ -48,7 +48,7 @@ public sealed interface PrivvalReply {
             this(signature, timestamp, extensionSignature, Optional.empty());
         }
 
-        /** What a node of the dialect reads: v0.34 does not know extension signatures. */
+        /** Returns the reply as a node of this dialect reads it. v0.34 does not support extension signatures. */
         public SignedVote readBy(Dialect dialect) {
             return dialect.readsExtensionSignatures() ? this : new SignedVote(signature, timestamp, Optional.empty());
         }

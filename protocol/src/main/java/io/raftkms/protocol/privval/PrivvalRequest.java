@@ -14,7 +14,7 @@ public sealed interface PrivvalRequest {
 
     /** A request to sign a vote or proposal. */
     sealed interface Sign extends OfChain {
-        /** False if the request has something that only a fork signs. */
+        /** False if the request has a form that only a fork signs. */
         default boolean isStock() {
             return this instanceof SignVote sign
                     ? sign.vote().dated() && sign.vote().secondExtension().isEmpty()

@@ -12,9 +12,9 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Encodes replies that every dialect can read: a public key in both the old and the v1 form, votes and proposals with
- * the fields of the request that some nodes compare. Extensions are never repeated: a large one would exceed the 10,240 bytes
- * that nodes before v0.40 accept. Bodies have no length prefix.
+ * Encodes replies that every dialect can read. A public key is sent in both the old form and the v1 form. Votes and
+ * proposals echo the request fields that some nodes compare. Extensions are never echoed, because a large extension
+ * would exceed the 10,240 bytes that nodes before v0.40 accept. Bodies have no length prefix.
  */
 public final class ReplyCodec {
     /** Keeps an error reply far below the size that nodes accept, however long its text is. */
@@ -56,7 +56,7 @@ public final class ReplyCodec {
     }
 
     /**
-     * The least that upstream's nodes need, as simulated signers send it.
+     * Encodes the minimal vote reply that upstream nodes accept. Used by simulated signers.
      *
      * @param timestamp the time in the signed bytes, not the one in the request
      * @param extensionSignature present only for a precommit for a block, and only if its extension was signed
@@ -71,7 +71,7 @@ public final class ReplyCodec {
         return envelope.build().toByteArray();
     }
 
-    /** Signs a vote, and repeats its type, position, block and voter. */
+    /** Encodes the reply for a signed vote, echoing the vote's type, position, block and voter. */
     public static byte[] vote(Vote asked, Voter voter, PrivvalReply.SignedVote signed) {
         PrivvalWire.Vote.Builder vote = echo(asked, voter)
                 .setTimestamp(GoTime.toWire(signed.timestamp()))
@@ -93,7 +93,7 @@ public final class ReplyCodec {
                 .setValidatorIndex(voter.index());
     }
 
-    /** Whether a reply repeats the vote or proposal of a request, apart from time and extensions. */
+    /** Returns whether a reply echoes the requested vote or proposal, ignoring the timestamp and extensions. */
     public static boolean repeats(byte[] body, PrivvalRequest asked, Voter voter) throws UndecodableMessageException {
         PrivvalWire.Message envelope = Envelope.read(body);
         if (asked instanceof PrivvalRequest.SignVote sign) {
@@ -119,7 +119,9 @@ public final class ReplyCodec {
         return envelope.build().toByteArray();
     }
 
-    /** Signs a proposal, and repeats its type, position, proof-of-lock round and block. */
+    /**
+     * Encodes the reply for a signed proposal, echoing the proposal's type, position, proof-of-lock round and block.
+     */
     public static byte[] proposal(Proposal asked, ByteString signature, Instant timestamp) {
         PrivvalWire.Message.Builder envelope = PrivvalWire.Message.newBuilder();
         envelope.getSignedProposalResponseBuilder()
@@ -129,7 +131,7 @@ public final class ReplyCodec {
         return envelope.build().toByteArray();
     }
 
-    /** The least that upstream's nodes need, as simulated signers send it. */
+    /** Encodes the minimal proposal reply that upstream nodes accept. Used by simulated signers. */
     public static byte[] proposal(ByteString signature, Instant timestamp) {
         PrivvalWire.Message.Builder envelope = PrivvalWire.Message.newBuilder();
         envelope.getSignedProposalResponseBuilder()
@@ -159,7 +161,7 @@ public final class ReplyCodec {
         return envelope.build().toByteArray();
     }
 
-    /** A RemoteSignerError, for a reply that only a fork has. */
+    /** Encodes a RemoteSignerError for use in a fork-specific reply. */
     public static ByteString errorMessage(int code, String description) {
         return error(code, description).toByteString();
     }

@@ -46,9 +46,9 @@ public final class RequestCodec {
     }
 
     /**
-     * Reads raw bytes in Celestia's layout, in which members and relays pass on the raw bytes of every network. Empty if
-     * the message does not have it. A request of CometBFT v1 may have it by accident, but then lacks bytes and unique id,
-     * which every allow-list demands.
+     * Decodes raw bytes in Celestia's layout, or returns empty if the message has a different layout. Members and
+     * relays use this layout to forward the raw bytes of every network. A CometBFT v1 request may match it by accident,
+     * but then it lacks the bytes and the unique id, which every allow-list requires.
      */
     public static Optional<SignRawBytes> celestia(RawBytes request) {
         try {
@@ -61,10 +61,10 @@ public final class RequestCodec {
     }
 
     /**
-     * Writes a request as a Go node does: block id and timestamp are always present. The only difference is that a
-     * vote names no validator.
+     * Writes a request as a Go node does: block id and timestamp are always present. The only difference is that a vote
+     * names no validator.
      *
-     * @throws IllegalArgumentException if a timestamp is outside of the years 1 to 9999
+     * @throws IllegalArgumentException if a timestamp is outside the years 1 to 9999
      */
     public static byte[] encode(PrivvalRequest request) {
         return encode(request, ByteString.EMPTY);
@@ -75,7 +75,7 @@ public final class RequestCodec {
      *
      * @param validatorAddress the validator that a vote names; every real node sends 20 bytes, although only other
      *     signers read them
-     * @throws IllegalArgumentException if a timestamp is outside of the years 1 to 9999
+     * @throws IllegalArgumentException if a timestamp is outside the years 1 to 9999
      */
     public static byte[] encode(PrivvalRequest request, ByteString validatorAddress) {
         PrivvalWire.Message.Builder envelope = PrivvalWire.Message.newBuilder();
@@ -107,7 +107,7 @@ public final class RequestCodec {
         return envelope.build().toByteArray();
     }
 
-    /** Reads a message that has the shape of a block id; no bytes are {@link BlockId#NIL}. */
+    /** Decodes a block id. An empty message decodes to {@link BlockId#NIL}. */
     public static BlockId blockId(ByteString message) throws UndecodableMessageException {
         ByteString parts = Fields.bytes(message, 2);
         return new BlockId(

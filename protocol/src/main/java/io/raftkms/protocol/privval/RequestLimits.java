@@ -17,8 +17,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * The limits for every request, independent of chain and key (CometBFT {@code spec/consensus/signing.md} and {@code
- * ValidateBasic} of votes and proposals). For every request within these limits sign bytes exist.
+ * The limits for every request, independent of chain and key (CometBFT {@code spec/consensus/signing.md} and
+ * {@code ValidateBasic} of votes and proposals). Every request within these limits can be encoded as sign bytes.
  */
 public final class RequestLimits {
     private static final int MAX_EXTENSION_BYTES = 1_048_576;
@@ -46,8 +46,9 @@ public final class RequestLimits {
     private RequestLimits() {}
 
     /**
-     * Describes the first limit that a request violates, in a sentence that names field and value and is safe to log
-     * and to send back. Empty if the request is within all limits. Raw bytes are left to the allow-list of their network.
+     * Describes the first limit that a request violates, in a sentence that names the field and its value and is safe
+     * to log and to send back. Empty if the request is within all limits. Raw bytes are left to the allow-list of their
+     * network.
      */
     public static Optional<String> violation(PrivvalRequest request) {
         if (request instanceof SignVote sign) {

@@ -38,7 +38,7 @@ public final class UndecodableMessageException extends Exception {
         this.reason = reason;
     }
 
-    /** For a message that a fork's nodes reject although upstream's take it. */
+    /** Creates the exception for a message that upstream nodes accept but a fork's nodes reject. */
     public static UndecodableMessageException malformed(String message) {
         return new UndecodableMessageException(Reason.MALFORMED, message);
     }

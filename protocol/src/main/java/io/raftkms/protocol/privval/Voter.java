@@ -4,10 +4,10 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 
 /**
- * The validator that a vote names. It is not signed and decides nothing, so it is not part of a {@link PrivvalRequest}. It is
- * only repeated in the reply.
+ * The validator that a vote names. It is not signed and affects no decision, so it is not part of a
+ * {@link PrivvalRequest}. It is only echoed in the reply.
  *
- * @param index the validator's place in the validator set
+ * @param index the validator's index in the validator set
  */
 public record Voter(ByteString address, int index) {
     public static final Voter NONE = new Voter(ByteString.EMPTY, 0);

@@ -32,8 +32,8 @@ final class Frames {
         }
 
         /**
-         * Encrypts the bytes into as few frames as possible; no bytes give no frames. The padding is zero. CometBFT
-         * instead leaves earlier plaintext there, which discloses to the peer more than necessary.
+         * Encrypts the bytes into as few frames as possible. Empty input produces no frames. The padding is zero.
+         * CometBFT instead leaves earlier plaintext there, which discloses more than necessary to the peer.
          */
         byte[] seal(byte[] plaintext) throws SecretConnectionException {
             int frames = -Math.floorDiv(-plaintext.length, FrameCipher.CHUNK_BYTES);
@@ -127,7 +127,7 @@ final class Frames {
      * JDK compares tags in constant time.
      */
     static final class FrameCipher {
-        /** The most content bytes that one frame can hold. */
+        /** The maximum number of content bytes that one frame can hold. */
         static final int CHUNK_BYTES = 1024;
         /** The little-endian length before the content. */
         static final int LENGTH_BYTES = 4;

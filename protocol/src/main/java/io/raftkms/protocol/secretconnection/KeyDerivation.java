@@ -78,7 +78,7 @@ final class KeyDerivation {
      * @param sendKey the 32-byte key for frames that this end sends
      * @param receiveKey the 32-byte key for frames that this end receives
      */
-    @SuppressWarnings("ArrayRecordComponent") // the arrays themselves, so that wipe() clears what callers have
+    @SuppressWarnings("ArrayRecordComponent") // exposes the arrays, so that wipe() clears them for callers too
     record SessionKeys(byte[] challenge, byte[] sendKey, byte[] receiveKey) {
         void wipe() {
             Arrays.fill(sendKey, (byte) 0);

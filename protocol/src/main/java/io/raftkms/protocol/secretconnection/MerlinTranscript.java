@@ -8,8 +8,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * A Merlin v1.0 transcript: a running hash of labelled messages from which challenges are drawn. Confined to one
- * thread; {@link #wipe()} it after the last challenge.
+ * A Merlin v1.0 transcript: a running hash of labeled messages from which challenges are drawn. Confined to one thread;
+ * {@link #wipe()} it after the last challenge.
  *
  * @see <a href="https://merlin.cool/">Merlin transcripts</a>
  */

@@ -13,27 +13,28 @@ import java.util.Arrays;
  * One end of a Secret Connection, as CometBFT uses it on {@code tcp://} addresses. Both ends run the same steps:
  *
  * <table>
- * <caption>Steps of one end</caption>
- * <tr><th>phase</th><th>left by</th><th>then</th></tr>
- * <tr><td>NEW</td><td>{@link #open()}</td><td>our ephemeral key is sent unencrypted</td></tr>
- * <tr><td>AWAITING_EPHEMERAL_KEY</td><td>the peer's ephemeral key</td><td>keys are derived; our identity and signature are sent as the
- * first frame</td></tr>
- * <tr><td>AWAITING_AUTH</td><td>the peer's identity and signature</td><td>{@link #peerId()} is known</td></tr>
- * <tr><td>ESTABLISHED</td><td></td><td>{@link #seal} and plaintext</td></tr>
- * <tr><td>CLOSED</td><td></td><td>every call fails; any failure in any phase leads here</td></tr>
+ *   <caption>Steps of one end</caption>
+ *   <tr><th>phase</th><th>left by</th><th>then</th></tr>
+ *   <tr><td>NEW</td><td>{@link #open()}</td><td>our ephemeral key is sent unencrypted</td></tr>
+ *   <tr><td>AWAITING_EPHEMERAL_KEY</td><td>the peer's ephemeral key</td><td>keys are derived; our identity and
+ *       signature are sent as the first frame</td></tr>
+ *   <tr><td>AWAITING_AUTH</td><td>the peer's identity and signature</td><td>{@link #peerId()} is known</td></tr>
+ *   <tr><td>ESTABLISHED</td><td></td><td>{@link #seal} and plaintext</td></tr>
+ *   <tr><td>CLOSED</td><td></td><td>every call fails; any failure in any phase leads here</td></tr>
  * </table>
  *
- * <p>Does no input or output itself: the caller transports the bytes, in chunks of any size, and enforces the
- * deadlines. At most one handshake message and one frame are buffered. The handshake only proves that the peer holds
- * the key of {@link #peerId()}; the caller must check that this is the expected peer. An unmodified CometBFT node
- * creates a new identity at every start.
+ * <p>Does no I/O itself: the caller transports the bytes, in chunks of any size, and enforces the deadlines. At most
+ * one handshake message and one frame are buffered. The handshake only proves that the peer holds the key of
+ * {@link #peerId()}; the caller must check that this is the expected peer. An unmodified CometBFT node creates a new
+ * identity at every start.
  *
  * <p>Confined to one thread. Ephemeral key, X25519 secret and key material are wiped as soon as they are no longer
  * needed.
  */
 public final class SecretConnection {
     /**
-     * The longest handshake message accepted, in bytes; real ones have 34 and 102. CometBFT itself accepts up to 1 MiB.
+     * The longest handshake message accepted, in bytes. The two real messages have 34 and 102 bytes. CometBFT itself
+     * accepts up to 1 MiB.
      */
     static final int HANDSHAKE_MESSAGE_LIMIT = 1024;
 
@@ -119,8 +120,8 @@ public final class SecretConnection {
     }
 
     /**
-     * Encrypts the plaintext into frames of 1044 bytes, which must be sent in the order of the calls. No bytes give no
-     * frames.
+     * Encrypts the plaintext into frames of 1044 bytes, which must be sent in the order of the calls. Empty input
+     * produces no frames.
      *
      * @throws IllegalStateException unless {@link #established()}, or when all frame numbers are used
      */
@@ -231,6 +232,6 @@ public final class SecretConnection {
      * @param plaintext the next bytes of the stream that the peer wrote; message boundaries are not preserved
      */
     @SuppressWarnings(
-            "ArrayRecordComponent") // handed over and never compared, so a copy of each frame would be useless
+            "ArrayRecordComponent") // never compared or shared, so frames need not be copied
     public record Inbound(byte[] toSend, byte[] plaintext) {}
 }

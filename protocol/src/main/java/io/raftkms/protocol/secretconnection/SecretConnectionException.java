@@ -1,15 +1,15 @@
 package io.raftkms.protocol.secretconnection;
 
 /**
- * The connection must end because the peer, or somebody in between, sent invalid data. The connection cannot
- * recover: close the socket. Messages contain no secret and no plaintext.
+ * The connection must end because the peer, or a third party on the network path, sent invalid data. The connection
+ * cannot recover: close the socket. Messages contain no secret and no plaintext.
  */
 public final class SecretConnectionException extends Exception {
     private static final long serialVersionUID = 1;
 
     /** What was wrong. */
     public enum Reason {
-        /** A handshake message declares a length that no real one has. */
+        /** A handshake message declares a length above the limit. */
         MESSAGE_TOO_LONG,
         /** A handshake message, or its length, is not protobuf. */
         MALFORMED_MESSAGE,

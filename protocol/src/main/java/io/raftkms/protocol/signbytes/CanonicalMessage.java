@@ -38,7 +38,7 @@ public sealed interface CanonicalMessage {
      */
     Optional<HeightRoundStep> at();
 
-    /** False for the forms that only forks sign: a vote without a time, a proposal with a blob. */
+    /** False for the forms that only forks sign: a vote without a timestamp, and a proposal with a blob. */
     default boolean isStock() {
         return true;
     }
@@ -55,9 +55,9 @@ public sealed interface CanonicalMessage {
         if (body.isEmpty()) {
             return Optional.empty();
         }
-        // The most likely kind comes first, because trying the wrong one takes longer than everything else. A proposal
-        // begins with field 1, the type, and its value 32. No bytes can be read as two kinds of message: a vote has
-        // a timestamp in field 5 or else the type 1 or 2, a proposal has the type 32 and always field 6, an extension
+        // Try the most likely kind first, because a failed attempt takes longer than everything else. A proposal begins
+        // with field 1 (the type) set to 32. The same bytes can never be read as two kinds of message. A vote has a
+        // timestamp in field 5, or else has type 1 or 2. A proposal has type 32 and always has field 6. An extension
         // has no type and at most four fields.
         boolean proposal = body.get().size() > 1
                 && body.get().byteAt(0) == 0x08
@@ -66,7 +66,7 @@ public sealed interface CanonicalMessage {
                 ? List.of(CanonicalMessage::proposal, CanonicalMessage::vote, CanonicalMessage::extension)
                 : List.of(CanonicalMessage::vote, CanonicalMessage::proposal, CanonicalMessage::extension);
         for (Function<ByteString, Optional<CanonicalMessage>> kind : kinds) {
-            // The protobuf decoder is tolerant, so the parsed message must give the same bytes again.
+            // The protobuf decoder is tolerant, so the parsed message must encode to the same bytes.
             Optional<CanonicalMessage> message = kind.apply(body.get());
             if (message.isPresent() && message.get().signBytes().equals(signBytes)) {
                 return message;
@@ -81,7 +81,7 @@ public sealed interface CanonicalMessage {
      * @param messageType {@code SignedMsgType}: 1 prevote, 2 precommit
      * @param blockId the block, or {@link BlockId#NIL}
      * @param timestamp from year 1 to year 9999, in nanoseconds; {@link GoTime#ZERO} if the vote is not dated
-     * @param dated whether the timestamp is signed. Only a prevote or a precommit can do without it
+     * @param dated whether the timestamp is signed. Only a prevote or a precommit can omit it
      */
     public record CanonicalVote(
             int messageType, long height, long round, BlockId blockId, Instant timestamp, String chainId, boolean dated)
@@ -93,7 +93,7 @@ public sealed interface CanonicalMessage {
             timestamp = dated ? timestamp : GoTime.ZERO;
         }
 
-        /** A dated vote. */
+        /** Creates a vote whose timestamp is signed. */
         public CanonicalVote(
                 int messageType, long height, long round, BlockId blockId, Instant timestamp, String chainId) {
             this(messageType, height, round, blockId, timestamp, chainId, true);
@@ -110,7 +110,7 @@ public sealed interface CanonicalMessage {
                     vote.dated());
         }
 
-        /** The same vote, signed without a time. */
+        /** Returns the same vote without a signed timestamp. */
         public CanonicalVote undated() {
             return new CanonicalVote(messageType, height, round, blockId, timestamp, chainId, false);
         }
@@ -125,7 +125,7 @@ public sealed interface CanonicalMessage {
             return withTimestamp(other.timestamp).equals(other);
         }
 
-        /** A vote that is not dated stays as it is. */
+        /** Replaces the timestamp. Has no effect on a vote whose timestamp is not signed. */
         public CanonicalVote withTimestamp(Instant other) {
             return new CanonicalVote(messageType, height, round, blockId, other, chainId, dated);
         }

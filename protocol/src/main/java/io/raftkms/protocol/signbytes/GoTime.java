@@ -10,7 +10,7 @@ import java.util.Optional;
  * that is present but empty as the Unix epoch.
  */
 public final class GoTime {
-    /** Go's zero time, 0001-01-01T00:00:00Z: what an absent timestamp means. */
+    /** Go's zero time, 0001-01-01T00:00:00Z, which is the value of an absent timestamp. */
     public static final Instant ZERO = Instant.parse("0001-01-01T00:00:00Z");
 
     private static final Instant END = Instant.parse("+10000-01-01T00:00:00Z");

@@ -6,12 +6,19 @@ import java.util.Set;
 /**
  * Prevents the consensus key from signing raw bytes that could be read as a vote, a proposal or an extension.
  *
- * <p>{@link #mayBeSignBytes} is the check for all raw bytes. {@link #looksCanonical} is for those that begin with a fixed text,
- * where a stricter check refuses nothing by chance. It deliberately uses no schema. Decoders skip unknown fields, and some also skip known fields with the
- * wrong wire type, so any well-formed protobuf message could be read as an (odd) canonical message. Raw bytes therefore
- * look canonical if one of these is well-formed protobuf: the bytes that the length prefix covers, whatever follows
- * them; all bytes after the prefix, whatever length it states; all the bytes. About one in seventy random strings of 32
- * bytes looks canonical.
+ * <p>{@link #mayBeSignBytes} is the check for all raw bytes. {@link #looksCanonical} is a stricter check for raw bytes
+ * with a fixed prefix, where it cannot reject valid bytes by chance. It deliberately uses no schema. Decoders skip
+ * unknown fields, and some also skip known fields with the wrong wire type, so any well-formed protobuf message could
+ * be read as an (odd) canonical message. Raw bytes therefore look canonical if any of the following is well-formed
+ * protobuf:
+ *
+ * <ul>
+ *   <li>the bytes that the length prefix covers, regardless of what follows them;
+ *   <li>all bytes after the length prefix, regardless of the length that it states;
+ *   <li>all the bytes.
+ * </ul>
+ *
+ * <p>About one in seventy random strings of 32 bytes looks canonical.
  */
 public final class RawBytesGuard {
     private static final int MAX_VARINT_BYTES = 10;
@@ -30,9 +37,10 @@ public final class RawBytesGuard {
     }
 
     /**
-     * True if the bytes are, or in a fork with more fields could be, the sign bytes of a vote, a proposal or an extension. A
-     * node verifies a signature against bytes that it has encoded itself. Those have their exact length in front, and begin
-     * with the type, the extension or the height. Fewer than one in 100,000 random strings of 32 bytes are like that.
+     * True if the bytes are, or in a fork with more fields could be, the sign bytes of a vote, a proposal or an
+     * extension. A node verifies a signature against bytes that it has encoded itself. Such bytes are prefixed with
+     * their exact length, and begin with the type, the extension or the height. Fewer than one in 100,000 random
+     * strings of 32 bytes match.
      */
     public static boolean mayBeSignBytes(ByteString bytes) {
         RawBytesGuard prefixed = new RawBytesGuard(bytes);

@@ -25,12 +25,12 @@ public final class SignBytes {
 
     private SignBytes() {}
 
-    /** @throws IllegalArgumentException if the timestamp is outside of the years 1 to 9999 */
+    /** @throws IllegalArgumentException if the timestamp is outside the years 1 to 9999 */
     public static ByteString vote(String chainId, Vote vote) {
         return CanonicalVote.of(chainId, vote).signBytes();
     }
 
-    /** @throws IllegalArgumentException if the timestamp is outside of the years 1 to 9999 */
+    /** @throws IllegalArgumentException if the timestamp is outside the years 1 to 9999 */
     public static ByteString proposal(String chainId, Proposal proposal) {
         return CanonicalProposal.of(chainId, proposal).signBytes();
     }
@@ -57,7 +57,7 @@ public final class SignBytes {
                 .build()));
     }
 
-    /** The message behind the prefix of Celestia's raw bytes; empty if the bytes do not begin that way. */
+    /** Returns the message after the prefix of Celestia's raw bytes, or empty if the bytes do not have that form. */
     public static Optional<ByteString> fieldsOfCelestiaRawBytes(ByteString bytes) {
         if (!bytes.startsWith(CELESTIA_DOMAIN)) {
             return Optional.empty();
@@ -98,8 +98,8 @@ public final class SignBytes {
      * @param blockId the block voted for, or {@link BlockId#NIL}
      * @param timestamp the node's time, with nanosecond precision
      * @param extension application data of a precommit, empty if none
-     * @param dated false on a network that signs votes without their time
-     * @param secondExtension bytes of a precommit that are signed as they are; present only on a network that has them
+     * @param dated false on a network that signs votes without a timestamp
+     * @param secondExtension bytes of a precommit that are signed unchanged; present only on a network that has them
      */
     public record Vote(
             int messageType,
@@ -115,7 +115,7 @@ public final class SignBytes {
             this(messageType, height, round, blockId, timestamp, extension, true, Optional.empty());
         }
 
-        /** Only such a vote has extensions. */
+        /** Only a precommit for a block can have extensions. */
         public boolean isPrecommitForBlock() {
             return messageType == Step.PRECOMMIT.messageType() && !blockId.isNil();
         }

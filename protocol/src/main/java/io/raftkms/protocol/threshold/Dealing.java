@@ -10,19 +10,19 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * One dealer's contribution to a resharing. The dealer splits its own share on a new polynomial, and each receiver
- * interpolates its parts from as many dealers as the old threshold. The result is a share of the same key with the new
- * threshold. The key is never put together.
+ * One dealer's contribution to a resharing. The dealer splits its own key share using a new polynomial, and sends one
+ * part to each receiver. Each receiver interpolates the parts from T dealers, where T is the old threshold. The result
+ * is a share of the same key with the new threshold. The key is never reconstructed.
  *
- * <p>Feldman commitments let a receiver check each part by itself. They cover only the scalar that signs: a commitment to
- * half of a seed, which has 128 bits, would give that half away in 2^64 steps.
+ * <p>Feldman commitments let a receiver verify each part independently. They cover only the signing scalar. Each half
+ * of the seed has only 128 bits, so a commitment to it would reveal that half in 2^64 steps.
  *
- * <p>All methods throw {@link IllegalArgumentException} for input that is not valid, without quoting it.
+ * <p>All methods throw {@link IllegalArgumentException} for invalid input, without quoting the input.
  *
- * @param commitments the base point times each coefficient; the first is the dealer's public share
- * @param proof a signature of context and commitments by the dealer's share. Anybody can forge commitments that match a
- *     single part, so the commitments alone do not show who has dealt
- * @param parts by the receiver's index, each encrypted to its {@link ReceivingKey}
+ * @param commitments the base point multiplied by each coefficient; the first commitment is the dealer's public share
+ * @param proof a signature over the context and the commitments, created with the dealer's key share. Anyone can forge
+ *     commitments that match a single part, so the commitments alone do not authenticate the dealer
+ * @param parts the parts by receiver index, each encrypted to the receiver's {@link ReceivingKey}
  */
 public record Dealing(List<ByteString> commitments, ByteString proof, Map<Integer, ByteString> parts) {
 
@@ -34,9 +34,9 @@ public record Dealing(List<ByteString> commitments, ByteString proof, Map<Intege
     /**
      * Deals a share.
      *
-     * @param threshold of the new shares
-     * @param receivers the point of each receiver's {@link ReceivingKey}, by its index
-     * @param context names the resharing; a part cannot be decrypted with another context
+     * @param threshold the threshold of the new shares
+     * @param receivers the point of each receiver's {@link ReceivingKey}, by receiver index
+     * @param context identifies the resharing; a part cannot be decrypted with a different context
      */
     public static Dealing of(
             KeyShare own, int threshold, Map<Integer, ByteString> receivers, ByteString context, SecureRandom random) {
@@ -56,7 +56,10 @@ public record Dealing(List<ByteString> commitments, ByteString proof, Map<Intege
         return new Dealing(commitments, PossessionProof.of(own, statement(context, commitments)), parts);
     }
 
-    /** No member's id begins like this, so the proof that a member publishes is never that of a dealing. */
+    /**
+     * No member id begins with this prefix, so the possession proof that a member publishes can never serve as the
+     * proof of a dealing.
+     */
     static String statement(ByteString context, List<ByteString> commitments) {
         byte[] hash = Frost.sha512(
                 Frost.sha512(context.toByteArray()),

@@ -7,15 +7,16 @@ import java.util.Arrays;
 import org.bouncycastle.crypto.digests.SHA512Digest;
 
 /**
- * One signature by FROST(Ed25519, SHA-512), RFC 9591:
+ * Signing with FROST(Ed25519, SHA-512), as specified in RFC 9591:
  *
  * <ol>
- *   <li>Each signer draws {@code Nonces} and publishes their {@code Commitment}. This needs no message yet.
- *   <li>From the commitments and the message, each makes the same {@code Session} and computes its signature share.
+ *   <li>Each signer generates {@code Nonces} and publishes their {@code Commitment}. The message is not needed yet.
+ *   <li>From the commitments and the message, each signer derives the same {@code Session} and computes its signature
+ *       share.
  *   <li>The sum of the signature shares is the signature.
  * </ol>
  *
- * <p>Input that is not valid leads to an {@link IllegalArgumentException}.
+ * <p>Invalid input causes an {@link IllegalArgumentException}.
  */
 public final class Frost {
     private static final String CONTEXT = "FROST-ED25519-SHA512-v1";

@@ -3,7 +3,10 @@ package io.raftkms.protocol.threshold;
 import com.google.protobuf.ByteString;
 import io.raftkms.protocol.threshold.Point.Comb;
 
-/** The public half of a signer's nonces. Making or reading one takes longer than the {@code Session} that uses it. */
+/**
+ * The public commitment to a signer's nonces. Creating or decoding a commitment takes longer than the {@code Session}
+ * that uses it.
+ */
 public final class FrostCommitment {
     final int index;
     final Point hiding;
@@ -33,7 +36,7 @@ public final class FrostCommitment {
         return index;
     }
 
-    /** Both points. */
+    /** Returns the encoded hiding point, followed by the encoded binding point. */
     public ByteString bytes() {
         return bytes;
     }

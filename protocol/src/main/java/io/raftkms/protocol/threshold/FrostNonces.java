@@ -8,14 +8,17 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.bouncycastle.util.Pack;
 
 /**
- * A signer's secret pair of nonces. They exist only in memory, and {@code Session.sign} spends them: three signature
- * shares with one pair give the key share away.
+ * A signer's secret pair of nonces. They exist only in memory, and {@code Session.sign} consumes them. They must never
+ * be reused, because three signature shares created with the same pair reveal the key share.
  */
 public final class FrostNonces {
     private final AtomicReference<Scalar[]> pair;
     final FrostCommitment commitment;
 
-    /** The share is hashed in, so that a weak generator alone does not reveal the nonces (section 4.1). */
+    /**
+     * The key share is included in the hash, so that a weak random number generator alone does not reveal the nonces
+     * (RFC 9591, section 4.1).
+     */
     FrostNonces(KeyShare share, byte[] forHiding, byte[] forBinding) {
         Scalar hiding = Frost.hashToScalar("nonce", forHiding, share.secret().toByteArray());
         Scalar binding = Frost.hashToScalar("nonce", forBinding, share.secret().toByteArray());
@@ -27,10 +30,11 @@ public final class FrostNonces {
     }
 
     /**
-     * Draws new nonces. They never depend on a message alone: a dishonest partner could then compute the key share. A machine
-     * that is resumed from a snapshot may draw the same random bytes again, so two values from outside are hashed in as well.
+     * Generates new nonces. They are never derived from the message alone, because a dishonest partner could then
+     * compute the key share. A machine resumed from a snapshot may generate the same random bytes again, so two
+     * external values are also included in the hash.
      *
-     * @param millis the time by the wall clock
+     * @param millis the wall-clock time
      * @param ofCaller the commitment of the member that asks for these nonces; empty if there is none
      */
     public static FrostNonces draw(KeyShare share, SecureRandom random, long millis, ByteString ofCaller) {

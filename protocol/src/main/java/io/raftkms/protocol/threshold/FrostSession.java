@@ -9,14 +9,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** What all signers derive alike from the public key, their commitments and the message. */
+/** The values that every signer derives from the public key, the commitments and the message. */
 public final class FrostSession {
     private final Map<Integer, FrostCommitment> commitments = new TreeMap<>();
     private final Map<Integer, Scalar> bindingFactors = new TreeMap<>();
     private final ByteString groupCommitment;
     private final Scalar challenge;
 
-    /** @param signers one commitment of each */
+    /** @param signers one commitment from each signer */
     public FrostSession(ConsensusPublicKey key, Collection<FrostCommitment> signers, ByteString message) {
         Shares.requireIndices(signers.stream().map(FrostCommitment::index).toList());
         signers.forEach(one -> commitments.put(one.index, one));
@@ -41,14 +41,15 @@ public final class FrostSession {
         if (groupCommitment.equals(Frost.IDENTITY)) {
             throw new IllegalArgumentException("the commitments cancel each other out");
         }
-        // Without a label, because this is Ed25519's own challenge.
+        // This hash has no label, because it is the standard Ed25519 challenge.
         challenge = Scalars.reduce(Frost.sha512(groupCommitment.toByteArray(), publicKey, text));
     }
 
     /**
-     * The signature share of the signer that drew these nonces. They are spent, whatever the outcome.
+     * Computes the signature share of the signer that generated these nonces. The nonces are consumed even if the call
+     * fails.
      *
-     * @throws IllegalStateException if they were spent before
+     * @throws IllegalStateException if the nonces have already been used
      */
     public ByteString sign(FrostNonces nonces, KeyShare share) {
         Scalar[] pair = nonces.spend();
@@ -63,7 +64,10 @@ public final class FrostSession {
                 share.secret().multiplyAndAdd(weightedChallenge(index), nonce).toByteArray());
     }
 
-    /** An Ed25519 signature if every signature share was right. Verify it before it is used. */
+    /**
+     * Combines the signature shares. The result is a valid Ed25519 signature if every share was valid. The caller must
+     * verify it before use.
+     */
     public ByteString aggregate(Collection<ByteString> signatureShares) {
         Scalar sum = Scalar.ZERO;
         for (ByteString share : signatureShares) {
@@ -72,7 +76,7 @@ public final class FrostSession {
         return groupCommitment.concat(ByteString.copyFrom(sum.toByteArray()));
     }
 
-    /** Whether one signer's signature share is right. Shows who is at fault if a signature does not verify. */
+    /** Verifies one signer's signature share. Used to find the faulty signer when the combined signature is invalid. */
     public boolean verifies(int index, ByteString signatureShare, ByteString publicShare) {
         FrostCommitment own = commitments.get(index);
         try {

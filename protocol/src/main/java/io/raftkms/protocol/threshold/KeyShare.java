@@ -13,11 +13,11 @@ import java.util.List;
  * library's scalars are immutable.
  *
  * <p>Ed25519 signs with a scalar, which is a hash of the seed in a key file. Signatures need only shares of the scalar.
- * A share that {@link Shares#split} made also has shares of the two halves of the seed, because no other signer could
- * read a key that was combined without them.
+ * A share created by {@link Shares#split} also contains shares of the two halves of the seed, because other signers
+ * need the seed to read a reconstructed key.
  */
 public final class KeyShare {
-    /** Indices are from 1 to this. */
+    /** The highest share index. Indices start at 1. */
     public static final int HIGHEST_INDEX = 255;
 
     /** How many values a share has if it includes the seed. */
@@ -50,7 +50,7 @@ public final class KeyShare {
     /**
      * Reads a share.
      *
-     * @param value what {@link #value} returned, or the 32 bytes of a shard of Horcrux; the caller wipes it
+     * @param value the result of {@link #value}, or the 32 bytes of a Horcrux shard; the caller wipes it
      * @throws IllegalArgumentException if the value or a number is not valid
      */
     public static KeyShare of(ConsensusPublicKey publicKey, int threshold, int index, long generation, byte[] value) {
@@ -62,27 +62,33 @@ public final class KeyShare {
         return publicKey;
     }
 
-    /** How many shares sign together. */
+    /** The number of shares needed to sign. */
     public int threshold() {
         return threshold;
     }
 
-    /** Which of the shares this is, from 1. */
+    /** The index of this share, starting at 1. */
     public int index() {
         return index;
     }
 
-    /** 1 after a split, and higher after each resharing. Shares of different generations do not fit together. */
+    /**
+     * The generation, which is 1 after a split and increases with each resharing. Shares of different generations
+     * cannot be combined.
+     */
     public long generation() {
         return generation;
     }
 
-    /** The base point times the share. With it, others check that shares fit together and who sent a wrong answer. */
+    /**
+     * The base point multiplied by the share. Other members use it to check that key shares match, and to identify the
+     * sender of an invalid signature share.
+     */
     public ByteString publicShare() {
         return publicShare;
     }
 
-    /** The secret, for a file; the caller wipes it. */
+    /** Encodes the secret for storage in a file. The caller must wipe the result. */
     public byte[] value() {
         return encode(values);
     }

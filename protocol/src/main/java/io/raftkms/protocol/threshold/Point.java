@@ -10,8 +10,9 @@ import org.bouncycastle.math.ec.rfc8032.Ed25519;
 
 /**
  * A point of Ed25519's curve in extended coordinates, over Bouncy Castle's field. The formulas are those of RFC 8032,
- * section 5.1.4: they hold for every pair of points, so nothing branches on a secret. The points of curve25519-elisabeth
- * are too slow in the native program (docs/performance.md); {@code PointTest} compares every operation with them.
+ * section 5.1.4: they hold for every pair of points, so nothing branches on a secret. The points of
+ * curve25519-elisabeth are too slow in the native program. {@code PointTest} compares every operation with that
+ * library.
  */
 final class Point {
     private static final BigInteger P = BigInteger.TWO.pow(255).subtract(BigInteger.valueOf(19));
@@ -19,7 +20,7 @@ final class Point {
             BigInteger.valueOf(-121665).multiply(BigInteger.valueOf(121666).modInverse(P)));
     private static final int[] D2 = sum(D, D);
 
-    /** For each byte of a scalar the multiples 0 to 15 of 256^i B, each as y+x, y-x, 2dxy. */
+    /** For each byte i of a scalar, the multiples 0 to 15 of 256^i B, each stored as y+x, y-x, 2dxy. */
     private static final int[][][][] BASE = new int[32][16][][];
 
     static {
@@ -43,7 +44,7 @@ final class Point {
     private final int[] y = X25519Field.create();
     private final int[] z = X25519Field.create();
     private final int[] t = X25519Field.create();
-    /** Only for operations that change this point, which happens before anybody else sees it. */
+    /** Scratch space for operations that modify this point. A point is only modified before other code can see it. */
     private final int[][] work = new int[8][X25519Field.SIZE];
 
     private Point() {
@@ -52,9 +53,9 @@ final class Point {
     }
 
     /**
-     * Reads a point from outside, behind Bouncy Castle's full check.
+     * Decodes an untrusted point after Bouncy Castle has fully validated it.
      *
-     * @throws IllegalArgumentException unless it is the one encoding of a point of prime order
+     * @throws IllegalArgumentException unless the bytes are the canonical encoding of a point of prime order
      */
     static Point decode(ByteString bytes) {
         byte[] encoded = bytes.toByteArray();
@@ -91,7 +92,10 @@ final class Point {
         return ByteString.copyFrom(encoded);
     }
 
-    /** The base point times a secret: reads every entry of every table. */
+    /**
+     * Multiplies the base point by a secret. Reads every entry of every table, so memory access does not depend on the
+     * secret.
+     */
     static Point baseTimes(Scalar secret) {
         byte[] digits = secret.toByteArray().clone();
         Point sum = new Point();
@@ -116,8 +120,8 @@ final class Point {
     }
 
     /**
-     * A point that is ready to be multiplied. Three quarters of the doublings are done, before the factor is known: entry i
-     * is the sum of 2^(64 k) times the point, for each bit k of i.
+     * A point with a precomputed multiplication table. Three quarters of the doublings are done before the factor is
+     * known. Entry i is the sum of 2^(64 k) times the point, over all bits k that are set in i.
      */
     static final class Comb {
         private static final int TEETH = 4;
@@ -204,7 +208,7 @@ final class Point {
         finishAdding();
     }
 
-    /** From A, B, C and D of the RFC, in that order, to E, H, F and G. */
+    /** Computes E, H, F and G of the RFC from A, B, C and D, which are stored in that order. */
     private void finishAdding() {
         X25519Field.apm(work[1], work[0], work[7], work[4]);
         X25519Field.apm(work[3], work[2], work[6], work[5]);

@@ -7,11 +7,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /**
- * Shows that a named holder has the secret behind a public share. The public share alone does not show that: from enough
- * public shares, anybody can compute one that fits at any other index.
+ * Proves that a named holder knows the secret of a public share. The public share alone is not proof: given enough
+ * public shares, anyone can compute the matching public share for any other index.
  *
- * <p>The proof is a deterministic Schnorr signature of the holder's name, 64 bytes. Its hashes have labels of their own, so
- * it is no Ed25519 signature, and no part of one.
+ * <p>The proof is a deterministic 64-byte Schnorr signature of the holder's name. Its hashes use separate labels, so it
+ * cannot serve as an Ed25519 signature or as part of one.
  */
 public final class PossessionProof {
     /** The length of a proof. */
@@ -19,7 +19,7 @@ public final class PossessionProof {
 
     private PossessionProof() {}
 
-    /** The proof, which is no secret. */
+    /** Creates the proof, which is not secret. */
     public static ByteString of(KeyShare share, String holder) {
         Scalar nonce = Frost.hashToScalar(
                 "possession-nonce", share.secret().toByteArray(), holder.getBytes(StandardCharsets.UTF_8));
@@ -28,7 +28,7 @@ public final class PossessionProof {
         return commitment.concat(ByteString.copyFrom(response.toByteArray()));
     }
 
-    /** False also for bytes that are no proof, or no public share. */
+    /** Verifies a proof. Also returns false if the proof or the public share is malformed. */
     public static boolean verifies(ByteString proof, ByteString publicShare, String holder) {
         if (proof.size() != BYTES) {
             return false;

@@ -11,7 +11,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 
-/** Checks one receiver's part of each {@link Dealing}, and makes its new share from them. Not thread-safe. */
+/**
+ * Checks one receiver's part of each {@link Dealing}, and computes the receiver's new key share from the parts. Not
+ * thread-safe.
+ */
 public final class ReceivedParts {
     private final ReceivingKey key;
     private final ByteString context;
@@ -21,9 +24,9 @@ public final class ReceivedParts {
     private final Map<Integer, List<ByteString>> commitments = new TreeMap<>();
 
     /**
-     * @param context as the dealers gave it
-     * @param threshold of the new share
-     * @param index of the new share
+     * @param context the context that the dealers used
+     * @param threshold the threshold of the new share
+     * @param index the index of the new share
      */
     public ReceivedParts(ReceivingKey key, ByteString context, int threshold, int index) {
         this.key = key;
@@ -33,10 +36,10 @@ public final class ReceivedParts {
     }
 
     /**
-     * Takes the part of one dealer.
+     * Verifies and adds the part from one dealer.
      *
      * @param dealer the index of the dealer's old share
-     * @throws IllegalArgumentException if the dealer has not dealt the share with this public share correctly
+     * @throws IllegalArgumentException if this is not a valid dealing of the key share that matches {@code publicShare}
      */
     public void add(int dealer, ByteString publicShare, Dealing dealing) {
         List<ByteString> committed = dealing.commitments();
@@ -62,7 +65,7 @@ public final class ReceivedParts {
         commitments.put(dealer, committed);
     }
 
-    /** A hash of all commitments. The shares of two receivers fit together if their hashes are equal. */
+    /** A hash of all commitments. The shares of two receivers match if their hashes are equal. */
     public ByteString hash() {
         return ByteString.copyFrom(Frost.sha512(commitments.values().stream()
                 .flatMap(List::stream)
@@ -70,7 +73,7 @@ public final class ReceivedParts {
                 .toArray(byte[][]::new)));
     }
 
-    /** @throws IllegalArgumentException unless the shares of the dealers together are this key */
+    /** @throws IllegalArgumentException unless the dealers' shares combine to form this key */
     public KeyShare share(ConsensusPublicKey publicKey, long generation) {
         Map<Integer, ByteString> publicShares = new TreeMap<>();
         commitments.forEach((dealer, committed) -> publicShares.put(dealer, committed.get(0)));

@@ -13,11 +13,12 @@ import org.bouncycastle.crypto.params.AEADParameters;
 import org.bouncycastle.crypto.params.KeyParameter;
 
 /**
- * The key with which a member decrypts its parts of a {@link Dealing}. A holder uses its old share, so whoever only claims
- * to have that share gets no new one. A member without a share draws a key.
+ * The key with which a member decrypts its parts of a {@link Dealing}. A holder uses its old key share as this key, so
+ * a member that falsely claims to hold that share cannot obtain a new share. A member without a share generates a
+ * random key.
  *
  * <p>The scheme is hashed ElGamal: an ephemeral point, then ChaCha20-Poly1305 under a hash of the Diffie-Hellman point.
- * HPKE cannot be used, because X25519 clamps its scalars and a share is any scalar.
+ * HPKE cannot be used, because X25519 clamps its scalars and a share can be any scalar.
  */
 public final class ReceivingKey {
     private static final byte[] LABEL = "raftkms resharing part v1".getBytes(StandardCharsets.US_ASCII);

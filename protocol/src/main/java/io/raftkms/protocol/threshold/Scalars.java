@@ -7,11 +7,12 @@ import java.util.Arrays;
 import java.util.Collection;
 
 /**
- * The scalars of Ed25519, and which of the library's functions may see a secret.
+ * Ed25519 scalar arithmetic.
  *
- * <p>These are only {@code multiplyAndAdd} and {@code fromBytesModOrderWide}. The others are
- * ports of code into which a compiler once put a branch that depends on the secret (RUSTSEC-2024-0344). The library's
- * {@code toString} prints a scalar's value, so no record or message may contain a secret one.
+ * <p>Of the library's scalar functions, only {@code multiplyAndAdd} and {@code fromBytesModOrderWide} may be called
+ * with a secret. The other functions are ported from code in which a compiler once introduced a secret-dependent branch
+ * (RUSTSEC-2024-0344). The library's {@code toString} prints a scalar's value, so no record or message may contain a
+ * secret scalar.
  */
 final class Scalars {
     /** Length of an encoded point or scalar. */
@@ -25,7 +26,7 @@ final class Scalars {
     private Scalars() {}
 
     /**
-     * Reads a scalar from outside, which may be secret.
+     * Decodes an untrusted scalar, which may be secret.
      *
      * @throws IllegalArgumentException unless it has 32 bytes and is below the order of the group
      */
@@ -40,7 +41,7 @@ final class Scalars {
         return reduced;
     }
 
-    /** For public numbers only: the time of {@link BigInteger} depends on its value. */
+    /** For public numbers only: the running time of {@link BigInteger} operations depends on the value. */
     static Scalar of(BigInteger number) {
         return reduce(org.bouncycastle.util.Arrays.reverse(number.mod(ORDER).toByteArray()));
     }

@@ -14,22 +14,23 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /**
- * Measures whether the time of an operation depends on its secret, in the compiled program: a compiler can add a branch
- * that the source does not have. The method is that of dudect (ePrint 2016/1123). One fixed secret and random secrets are
- * timed in random order, and Welch's t compares the two groups.
+ * Measures whether the running time of an operation depends on its secret. This is measured in the compiled program,
+ * because a compiler can add a branch that the source does not have. The method follows dudect (ePrint 2016/1123). One
+ * fixed secret and random secrets are timed in random order, and Welch's t-test compares the two groups.
  */
 public final class SecretTiming {
-    /** dudect's limit for a certain difference. */
+    /** The t value above which dudect considers a timing difference certain. */
     public static final double LIMIT = 10;
 
-    /** Longer times than this part of all are interruptions. */
+    /** The fraction of samples that is kept. Slower samples are attributed to interruptions. */
     private static final double KEPT = 0.8;
 
     /**
      * One comparison.
      *
-     * @param secret the fixed one
-     * @param control whether the operation is known to depend on its input; it shows that the measurement can tell
+     * @param secret the name of the fixed secret
+     * @param control whether the operation is known to depend on its input; such an operation shows that the
+     *     measurement can detect a difference
      * @param nanos mean time with random secrets
      * @param differenceNanos how much longer the fixed secret takes
      */
@@ -53,7 +54,10 @@ public final class SecretTiming {
         this.nanoTime = nanoTime;
     }
 
-    /** Times every operation that sees a share or a nonce, so many times for each fixed secret. */
+    /**
+     * Times every operation that handles a key share or a nonce, with the given number of samples for each fixed
+     * secret.
+     */
     public List<Result> measure(int samples) {
         Scalar factor = Scalars.random(random);
         Scalar summand = Scalars.random(random);
@@ -84,7 +88,7 @@ public final class SecretTiming {
         Scalar[] secrets = new Scalar[samples];
         for (int i = 0; i < samples; i++) {
             isFixed[i] = random.nextBoolean();
-            // Both groups are made in the same way, so that they lie alike in memory.
+            // Both groups are created in the same way, so that they have the same memory layout.
             Scalar drawn = Scalars.random(random);
             secrets[i] = Scalars.reduce((isFixed[i] ? fixed : drawn).toByteArray());
         }

@@ -20,9 +20,10 @@ import java.util.stream.Stream;
 import org.bouncycastle.math.ec.rfc8032.Ed25519;
 
 /**
- * Shamir's secret sharing: splits a key, checks that shares fit, and combines them. A {@link Dealing} makes new shares.
+ * Shamir's secret sharing: splits a key, checks that shares match, and combines them. A {@link Dealing} creates new
+ * shares.
  *
- * <p>All methods throw {@link IllegalArgumentException} for input that is not valid, without quoting it.
+ * <p>All methods throw {@link IllegalArgumentException} for invalid input, without quoting the input.
  */
 public final class Shares {
     private static final int HALF_SEED = Ed25519.SECRET_KEY_SIZE / 2;
@@ -71,7 +72,7 @@ public final class Shares {
         return scalar;
     }
 
-    /** For each secret the coefficients of a random polynomial that has the secret at 0. */
+    /** Returns, for each secret, the coefficients of a random polynomial whose value at 0 is the secret. */
     static List<List<Scalar>> polynomials(List<Scalar> secrets, int threshold, SecureRandom random) {
         return secrets.stream()
                 .map(secret -> IntStream.range(0, threshold)
@@ -94,9 +95,10 @@ public final class Shares {
     }
 
     /**
-     * Whether any {@code threshold} of these shares sign for the key. Shares of different splits or generations do not.
+     * Returns whether every set of {@code threshold} of these shares can sign for the key. Shares from different splits
+     * or generations cannot. Also returns false if there are too few shares, or if a share is not a valid point.
      *
-     * @param publicShares by index; false if they are too few, or if one is no valid point
+     * @param publicShares the public shares by index
      */
     public static boolean fit(ConsensusPublicKey key, int threshold, Map<Integer, ByteString> publicShares) {
         Map<Integer, Comb> points = new TreeMap<>();
@@ -106,7 +108,7 @@ public final class Shares {
         } catch (IllegalArgumentException e) {
             return false;
         }
-        // Neighbouring runs have threshold - 1 points and the key in common, so all are on one polynomial.
+        // Adjacent windows have threshold - 1 points and the key in common, so all points lie on the same polynomial.
         List<Integer> indices = List.copyOf(points.keySet());
         for (int first = 0; first + threshold <= indices.size(); first++) {
             List<Integer> run = indices.subList(first, first + threshold);
@@ -121,18 +123,20 @@ public final class Shares {
     }
 
     /**
-     * A key that was put together again.
+     * A reconstructed key.
      *
-     * @param seed what a key file has; empty if the shares had only the scalar, as those of Horcrux. The caller wipes it.
+     * @param seed the seed as stored in a key file; empty if the shares contained only the scalar, as Horcrux shards
+     *     do. The caller wipes it.
      * @param scalar 32 bytes, little-endian and below the order of the group; the caller wipes it
      */
     @SuppressWarnings("ArrayRecordComponent") // so that it can be wiped
     public record Combined(Optional<byte[]> seed, byte[] scalar) {}
 
     /**
-     * Puts a key together again from shares with different indices.
+     * Reconstructs a key from shares with distinct indices.
      *
-     * @return empty if they do not give the key: they are too few, or of different splits or generations
+     * @return empty if the shares do not form the key, because there are too few or they come from different splits or
+     *     generations
      */
     public static Optional<Combined> combine(List<KeyShare> shares) {
         requireIndices(shares.stream().map(KeyShare::index).toList());
@@ -152,7 +156,10 @@ public final class Shares {
         return Optional.of(bytes).filter(seed -> publicKeyOf(seed).equals(key));
     }
 
-    /** Interpolates each polynomial from its values by index. Those of the seed are left out unless every index has them. */
+    /**
+     * Interpolates each polynomial at 0 from its values by index. The seed's polynomials are omitted unless every index
+     * has values for them.
+     */
     static List<Scalar> atZero(Map<Integer, List<Scalar>> values) {
         int size = values.values().stream().mapToInt(List::size).min().orElseThrow();
         List<Scalar> sums = new ArrayList<>(Collections.nCopies(size, Scalar.ZERO));

@@ -1,6 +1,7 @@
 /**
- * The mathematics of threshold keys, FROST(Ed25519, SHA-512) of RFC 9591, without files and network: any t of n shares
- * make an ordinary Ed25519 signature. {@link io.raftkms.protocol.threshold.Shares} makes and renews shares, {@link
- * io.raftkms.protocol.threshold.Frost} signs with them. Whether something may be signed is not decided here.
+ * The mathematics of threshold keys, using FROST(Ed25519, SHA-512) from RFC 9591. Any t of n key shares can create an
+ * ordinary Ed25519 signature. {@link io.raftkms.protocol.threshold.Shares} creates shares, a {@code Dealing} renews
+ * them, and {@link io.raftkms.protocol.threshold.Frost} signs with them. This package performs no I/O and does not
+ * decide whether a message may be signed.
  */
 package io.raftkms.protocol.threshold;

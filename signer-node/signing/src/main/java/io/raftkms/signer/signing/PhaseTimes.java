@@ -1,6 +1,6 @@
 package io.raftkms.signer.signing;
 
-/** Receives how long the phases of signatures took, on the thread that ends the phase. Must return at once. */
+/** Receives the duration of each signing phase, on the thread that completes the phase. Must return immediately. */
 @FunctionalInterface
 public interface PhaseTimes {
     /** Ignores all times. */

@@ -3,8 +3,8 @@ package io.raftkms.signer.signing;
 import java.util.Locale;
 
 /**
- * The phases of one signature, in order. If the member with the link leads, their sum is the whole duration, except
- * that {@link #FSYNC} is a part of {@link #REPLICATE}.
+ * The phases of one signature, in order. If the member that holds the link is the leader, the phases add up to the
+ * total duration, except that {@link #FSYNC} is a part of {@link #REPLICATE}.
  */
 public enum SigningPhase {
     /** From the arrival of a request's last bytes until it is decoded. */
@@ -19,11 +19,11 @@ public enum SigningPhase {
     APPLY,
     /** The key signs. */
     SIGN,
-    /** The signature is verified before it leaves. */
+    /** The signature is verified before it is released. */
     VERIFY,
     /** From the finished signature until it is written to the socket. */
     WRITE,
-    /** On a member that does not lead: the whole call to the leader. */
+    /** The entire call to the leader, measured on a member that is not the leader. */
     FORWARD;
 
     /** The name in reports and metrics. */

@@ -1,6 +1,6 @@
 /**
- * The way of a signature, and the part of the core above consensus. A request comes in through {@code link}, is decided
- * in {@code leader}, and is signed in {@code keys} or {@code threshold}. This package only has the phases in which its
- * time is measured.
+ * The signing path, which is the part of the core above the consensus module. A request arrives through {@code link},
+ * is decided in {@code leader}, and is signed in {@code keys} or {@code threshold}. This package itself only defines
+ * the phases used to measure signing latency.
  */
 package io.raftkms.signer.signing;

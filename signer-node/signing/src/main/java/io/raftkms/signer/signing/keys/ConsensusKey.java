@@ -8,8 +8,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
 /**
- * A validator's private key, wherever it is stored. It signs whatever it is given: whether these bytes may be signed
- * was decided and committed before. Safe for several threads.
+ * A validator's private key, regardless of where it is stored. It signs any bytes that it is given, so the decision to
+ * sign them must already be committed. Thread-safe.
  */
 public interface ConsensusKey extends AutoCloseable {
     ConsensusPublicKey publicKey();
@@ -17,25 +17,28 @@ public interface ConsensusKey extends AutoCloseable {
     KeyTraits traits();
 
     /**
-     * Signs, on the calling thread or on a thread of the key. Actions that depend on the future may also run on that
-     * thread unless they name another one, so they must not block.
+     * Signs, on the calling thread or on a thread owned by the key. Actions that depend on the future may also run on
+     * that thread unless they specify an executor, so they must not block.
      *
      * @param bytes sign bytes, length prefix included
      * @param deadline time from now; a request that has not started by then is dropped
-     * @return the signature; or the future fails directly, without a wrapper, with
+     * @return the signature. On failure, the future completes directly, without a wrapper, with
      *     {@link java.util.concurrent.TimeoutException}, {@link KeyUnusableException} or {@link BadSignatureException}
      */
     CompletableFuture<ByteString> sign(ByteString bytes, Duration deadline);
 
     /**
-     * As {@link #sign(ByteString, Duration)}, for a caller that verifies the signature. A key that tries again after a wrong
-     * signature uses the caller's check, so that the work is done once.
+     * Like {@link #sign(ByteString, Duration)}, for a caller that verifies the signature. A key that retries after an
+     * invalid signature uses the caller's check, so that each signature is verified only once.
      */
     default CompletableFuture<ByteString> sign(ByteString bytes, Duration deadline, Predicate<ByteString> verifies) {
         return sign(bytes, deadline);
     }
 
-    /** Whether a device that cannot sign any text at least answers and has the key. Fails as {@link #sign}. */
+    /**
+     * Checks that a device is reachable and holds the key. Used for devices that cannot sign arbitrary bytes. Fails in
+     * the same way as {@link #sign}.
+     */
     default CompletableFuture<Void> checkReachable(Duration deadline) {
         return CompletableFuture.completedFuture(null);
     }
@@ -45,14 +48,14 @@ public interface ConsensusKey extends AutoCloseable {
     void close();
 
     /**
-     * What a key can do, depending on where it is kept.
+     * The capabilities of a key, which depend on where it is stored.
      *
-     * @param place where it is kept, as in "a YubiHSM 2"
-     * @param largestMessage the largest number of bytes that it signs at once
+     * @param place where the key is stored, such as "a YubiHSM 2"
+     * @param largestMessage the largest number of bytes that the key can sign in one message
      * @param deterministic whether signing the same bytes again gives the same signature
-     * @param deadline a key that takes longer for one signature does not work
-     * @param testEvery how often an idle key signs its self-test, so that a standby member notices a lost device, and the
-     *     device does not forget its session; zero if the key cannot get lost
+     * @param deadline the time limit for one signature; a slower key is considered unusable
+     * @param testEvery how often an idle key signs its self-test, so that a standby member notices a lost device, and
+     *     the device session does not expire; zero if the key cannot become unavailable
      * @param signsText whether it can sign a self-test and vote extensions; some devices sign only votes and proposals
      */
     public record KeyTraits(
@@ -65,7 +68,7 @@ public interface ConsensusKey extends AutoCloseable {
         public static final KeyTraits IN_MEMORY =
                 new KeyTraits("memory", Integer.MAX_VALUE, true, Duration.ofSeconds(10), Duration.ZERO);
 
-        /** Of a key that signs any text. */
+        /** Creates the traits of a key that can sign arbitrary bytes. */
         public KeyTraits(
                 String place, int largestMessage, boolean deterministic, Duration deadline, Duration testEvery) {
             this(place, largestMessage, deterministic, deadline, testEvery, true);

@@ -27,7 +27,10 @@ public final class IdentityKeyFile {
         }
     }
 
-    /** As {@link #read}, for a {@code noise://} link. A new key is no remedy there: the node would not admit it. */
+    /**
+     * Like {@link #read}, for a {@code noise://} link. Simply creating a new key does not fix an error there, because
+     * the node would not accept that key.
+     */
     public SecretSeed readShared(Path file) throws KeyFaultException {
         try {
             return files.read(file, FileKind.IDENTITY_KEY, IdentityKeyText::parse);
@@ -47,14 +50,14 @@ public final class IdentityKeyFile {
         }
     }
 
-    /** As {@link #read}, but does not check who else may read the file. For comparing the key with other keys. */
+    /** Like {@link #read}, but does not check the file permissions. Used to compare the key with other keys. */
     public SecretSeed readUnchecked(Path file) throws KeyFaultException {
         return files.readUnchecked(file, FileKind.IDENTITY_KEY, IdentityKeyText::parse);
     }
 
     /**
-     * The usual remedy for a damaged consensus key is to import it again. Here that would put the consensus key in the
-     * place of the identity key.
+     * Replaces the general advice, which is to import a damaged consensus key again. Following that advice here would
+     * install the consensus key as the identity key.
      */
     private static KeyFaultException withItsOwnRemedy(Path file, KeyFaultException e) {
         String command = "raftkms softsign keygen " + file;

@@ -1,6 +1,6 @@
 package io.raftkms.signer.signing.keys;
 
-/** What is known about a key. */
+/** Whether a key is known to work. */
 public enum KeyCondition {
     UNTESTED,
     USABLE,

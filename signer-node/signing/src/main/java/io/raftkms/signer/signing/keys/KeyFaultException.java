@@ -29,7 +29,7 @@ public final class KeyFaultException extends Exception {
         this.toDo = toDo;
     }
 
-    /** For a file that was read, but could not be parsed. */
+    /** Creates the exception for a file that was read but could not be parsed. */
     public static KeyFaultException of(Path file, FileFormatException e) {
         MessageCode fault = switch (e.problem()) {
             case UNSUPPORTED_KEY -> MessageCode.KEY_TYPE_UNSUPPORTED;
@@ -49,7 +49,7 @@ public final class KeyFaultException extends Exception {
         return fault;
     }
 
-    /** What to do in this particular case, as a sentence. */
+    /** Returns the advice for this particular case, as a sentence. */
     public Optional<String> toDo() {
         return toDo.isEmpty() ? Optional.empty() : Optional.of(toDo);
     }

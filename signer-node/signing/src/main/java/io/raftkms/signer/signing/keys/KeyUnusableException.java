@@ -1,8 +1,8 @@
 package io.raftkms.signer.signing.keys;
 
 /**
- * A key gives no signature: it is closed or overloaded, or its device does not sign. The message is for operators: it
- * names the device and the cause, says what to do, and has no secret.
+ * A key cannot sign because it is closed or overloaded, or because its device failed to sign. The message is intended
+ * for operators. It names the device and the cause, gives advice, and contains no secret.
  */
 public final class KeyUnusableException extends Exception {
     private static final long serialVersionUID = 1L;

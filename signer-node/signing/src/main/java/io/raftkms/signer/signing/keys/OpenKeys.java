@@ -14,15 +14,17 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The encrypted keys that a member has opened. They stay open while it uses them, so a reload needs no passphrase for a
- * file that has not changed. Safe for several threads.
+ * The keys that a member has decrypted. They stay in memory while the member uses them, so a reload needs no passphrase
+ * for an unchanged file. Thread-safe.
  */
 public final class OpenKeys implements AutoCloseable {
     private final Map<EncryptedKeyFile, SecretSeed> open = new HashMap<>();
-    /** By salt, which stays when a member stores a refreshed share. */
+    /** Indexed by salt, which does not change when a member stores a refreshed share. */
     private final Map<ByteString, ShareLock> locks = new HashMap<>();
 
-    /** Unlocks share files that were not open before with the other unlocker, and keeps their locks. */
+    /**
+     * Returns an unlocker that caches locks, and calls {@code other} for share files that have not been unlocked yet.
+     */
     public ShareUnlocker sharesOrElse(ShareUnlocker other) {
         return (file, content, passphraseFile) -> lockOf(file, content, passphraseFile, other);
     }
@@ -37,7 +39,7 @@ public final class OpenKeys implements AutoCloseable {
         return lock;
     }
 
-    /** Opens keys that are not open yet with the other opener, and keeps them. */
+    /** Returns an opener that caches keys, and calls {@code other} for keys that have not been decrypted yet. */
     public KeyOpener orElse(KeyOpener other) {
         return (file, key, passphraseFile) -> copyOf(file, key, passphraseFile, other);
     }

@@ -3,9 +3,9 @@ package io.raftkms.signer.signing.keys;
 import io.raftkms.protocol.files.Passphrase;
 import java.util.Optional;
 
-/** Asks a person. */
+/** Prompts the user for a passphrase. */
 @FunctionalInterface
 public interface PassphrasePrompt {
-    /** The answer; empty if there is nobody to ask, or nothing was typed. */
+    /** Returns the passphrase, or empty if no prompt is possible or nothing was entered. */
     Optional<Passphrase> ask(String question);
 }

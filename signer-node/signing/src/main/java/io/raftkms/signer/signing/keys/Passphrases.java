@@ -20,14 +20,17 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Finds the passphrase of an encrypted key file and opens the key with it. The passphrase is in the configured file,
- * else in the systemd credential {@code NAME-OF-THE-KEY-FILE.pass}, else somebody types it.
+ * Finds the passphrase of an encrypted key file and decrypts the key. The sources are, in order: the configured file,
+ * the systemd credential {@code NAME-OF-THE-KEY-FILE.pass}, and a prompt.
  */
 public final class Passphrases implements KeyOpener, ShareUnlocker {
 
     private final SecretFile secrets;
     private final PassphrasePrompt prompt;
-    /** Only for passphrases in files, which this process can read at any time. By the hash of salt and passphrase. */
+    /**
+     * Derived locks, indexed by the hash of the salt and the passphrase. Only passphrases from files are cached,
+     * because this process can read those at any time anyway.
+     */
     private final Map<ByteString, ShareLock> derived = new ConcurrentHashMap<>();
 
     public Passphrases(SecretFile secrets, PassphrasePrompt prompt) {
@@ -39,7 +42,7 @@ public final class Passphrases implements KeyOpener, ShareUnlocker {
         return new Passphrases(secrets, question -> Optional.empty());
     }
 
-    /** Passphrases of this process, which are asked for on the terminal if no file has them. */
+    /** Returns an instance that prompts on the terminal if no file contains the passphrase. */
     public static Passphrases storedOrTyped(SecretFile secrets) {
         return new Passphrases(secrets, Passphrases::askOnTerminal);
     }
@@ -78,7 +81,7 @@ public final class Passphrases implements KeyOpener, ShareUnlocker {
         }
     }
 
-    /** OpenSSL takes the carriage return of a file for a part of the passphrase, as older versions of raftkms did. */
+    /** OpenSSL treats a carriage return in the file as part of the passphrase, and so did older versions of raftkms. */
     private Optional<SecretSeed> openAsOpenSsl(Path file, EncryptedKeyFile key, Path passphraseFile) {
         try {
             return Optional.of(
@@ -88,7 +91,7 @@ public final class Passphrases implements KeyOpener, ShareUnlocker {
         }
     }
 
-    /** @param passphrase is destroyed */
+    /** @param passphrase destroyed by this method */
     private static SecretSeed open(Path file, EncryptedKeyFile key, Passphrase passphrase) throws KeyFaultException {
         try (passphrase) {
             return key.open(passphrase);
@@ -110,7 +113,7 @@ public final class Passphrases implements KeyOpener, ShareUnlocker {
         }
     }
 
-    /** The lock that the passphrase in a file gives for a salt. Only the first call for both is slow. */
+    /** Derives the lock from a passphrase file and a salt. Only the first call for each passphrase and salt is slow. */
     public ShareLock lock(Path passphraseFile, ByteString salt) throws KeyFaultException {
         try (Passphrase passphrase = read(passphraseFile)) {
             MessageDigest digest = Sha256.digest();

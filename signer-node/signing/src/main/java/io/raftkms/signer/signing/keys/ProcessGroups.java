@@ -23,8 +23,8 @@ public record ProcessGroups(Set<Integer> ids) {
     }
 
     /**
-     * Reads the groups from {@code /proc/self/status} on Linux. On other systems there are none, so no group access is
-     * accepted there.
+     * Reads the groups from {@code /proc/self/status} on Linux. On other systems the set is empty, so no group access
+     * is accepted there.
      */
     public static ProcessGroups ofThisProcess() {
         try {

@@ -36,19 +36,22 @@ public final class SecretFile {
     private static final int OTHERS = 0007;
     private static final int GROUP = 0070;
     private static final int PERMISSION_BITS = 07777;
-    /** Where the credentials of all services are, as commands see them that somebody runs beside a service. */
+    /**
+     * The parent directory of the credentials of all services. Commands that run outside a service find its credentials
+     * here.
+     */
     private static final Path ALL_CREDENTIALS = Path.of("/run/credentials");
 
     private final ProcessGroups groups;
     private final Optional<Path> credentials;
 
-    /** Files as this process may read them. */
+    /** Returns an instance that uses the groups and credentials of this process. */
     public static SecretFile ofThisProcess() {
         return new SecretFile(ProcessGroups.ofThisProcess());
     }
 
     /**
-     * With the credentials that systemd gave this process.
+     * Uses the credentials that systemd gave this process.
      *
      * @param groups the groups of this process
      */
@@ -81,7 +84,7 @@ public final class SecretFile {
         return readForDevice(file, FileKind.PASSPHRASE, Passphrase::ofFile);
     }
 
-    /** Reads a secret of several lines, which the caller wipes; else as {@link #readForDevice(Path)}. */
+    /** Like {@link #readForDevice(Path)}, but for a multi-line secret, which the caller must wipe. */
     public byte[] readForDevice(Path file, FileKind kind) throws KeyUnusableException {
         return readForDevice(file, kind, byte[]::clone);
     }
@@ -102,7 +105,10 @@ public final class SecretFile {
         }
     }
 
-    /** As {@link #read}, but does not check who else has access. For a file that a private one is about to replace. */
+    /**
+     * Like {@link #read}, but does not check the permissions. Used for a file that is about to be replaced by a private
+     * file.
+     */
     public <T> T readUnchecked(Path file, FileKind kind, SecretFormat<T> format) throws KeyFaultException {
         return parsedText(file, content(file, kind), format);
     }
@@ -110,7 +116,7 @@ public final class SecretFile {
     /**
      * Reads a secret from a stream, such as standard input.
      *
-     * @param name stands for the stream in messages
+     * @param name the name of the stream in messages
      */
     public static <T> T read(InputStream in, Path name, FileKind kind, SecretFormat<T> format)
             throws KeyFaultException {
@@ -127,7 +133,7 @@ public final class SecretFile {
         return parsed(file, plain, format);
     }
 
-    /** As {@link #read}, but with every byte that the file has, also those that no editor shows. */
+    /** Like {@link #read}, but keeps every byte, including those that editors do not display. */
     <T> T readEveryByte(Path file, FileKind kind, SecretFormat<T> format) throws KeyFaultException {
         requirePrivate(file);
         return parsed(file, content(file, kind), format);
@@ -144,9 +150,9 @@ public final class SecretFile {
     }
 
     /**
-     * Says who else has access to the file, as a sentence with the remedy; empty if nobody has. Access by the file's
-     * group is accepted if this process is in that group. Links are followed, since only the file with the secret
-     * counts.
+     * Returns a message that states who else can access the file and how to fix that, or empty if the file is private.
+     * Group access is accepted if this process is in the file's group. Symbolic links are followed, because only the
+     * file that contains the secret matters.
      */
     public Optional<String> accessProblem(Path file) throws KeyFaultException {
         requireRegular(file);
@@ -176,7 +182,10 @@ public final class SecretFile {
         return Optional.empty();
     }
 
-    /** systemd lets only the service in. It may do so by an access list, which looks like access for a group. */
+    /**
+     * systemd restricts a credential to its service. It may use an ACL for this, which looks like group access in the
+     * file mode.
+     */
     private boolean isCredential(Path real) throws IOException {
         return real.startsWith(ALL_CREDENTIALS)
                 || credentials.isPresent()
@@ -185,7 +194,7 @@ public final class SecretFile {
     }
 
     /**
-     * Writes a new file with mode 0600; the file and its directory entry are durable afterwards.
+     * Writes a new file with mode 0600; the file and its directory entry are durable afterward.
      *
      * @param content still belongs to the caller, who must wipe it
      */
@@ -288,8 +297,9 @@ public final class SecretFile {
     }
 
     /**
-     * Text as editors and shells save it. Under Windows, lines end with a carriage return, and a file can begin with a
-     * byte-order mark or be in UTF-16. No editor shows any of this, but a token that gets such a PIN counts a wrong try.
+     * Normalizes text saved by editors and shells. On Windows, lines end with a carriage return, and a file can begin
+     * with a byte order mark or use UTF-16. Editors do not display any of this, but a token that receives such a PIN
+     * counts it as a failed attempt.
      */
     static final class SavedText {
         private static final byte[] UTF_8_MARK = {(byte) 0xef, (byte) 0xbb, (byte) 0xbf};
@@ -299,10 +309,10 @@ public final class SecretFile {
         private SavedText() {}
 
         /**
-         * The same text in UTF-8, without a mark, and with a line feed alone at the end of a line.
+         * Converts the text to UTF-8, removing the byte order mark and any carriage return at the end of a line.
          *
-         * @param content stays the caller's, who wipes it
-         * @return a new array, which the caller wipes, too
+         * @param content the input, which the caller must wipe
+         * @return a new array, which the caller must also wipe
          */
         static byte[] plain(byte[] content) {
             byte[] utf8 = utf8(content);
@@ -334,7 +344,9 @@ public final class SecretFile {
             return content.length >= mark.length && Arrays.equals(content, 0, mark.length, mark, 0, mark.length);
         }
 
-        /** Text that is not in this encoding stays as it is: whoever parses it says what is wrong. */
+        /**
+         * Returns the content unchanged if it is not valid in this encoding, so that the parser can report the problem.
+         */
         private static byte[] ofUtf16(byte[] content, Charset encoding) {
             ByteBuffer text = ByteBuffer.wrap(content, UTF_16LE_MARK.length, content.length - UTF_16LE_MARK.length);
             CharBuffer characters;

@@ -16,14 +16,14 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/** An opened file of {@code [[providers.threshold]]}: a member's share of a key. Safe for several threads. */
+/** An opened file of {@code [[providers.threshold]]}: a member's share of a key. Thread-safe. */
 public final class ShareKeyFile {
 
     private final SecretFile files;
     private final Path path;
     private final Optional<ShareLock> lock;
 
-    /** Where the path led when the file was opened, and the device of that file system. */
+    /** The real path at the time when the file was opened, and the device of its file system. */
     private final Path target;
 
     private final Object device;
@@ -69,7 +69,7 @@ public final class ShareKeyFile {
         }
     }
 
-    /** Replaces a share file durably; if the path is a link, its target. */
+    /** Replaces a share file durably. If the path is a symbolic link, replaces its target. */
     public static void replace(Path path, ShareFile content) throws IOException {
         write(path.toRealPath(), content);
     }
@@ -94,12 +94,15 @@ public final class ShareKeyFile {
         return content.publicKey();
     }
 
-    /** Of the newest generation. */
+    /** Returns the threshold of the newest generation. */
     public int threshold() {
         return content.threshold();
     }
 
-    /** The newest generation first. Empty if the member waits for a repair; several during a resharing. */
+    /**
+     * Returns the shares, newest generation first. The list is empty while the member waits for a repair, and has
+     * several entries during a resharing.
+     */
     public List<KeyShare> shares() {
         return shares;
     }
@@ -107,9 +110,9 @@ public final class ShareKeyFile {
     /**
      * Replaces the shares in the file durably, encrypted as before.
      *
-     * @param next the newest generation first
-     * @return what was written
-     * @throws KeyFaultException also if somebody has put another file there since it was opened
+     * @param next the shares, newest generation first
+     * @return the content that was written
+     * @throws KeyFaultException if the write fails, or if the file has been replaced since it was opened
      */
     public synchronized ShareFile store(List<KeyShare> next, SecureRandom random) throws KeyFaultException {
         if (!files.read(path, FileKind.KEY_SHARE, ShareFile::parse).equals(content)) {
@@ -130,7 +133,7 @@ public final class ShareKeyFile {
     }
 
     /**
-     * Makes sure that a restart finds these shares. A file with other content is never overwritten.
+     * Ensures that these shares will be on disk after a restart. Never overwrites a file that has different content.
      *
      * @return whether the file was missing or empty, and has been written back
      * @throws KeyFaultException if the shares are only in memory
@@ -199,8 +202,8 @@ public final class ShareKeyFile {
     }
 
     /**
-     * Takes over what this member has written through an earlier instance, if the disk has it. A reload can open the file
-     * just before a resharing rewrites it.
+     * Adopts the content that this member wrote through an earlier instance, if that content is on disk. This is needed
+     * because a reload can open the file just before a resharing rewrites it.
      */
     public synchronized void follow(ShareFile written) {
         if (!written.equals(content) && written.salt().equals(content.salt()) && isOnDisk(written)) {

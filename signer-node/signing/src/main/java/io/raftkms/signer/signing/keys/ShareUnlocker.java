@@ -9,10 +9,10 @@ import java.util.Optional;
 @FunctionalInterface
 public interface ShareUnlocker {
     /**
-     * Makes the lock that opens the file.
+     * Creates the lock that decrypts the file.
      *
      * @param passphraseFile as configured for this share
-     * @throws KeyFaultException if there is no passphrase, or a wrong one
+     * @throws KeyFaultException if the passphrase is missing or wrong
      */
     ShareLock unlock(Path file, ShareFile content, Optional<Path> passphraseFile) throws KeyFaultException;
 }

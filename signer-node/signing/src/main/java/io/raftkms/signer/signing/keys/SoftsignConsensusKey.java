@@ -18,9 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A key in memory. Signs on the calling thread, since that takes less time than a change of threads. For Ed25519 it
- * uses Bouncy Castle's low-level functions: they accept the cached public key, and the seed as an array that can be
- * wiped. The parameter classes around them do not give access to the seed.
+ * A key in memory. Signs on the calling thread, since that is faster than switching threads. For Ed25519 it uses Bouncy
+ * Castle's low-level functions: they accept the cached public key, and the seed as an array that can be wiped. The
+ * parameter classes around them do not give access to the seed.
  */
 public final class SoftsignConsensusKey implements ConsensusKey {
     private static final Logger LOG = LoggerFactory.getLogger(SoftsignConsensusKey.class);
@@ -29,7 +29,7 @@ public final class SoftsignConsensusKey implements ConsensusKey {
     private final ConsensusPublicKey publicKey;
     private final byte[] publicBytes;
 
-    /** @param seed belongs to this key from now on, which destroys it */
+    /** @param seed the private key; this object takes ownership of it and destroys it when closed */
     public SoftsignConsensusKey(SecretSeed seed) {
         this.seed = seed;
         this.publicKey = seed.publicKey();

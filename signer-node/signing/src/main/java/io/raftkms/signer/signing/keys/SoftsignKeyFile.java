@@ -15,17 +15,17 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * Reads and writes consensus keys in files, as {@code [[providers.softsign]]} names them. Every method that reads also
- * takes an encrypted file, which is recognized by its content.
+ * Reads and writes the consensus key files of {@code [[providers.softsign]]}. Every read method also accepts an
+ * encrypted file, which is recognized by its content.
  */
 public final class SoftsignKeyFile {
-    /** What is in a file; one of the two is present. */
+    /** The content of a key file. Exactly one of the two fields is present. */
     private record KeyFileContent(Optional<SecretSeed> seed, Optional<EncryptedKeyFile> encrypted) {}
 
     private final SecretFile files;
     private final KeyOpener opener;
 
-    /** Opens encrypted files only with passphrases that are in files. */
+    /** Creates an instance that reads passphrases only from files and never prompts. */
     public SoftsignKeyFile(SecretFile files) {
         this(files, Passphrases.stored(files));
     }
@@ -35,7 +35,7 @@ public final class SoftsignKeyFile {
         this.opener = opener;
     }
 
-    /** As {@link #read(Path, SoftsignFormat, Optional)}, without a passphrase file. */
+    /** Like {@link #read(Path, SoftsignFormat, Optional)}, without a passphrase file. */
     public SecretSeed read(Path file, SoftsignFormat format) throws KeyFaultException {
         return read(file, format, Optional.empty());
     }
@@ -43,7 +43,7 @@ public final class SoftsignKeyFile {
     /**
      * Reads a key file to which only this process may have access.
      *
-     * @param passphraseFile has the passphrase if the file is encrypted
+     * @param passphraseFile contains the passphrase if the file is encrypted
      * @return the secret, which the caller destroys
      */
     public SecretSeed read(Path file, SoftsignFormat format, Optional<Path> passphraseFile) throws KeyFaultException {
@@ -51,19 +51,19 @@ public final class SoftsignKeyFile {
         return readUnchecked(file, format, passphraseFile);
     }
 
-    /** As {@link #read}, for a file that must be encrypted. */
+    /** Like {@link #read}, for a file that must be encrypted. */
     public SecretSeed readEncrypted(Path file, Optional<Path> passphraseFile) throws KeyFaultException {
         return opener.open(file, files.read(file, FileKind.ENCRYPTED_KEY, EncryptedKeyFile::parse), passphraseFile);
     }
 
-    /** As {@link #read}, for a file in any format that is unambiguously a private key. */
+    /** Like {@link #read}, for a file in any format that is unambiguously a private key. */
     public SecretSeed readAnyForm(Path file) throws KeyFaultException {
         files.requirePrivate(file);
         return readToImport(file, false);
     }
 
     /**
-     * Reads a file that a private one is about to replace; does not check who else has access to it.
+     * Reads a file that is about to be replaced by a private file, without checking its permissions.
      *
      * @param hexIsPrivate see {@link ImportedKey#parse}
      */
@@ -72,22 +72,23 @@ public final class SoftsignKeyFile {
                 file, FileKind.CONSENSUS_KEY, Optional.empty(), content -> ImportedKey.parse(content, hexIsPrivate));
     }
 
-    /** Likewise, for a key whose type the user has named. */
+    /** Reads a file for import, without checking its permissions, when the user has specified the key type. */
     public SecretSeed readToImport(Path file, KeyType type) throws KeyFaultException {
         SecretSeed seed =
                 read(file, FileKind.CONSENSUS_KEY, Optional.empty(), content -> ImportedKey.parse(content, type));
         try {
-            // An encrypted file has not been checked yet.
+            // If the file was encrypted, its key type has not been checked yet.
             return ImportedKey.requireType(seed, type);
         } catch (FileFormatException e) {
             throw KeyFaultException.of(file, e);
         }
     }
 
-    /** As {@link #read}, but does not check who else has access. For comparing the key with other keys. */
+    /** Like {@link #read}, but does not check the permissions. Used to compare the key with other keys. */
     public SecretSeed readUnchecked(Path file, SoftsignFormat format, Optional<Path> passphraseFile)
             throws KeyFaultException {
-        // An encrypted key can be longer than a plain one, whose parser has its own limit.
+        // Use the larger size limit, because an encrypted key can be longer than a plain key. The parser for plain keys
+        // applies its own limit.
         return read(file, FileKind.CONSENSUS_KEY, passphraseFile, content -> SoftsignKey.parse(format, content));
     }
 
@@ -117,7 +118,7 @@ public final class SoftsignKeyFile {
         }
     }
 
-    /** As {@link #create}, but writes an {@link EncryptedKeyFile}. */
+    /** Like {@link #create}, but writes an {@link EncryptedKeyFile}. */
     public void createEncrypted(Path file, SecretSeed seed, Passphrase passphrase, SecureRandom random)
             throws KeyFaultException {
         files.create(file, EncryptedKeyFile.of(seed, passphrase, random).encode());
@@ -127,13 +128,13 @@ public final class SoftsignKeyFile {
     @FunctionalInterface
     public interface KeyOpener {
         /**
-         * Opens one key.
+         * Decrypts one key.
          *
          * @param file where the key was read
-         * @param key what was in the file
+         * @param key the content of the file
          * @param passphraseFile as configured for this key
          * @return the secret, which the caller destroys
-         * @throws KeyFaultException if there is no passphrase or a wrong one, or if the file was changed
+         * @throws KeyFaultException if the passphrase is missing or wrong, or if the file was changed
          */
         SecretSeed open(Path file, EncryptedKeyFile key, Optional<Path> passphraseFile) throws KeyFaultException;
     }

@@ -8,7 +8,9 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
-/** A key of which this member has only a share. It signs together with other members, so only in a running member. */
+/**
+ * A key of which this member holds only a share. Signing requires other members, so it works only in a running member.
+ */
 public final class ThresholdKey implements ConsensusKey {
     private static final KeyTraits TRAITS = new KeyTraits(
             "shares of the members", Integer.MAX_VALUE, false, Duration.ofSeconds(10), Duration.ofSeconds(5));

@@ -18,12 +18,13 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /**
- * A consensus key as members use it. A signature leaves only after it has verified under the public key (promise S6): a
- * wrong signature is worse than none, since it can reveal the private key.
+ * The wrapper through which members use a consensus key. A signature is released only after it has been verified
+ * against the public key (promise S6). An invalid signature is worse than no signature, because it can reveal the
+ * private key.
  *
- * <p>It also knows whether the key can sign, and since when, by its self-test and by every signature. What follows is
- * decided elsewhere: moving leadership after a second or one bad signature, or staying out of elections. Safe for several
- * threads.
+ * <p>This class also tracks whether the key can sign and how long that condition has lasted, based on self-tests and on
+ * every signature. Other classes decide how to react: they move leadership after one second of failure or after one
+ * invalid signature, or keep the member out of elections. Thread-safe.
  */
 public final class VerifiedKey implements AutoCloseable {
     /**
@@ -34,8 +35,8 @@ public final class VerifiedKey implements AutoCloseable {
             ByteString.copyFromUtf8("raftkms self-test: this key can sign, and this text means nothing");
 
     /**
-     * If a key misses a shorter deadline than this, it does not count as unusable: the time was used up before the key
-     * was asked.
+     * Missing a deadline shorter than this does not make a key unusable, because most of the time was spent before the
+     * key was called.
      */
     static final Duration FAIR_DEADLINE = Duration.ofMillis(500);
 
@@ -43,14 +44,14 @@ public final class VerifiedKey implements AutoCloseable {
     private static final int MOST_AHEAD = 2;
 
     private static final int PATIENCE = 30;
-    /** That makes 5,760 calls a day, instead of the 170,000 of two in a second. */
+    /** Limits retries to 5,760 calls a day. Two calls per second would add up to about 170,000. */
     private static final Duration LONGEST_PAUSE = Duration.ofSeconds(15);
 
     /** Long enough for another member to take over. */
     private static final Duration DISTRUST = Duration.ofSeconds(10);
 
     /**
-     * The facts at one moment.
+     * A snapshot of the key's health.
      *
      * @param condition according to the latest outcome
      * @param lasting how long this condition has lasted
@@ -64,7 +65,7 @@ public final class VerifiedKey implements AutoCloseable {
     private final ConsensusPublicKey enrolled;
     private final SignatureVerifier verifier;
     private final LongSupplier nanoTime;
-    /** Verified signatures that nobody has asked for yet, by what they sign; the oldest first. */
+    /** Verified signatures that have not been requested yet, indexed by sign bytes, oldest first. */
     private final Map<ByteString, ByteString> ahead = new LinkedHashMap<>();
 
     private volatile PhaseTimes times = PhaseTimes.NONE;
@@ -78,14 +79,14 @@ public final class VerifiedKey implements AutoCloseable {
 
     /**
      * @param key the key that signs; closing this object also closes it
-     * @param enrolled the public key that nodes and other validators know; if the private key does not fit it, every
+     * @param enrolled the public key that nodes and other validators know; if the private key does not match it, every
      *     signature fails
      */
     public VerifiedKey(ConsensusKey key, ConsensusPublicKey enrolled) {
         this(key, enrolled, System::nanoTime);
     }
 
-    /** @param nanoTime as {@link System#nanoTime} */
+    /** @param nanoTime a monotonic clock, such as {@link System#nanoTime} */
     public VerifiedKey(ConsensusKey key, ConsensusPublicKey enrolled, LongSupplier nanoTime) {
         this.key = key;
         this.enrolled = enrolled;
@@ -120,16 +121,17 @@ public final class VerifiedKey implements AutoCloseable {
         return key instanceof ThresholdKey shared ? Optional.of(shared.file()) : Optional.empty();
     }
 
-    /** Makes the key unusable for this reason; or, without one, lets it sign again. */
+    /** Marks the key as unusable for the given reason. An empty reason allows the key to sign again. */
     public void refuse(Optional<String> why) {
         refusal = why;
         why.ifPresent(reason -> note(new KeyUnusableException(reason), nanoTime.getAsLong()));
     }
 
     /**
-     * Computes and verifies a signature now, and keeps it for a later {@link #sign} of the same bytes. Does nothing unless
-     * the whole key is in this process: only then does the signature stay in memory that holds the key anyway. A device or
-     * another member would see it, and a Ledger would refuse every other vote at that position.
+     * Computes and verifies a signature now, and keeps it for a later {@link #sign} of the same bytes. Does nothing
+     * unless the whole key is in this process, because only then does the signature stay in memory that already holds
+     * the key. Otherwise a device or another member would see the signature, and a Ledger device would refuse every
+     * other vote at that position.
      */
     public void signAhead(ByteString bytes) {
         if (traits().equals(KeyTraits.IN_MEMORY)) {
@@ -139,8 +141,8 @@ public final class VerifiedKey implements AutoCloseable {
     }
 
     /**
-     * If this is a threshold key, asks the other members for their signature shares of a vote, proposal or extension. These
-     * are no signature: this member adds its own share only in {@link #sign}.
+     * If this is a threshold key, asks the other members for their signature shares of a vote, proposal or extension.
+     * These shares do not form a signature yet, because this member adds its own share only in {@link #sign}.
      */
     public void askAhead(ByteString bytes) {
         if (key instanceof ThresholdKey shared) {
@@ -162,7 +164,10 @@ public final class VerifiedKey implements AutoCloseable {
         }
     }
 
-    /** Also forgets the older signatures: the node has passed them. */
+    /**
+     * Removes and returns a precomputed signature. Also discards older signatures, because the node has moved past
+     * them.
+     */
     private synchronized Optional<ByteString> takeAhead(ByteString bytes) {
         List<ByteString> signed = List.copyOf(ahead.keySet());
         int found = signed.indexOf(bytes);
@@ -174,8 +179,9 @@ public final class VerifiedKey implements AutoCloseable {
     }
 
     /**
-     * As {@link ConsensusKey#sign}. The signature is verified on the thread of the key, and the outcome is noted before
-     * the caller gets it. If members refuse their shares, a self-test decides whether the key is still usable.
+     * Like {@link ConsensusKey#sign}. The signature is verified on the key's thread, and the outcome is recorded before
+     * the caller gets it. If members refuse to provide signature shares, a self-test decides whether the key is still
+     * usable.
      */
     public CompletableFuture<ByteString> sign(ByteString bytes, Duration deadline) {
         Optional<ByteString> ready = refusal.isEmpty() ? takeAhead(bytes) : Optional.empty();
@@ -191,11 +197,12 @@ public final class VerifiedKey implements AutoCloseable {
         CompletableFuture<ByteString> unused = signing.whenComplete((signature, failure) -> {
             Throwable fault = failure == null ? fault(verifies, signature, asked) : failure;
             boolean tooShortToTell = fault instanceof TimeoutException && deadline.compareTo(FAIR_DEADLINE) < 0;
-            // Some devices show only then how much they sign.
+            // Some devices reveal their message size limit only when a message exceeds it.
             boolean tooLong = fault != null
                     && !(fault instanceof BadSignatureException)
                     && bytes.size() > traits().largestMessage();
-            // Members refuse some bytes by rule, such as one extension too many, and still sign all others.
+            // Members refuse some bytes by rule, such as an extension over the limit, while still signing everything
+            // else.
             boolean refused =
                     key instanceof ThresholdKey && fault instanceof KeyUnusableException && !bytes.equals(SELF_TEST);
             if (refused) {
@@ -212,7 +219,7 @@ public final class VerifiedKey implements AutoCloseable {
         return released;
     }
 
-    /** Verifies signatures of one message, and remembers the one that has passed. */
+    /** Verifies signatures of one message, and remembers the signature that passed. */
     private final class Verification implements Predicate<ByteString> {
         private final ByteString bytes;
         private volatile ByteString passed;
@@ -231,7 +238,7 @@ public final class VerifiedKey implements AutoCloseable {
         }
     }
 
-    /** Why a signature must not leave; null if it verifies. */
+    /** Returns the reason why a signature must not be released, or null if it is valid. */
     private Throwable fault(Verification verifies, ByteString signature, long asked) {
         long signed = nanoTime.getAsLong();
         try {
@@ -248,8 +255,8 @@ public final class VerifiedKey implements AutoCloseable {
     }
 
     /**
-     * Signs {@link #SELF_TEST}, or asks a key that signs no text for a sign of life. The future never fails: the report
-     * describes a failure.
+     * Signs {@link #SELF_TEST}. If the key cannot sign arbitrary bytes, only checks that its device is reachable. The
+     * future never fails; failures are described in the report.
      */
     public CompletableFuture<Report> selfTest(Duration deadline) {
         if (!traits().signsText()) {
@@ -267,8 +274,8 @@ public final class VerifiedKey implements AutoCloseable {
     }
 
     /**
-     * Only a vote shows whether such a key signs, so it counts as usable while its device answers, until a vote fails,
-     * and after a while again.
+     * Assumes that a key without a self-test is usable while its device is reachable, because only a real vote can test
+     * such a key. After a failure, the key is trusted again once {@link #DISTRUST} has passed.
      */
     private synchronized void trust() {
         long now = nanoTime.getAsLong();
@@ -281,15 +288,15 @@ public final class VerifiedKey implements AutoCloseable {
         }
     }
 
-    /** The present state of the key. */
+    /** The current state of the key. */
     public synchronized Report report() {
         return new Report(condition, Duration.ofNanos(nanoTime.getAsLong() - sinceNanos), cause, badSignatures);
     }
 
     /**
-     * Why the key should not be used, and what to do; empty if it works.
+     * Returns the reason why the key should not be used, with advice, or empty if the key works.
      *
-     * @param patience how long a key that does not sign may still recover by itself
+     * @param patience how long to wait for a failing key to recover by itself
      */
     public Optional<String> trouble(Duration patience) {
         Report now = report();
@@ -304,9 +311,10 @@ public final class VerifiedKey implements AutoCloseable {
     }
 
     /**
-     * Whether the key should sign its self-test now, because it does not work, or was idle for long. The longer it does
-     * not work, the less often it is tried: calls cost money, and fill the logs of devices. But a validator may miss votes
-     * until the next test, so the tests prolong an outage by no more than a {@value #PATIENCE}th, and by a few seconds.
+     * Returns whether a self-test is due, because the key is failing or has been idle for a long time. A failing key is
+     * tested with back-off, because calls cost money and fill device logs. However, the validator may miss votes until
+     * the next test. The back-off is therefore limited to 1/{@value #PATIENCE} of the outage so far, and to at most
+     * {@link #LONGEST_PAUSE}.
      */
     public synchronized boolean isTestDue() {
         long now = nanoTime.getAsLong();
@@ -319,7 +327,7 @@ public final class VerifiedKey implements AutoCloseable {
         };
     }
 
-    /** @param begun when the signature was asked for: a key that misses a deadline has been unusable since then */
+    /** @param begun when the signature was requested; a key that misses a deadline has been unusable since then */
     private synchronized void note(Throwable failure, long begun) {
         KeyCondition now = failure == null ? KeyCondition.USABLE : KeyCondition.UNUSABLE;
         lastNanos = nanoTime.getAsLong();

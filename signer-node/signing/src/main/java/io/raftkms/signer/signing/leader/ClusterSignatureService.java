@@ -31,14 +31,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gets the signatures for this member's links: from this member if it leads, else from the leader. An ordinary request
- * needs no scheduler: it goes to the leader and comes back on the threads of the calls. The scheduler only takes care of
- * requests that have to wait.
+ * Obtains signatures for this member's links, either locally if this member is the leader, or by forwarding the request
+ * to the leader. A normal request runs entirely on the threads of those calls. The scheduler only handles requests that
+ * have to wait.
  */
 public final class ClusterSignatureService implements SignatureService {
     /**
-     * How often requests are checked that wait for a leader, or for the next attempt after a failed one. Every change
-     * of leadership also triggers a check.
+     * The interval for checking requests that are waiting for a leader or for a retry. Every change of leadership also
+     * triggers a check.
      */
     private static final long CHECK_MILLIS = 20;
 
@@ -61,9 +61,10 @@ public final class ClusterSignatureService implements SignatureService {
     /**
      * How long a request is held while there is no answer.
      *
-     * @param hold time since receipt; less than the validator node's own read deadline of 5 s
-     * @param leaderless the hold ends earlier once no leader was heard for this time: 1.5 s, or more if elections may
-     *     take long
+     * @param hold the limit, measured from receipt of the request; shorter than the validator node's own read deadline
+     *     of 5 s
+     * @param leaderless the hold ends earlier if there has been no contact with a leader for this long: 1.5 s, or more
+     *     if elections may take long
      * @param nanoTime a monotonic clock
      */
     public record HoldLimits(Duration hold, Duration leaderless, LongSupplier nanoTime) {
@@ -118,14 +119,14 @@ public final class ClusterSignatureService implements SignatureService {
     }
 
     /**
-     * One request while it is held. It asks the leader, and asks again with the same bytes after every failed attempt
-     * and every change of leader, until one of these ends it.
+     * A request that is being held. It is sent to the leader, and sent again with the same bytes after every failed
+     * attempt and every leader change, until one of the following events ends it.
      *
      * <table>
-     * <caption>What ends a held request</caption>
-     * <tr><td>any attempt was signed or refused; a committed decision stays valid</td><td>that answer</td></tr>
-     * <tr><td>the hold time since receipt is over</td><td>{@link Unanswered}</td></tr>
-     * <tr><td>no leader was heard for the leaderless limit</td><td>{@link Unanswered}</td></tr>
+     *   <caption>Events that end a held request</caption>
+     *   <tr><td>any attempt was signed or refused; a committed decision stays valid</td><td>that answer</td></tr>
+     *   <tr><td>the hold time since receipt is over</td><td>{@link Unanswered}</td></tr>
+     *   <tr><td>there has been no contact with a leader for the leaderless limit</td><td>{@link Unanswered}</td></tr>
      * </table>
      */
     private final class HeldRequest {
@@ -144,7 +145,7 @@ public final class ClusterSignatureService implements SignatureService {
             this.receivedNanos = receivedNanos;
         }
 
-        /** Whether the request still needs an answer, and no attempt is under way. */
+        /** Whether the request still needs an answer, and no attempt is in progress. */
         synchronized boolean needsAttempt() {
             return !inFlight && !result.isDone();
         }
@@ -172,7 +173,8 @@ public final class ClusterSignatureService implements SignatureService {
                 lastReason = ReasonCode.NO_LEADER.because("is known");
                 return Optional.empty();
             }
-            // A call to a host that vanished would last until the hold ends, so a new leader is asked beside it.
+            // A call to an unreachable host would block until the hold time expires, so a new leader is called in
+            // parallel.
             if (inFlight && leadership.leader().equals(askedLeader) && leadership.term() == askedTerm) {
                 return Optional.empty();
             }
@@ -213,7 +215,7 @@ public final class ClusterSignatureService implements SignatureService {
             });
         }
 
-        /** Notes a failed attempt. The next check asks again, unless a later attempt is under way already. */
+        /** Records a failed attempt. The next check retries, unless a later attempt is already in progress. */
         private void unanswered(int number, Reason reason) {
             synchronized (this) {
                 lastReason = reason;
@@ -236,7 +238,7 @@ public final class ClusterSignatureService implements SignatureService {
     }
 
     /**
-     * Asks another member, the leader. Fails like {@link ClusterMember#callSign}, and with
+     * Forwards the request to the leader. Fails like {@link ClusterMember#callSign}, and with
      * {@link ForwardFormatException} if the reply cannot be read.
      */
     private CompletableFuture<SignatureResult> forward(MemberId leader, LeaderRequest request, Duration remaining) {
@@ -248,8 +250,8 @@ public final class ClusterSignatureService implements SignatureService {
             } catch (ForwardFormatException e) {
                 throw new CompletionException(e);
             }
-            // A leader of an older release cannot sign raw bytes, however often it is asked. Holding the request would
-            // keep the node's next vote waiting behind it, on the same connection.
+            // A leader that runs an older release cannot sign raw bytes, so retrying is pointless. Holding the request
+            // would block the node's next vote on the same connection.
             if (request instanceof RawBytesRequest
                     && result instanceof Unanswered notNow
                     && notNow.reason().code() == ReasonCode.LEADER_TOO_OLD) {
@@ -302,8 +304,8 @@ public final class ClusterSignatureService implements SignatureService {
     }
 
     /**
-     * Catches the failure of a single request. Otherwise the other requests would not end, since an exception would
-     * stop the checks for good.
+     * Catches failures separately for each request. An uncaught exception would stop all future checks, and the other
+     * requests would never complete.
      */
     private void checkAll() {
         for (HeldRequest one : held) {

@@ -8,7 +8,7 @@ import io.raftkms.protocol.privval.PrivvalRequest;
 import io.raftkms.signer.signing.reason.Reason;
 import java.util.Optional;
 
-/** Receives decisions of the leader that have no entry in the log. Must return at once. */
+/** Receives decisions of the leader that have no entry in the log. Must return immediately. */
 @FunctionalInterface
 public interface DecisionListener {
     /** Ignores all decisions. */
@@ -17,8 +17,8 @@ public interface DecisionListener {
     void answered(KeyId key, String validator, Reservation asked, Decision decision, LedgerState ledger);
 
     /**
-     * The leader signed or refused raw bytes, or signed a second extension that needs a record. The log knows nothing of
-     * either.
+     * Called when the leader has signed or refused raw bytes, or has signed a second extension that must be audited.
+     * Neither event appears in the Raft log.
      *
      * @param validator the link that asked
      * @param refusal the reason; empty if they were signed

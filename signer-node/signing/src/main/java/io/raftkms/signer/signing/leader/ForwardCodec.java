@@ -35,7 +35,7 @@ public final class ForwardCodec {
         return encode(request, "");
     }
 
-    /** @param relayInstance names the copy of a relay that asks */
+    /** @param relayInstance identifies the relay instance that sends the request */
     public static byte[] encode(LeaderRequest request, String relayInstance) {
         ConsensusPublicKey key = request.key().publicKey();
         ByteString body = ByteString.copyFrom(RequestCodec.encode(request.request()));
@@ -51,7 +51,10 @@ public final class ForwardCodec {
                 .toByteArray();
     }
 
-    /** Checks raw bytes only for their layout: the leader refuses them by name, so that nobody asks again in vain. */
+    /**
+     * Checks only the layout of raw bytes. The leader refuses disallowed raw bytes explicitly, so that the caller does
+     * not keep retrying.
+     */
     public static LeaderRequest decodeRequest(byte[] bytes) throws ForwardFormatException {
         try {
             ForwardedRequest message = ForwardedRequest.parseFrom(bytes);
@@ -73,7 +76,10 @@ public final class ForwardCodec {
         }
     }
 
-    /** Reads a vote or proposal as the network does that it shows. The leader compares that with its own setting. */
+    /**
+     * Decodes a vote or proposal according to the network that it indicates. The leader later compares that network
+     * with its own setting.
+     */
     private static PrivvalRequest ofFork(byte[] body, ConsensusPublicKey key) throws UndecodableMessageException {
         PrivvalRequest stock = RequestCodec.decode(body);
         return stock instanceof PrivvalRequest.Sign sign ? Network.of(sign, key).decode(body) : stock;
@@ -87,7 +93,7 @@ public final class ForwardCodec {
         return new ConsensusPublicKey(type, message.getPublicKey());
     }
 
-    /** A relay asks where the rotation to this key is. */
+    /** Encodes a relay's query for the state of the rotation to this key. */
     public static byte[] encodeRotationQuestion(KeyId next) {
         return ForwardedRequest.newBuilder()
                 .setRotationOfChain(next.chainId())
@@ -97,7 +103,7 @@ public final class ForwardCodec {
                 .toByteArray();
     }
 
-    /** The new key, if a relay asks where a rotation is; empty for any other request. */
+    /** Returns the new key if the request is a relay's query for a rotation state, and empty for any other request. */
     public static Optional<KeyId> decodeRotationQuestion(byte[] bytes) throws ForwardFormatException {
         try {
             ForwardedRequest message = ForwardedRequest.parseFrom(bytes);
@@ -137,7 +143,7 @@ public final class ForwardCodec {
         }
     }
 
-    /** The copy of a relay that sent a request; empty if the relay does not say. */
+    /** Returns the relay instance that sent a request, or an empty string if the relay did not specify it. */
     public static String decodeRelayInstance(byte[] bytes) throws ForwardFormatException {
         try {
             return ForwardedRequest.parseFrom(bytes).getRelayInstance();
@@ -195,7 +201,8 @@ public final class ForwardCodec {
                             reason(refused.getCode(), refused.getDescription(), refused.getMark()),
                             !refused.getByMember());
                 case NOT_NOW -> new SignatureResult.Unanswered(reason(notNow.getCode(), notNow.getReason(), ""));
-                case ROTATION, OUTCOME_NOT_SET -> throw new ForwardFormatException("the reply contains no outcome", null);
+                case ROTATION, OUTCOME_NOT_SET ->
+                    throw new ForwardFormatException("the reply contains no outcome", null);
             };
         } catch (InvalidProtocolBufferException | DateTimeException | ArithmeticException e) {
             throw new ForwardFormatException("undecodable reply: " + e.getMessage(), e);

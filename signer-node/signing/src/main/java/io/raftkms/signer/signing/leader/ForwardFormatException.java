@@ -1,6 +1,6 @@
 package io.raftkms.signer.signing.leader;
 
-/** A message of another member cannot be used; nothing is signed for it. */
+/** A message from another member is invalid. Nothing is signed in response to it. */
 public final class ForwardFormatException extends Exception {
     private static final long serialVersionUID = 1L;
 

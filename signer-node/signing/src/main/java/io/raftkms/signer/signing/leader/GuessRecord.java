@@ -4,7 +4,7 @@ import io.raftkms.consensus.rule.Guess;
 import io.raftkms.consensus.rule.KeyId;
 import java.util.concurrent.CompletableFuture;
 
-/** Makes durable from which guesses this run may have signed. */
+/** Durably records which guesses this run of the member may have signed. */
 public interface GuessRecord {
     /** Records nothing. */
     GuessRecord NONE = new GuessRecord() {
@@ -22,12 +22,15 @@ public interface GuessRecord {
         }
     };
 
-    /** The run is about to make a guess. Returns at once. */
+    /** Called just before this run submits a guess. Returns immediately. */
     void making(KeyId key, Guess guess);
 
-    /** Completes when the record is durable; only then may the signature leave. */
+    /**
+     * Records that a guess is being signed. The signature may be released only after the future completes, when the
+     * record is durable.
+     */
     CompletableFuture<Void> signing(KeyId key, Guess guess);
 
-    /** Whether the record of an earlier run names this guess as made, and not as signed. */
+    /** Returns whether the record of an earlier run shows that this guess was submitted but not signed. */
     boolean provesUnused(KeyId key, Guess guess);
 }

@@ -1,11 +1,11 @@
 package io.raftkms.signer.signing.leader;
 
-/** What became of a guess. */
+/** The outcome of a guess. */
 public enum GuessResult {
-    /** The node asked for it when it was committed. */
+    /** The node requested the guessed vote after the guess was committed. */
     RIGHT,
-    /** The node asked for it before it was committed, and waited for the rest of the time. */
+    /** The node requested the guessed vote before the guess was committed, and had to wait for the commit. */
     LATE,
-    /** The node asked for something else. */
+    /** The node requested something else. */
     WRONG
 }

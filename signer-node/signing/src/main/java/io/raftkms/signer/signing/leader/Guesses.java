@@ -29,38 +29,41 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
 /**
- * The leader's guesses: it reserves the vote that the validator node will probably ask for next, so that the reservation
- * is committed when the node asks, and the signature waits for no other member.
+ * Manages the leader's guesses. The leader reserves the vote that the validator node will probably request next. When
+ * the request arrives, the reservation is already committed, so the signature does not have to wait for other members.
+ * To <em>return</em> a guess means to cancel its reservation in the ledger. A <em>run</em> is the lifetime of one
+ * member process.
  *
  * <ol>
- *   <li>{@link #expectPrevote}: a node that has received a proposal will ask for a prevote for it.
- *   <li>When a guess is committed, the key may compute its signature. That releases nothing. A threshold key only
+ *   <li>{@link #expectPrevote}: a node that has received a proposal is expected to request a prevote for it.
+ *   <li>When a guess is committed, the key may compute its signature, but does not release it. A threshold key only
  *       collects the signature shares of its partners.
- *   <li>{@link #answerTo}: if the node asks for what was guessed, the answer is ready, or will be when the guess is
- *       committed. {@link #settle} makes a vote that was signed this way the mark.
- *   <li>{@link #reserve}: anything else goes through the log. Guesses in its way are returned first. No signature leaves
- *       for a returned guess, and no guess is returned for which one may have left.
- *   <li>Each prevote for a block is followed by a guess of the precommit for it.
- *   <li>{@link #unused}: a guess that the node has not asked for is given up after {@link #LIFETIME}, or as soon as this run
- *       could not sign it: the key is paused, or this member leads no more.
+ *   <li>{@link #answerTo}: if the node requests the guessed vote, the answer is ready as soon as the guess is
+ *       committed. {@link #settle} then advances the mark to the signed vote.
+ *   <li>{@link #reserve}: any other request goes through the log. Guesses that would block it are returned first. No
+ *       signature is released for a returned guess, and a guess is never returned if its signature may have been
+ *       released.
+ *   <li>After each prevote for a block, the precommit for that block is guessed.
+ *   <li>{@link #unused}: a guess that the node has not requested is abandoned after {@link #LIFETIME}, or as soon as
+ *       this run can no longer sign it because the key is paused or this member is no longer the leader.
  * </ol>
  *
- * <p>A guess is either signed or returned. The first request for its bytes marks it as signed before any signature can
- * leave, giving it up marks it as returned before any return is sent, and each happens only if the other has not. Time only
- * decides when this run gives a guess up. It never ends the guess in the ledger, because a process that stood still could
- * still sign it.
+ * <p>A guess is either signed or returned, never both. The first request for its bytes flags it as signed before any
+ * signature can be released. Abandoning it flags it as returned before the return is submitted. Each flag is set only
+ * if the other is not. Time only determines when this run abandons a guess. A guess never expires in the ledger,
+ * because a suspended process could still sign it later.
  *
- * <p>{@link Guess} has the rules for everybody else. Several nodes may ask at once, so whatever concerns a key happens under
- * one lock, up to the submission to the log.
+ * <p>{@link Guess} describes the rules for all other members and runs. Several nodes may send requests concurrently, so
+ * all work on a key happens under one lock, including the submission to the log.
  */
 public final class Guesses {
-    /** How long nothing is guessed after a handover of leadership has begun. */
+    /** How long guessing is suspended after a leadership transfer has started. */
     private static final Duration HANDOVER = Duration.ofSeconds(3);
 
-    /** A handover does not wait longer for guesses to be returned. */
+    /** The longest time that a handover waits for guesses to be returned. */
     private static final Duration RETURN_LIMIT = Duration.ofMillis(500);
 
-    /** A node asks for its precommit sooner, unless the round fails or the chain is halted. */
+    /** A node requests its precommit within this time, unless the round fails or the chain is halted. */
     static final Duration LIFETIME = Duration.ofSeconds(3);
 
     private final ClusterMember member;
@@ -76,7 +79,7 @@ public final class Guesses {
     private volatile long handoverNanos;
     private volatile boolean stopped;
 
-    /** Counts what became of guesses. */
+    /** Counts the outcomes of guesses. */
     @FunctionalInterface
     public interface GuessListener {
         void ended(String chainId, GuessResult result);
@@ -85,16 +88,16 @@ public final class Guesses {
     /**
      * A guess that answers a request.
      *
-     * @param recorded completes when the signature may leave
+     * @param recorded completes when the signature may be released
      */
     record ReadyGuess(Reservation reservation, CompletableFuture<Void> recorded) {}
 
     /**
-     * @param conditions say whether votes may be guessed
-     * @param run drawn at random by this start
-     * @param record proves after a crash what this run has not signed
+     * @param conditions determine whether votes may be guessed
+     * @param run a random id chosen when the member starts
+     * @param record proves after a crash which guesses this run has not signed
      * @param release prepares the signature of each guess
-     * @param clock for the time in guessed prevotes, which nobody compares
+     * @param clock provides the timestamps of guessed prevotes, which are never compared
      * @param nanoTime a monotonic clock
      */
     public Guesses(
@@ -118,8 +121,8 @@ public final class Guesses {
     }
 
     /**
-     * Guesses the prevote for a block that a node has received. Only where the key can vote next: otherwise a node that lies
-     * could have votes at other positions refused.
+     * Guesses the prevote for a block that a node has received. A guess is made only at the position where the key can
+     * vote next. Otherwise a dishonest node could cause votes at other positions to be refused.
      */
     public void expectPrevote(KeyId key, long height, int round, BlockId block) {
         Optional<KeyState> state = member.ledger().key(key);
@@ -137,17 +140,19 @@ public final class Guesses {
     }
 
     /**
-     * Submits a reservation, and right behind it the guess of the precommit, if it is a prevote for a block. A precommit takes
-     * the time of the node's prevote, since a time before the block's would spoil the clock of the chain.
+     * Submits a reservation. If it is a prevote for a block, also submits the guess of the precommit immediately
+     * afterward. The precommit uses the timestamp of the node's prevote, because a timestamp earlier than the block's
+     * would distort the chain's clock.
      */
     CompletableFuture<Submission> reserve(Command.Reserve command) {
         return of(command.key()).reserve(command);
     }
 
     /**
-     * After a vote was signed from a guess, makes it the mark, and guesses what follows. The ledger may have moved on already.
+     * Advances the mark to a vote that was signed from a guess, and guesses the next vote. The ledger may already have
+     * advanced further.
      *
-     * @param asked the request, with the time of the node
+     * @param asked the request, with the node's timestamp
      */
     void settle(KeyId key, Reservation signed, Reservation asked) {
         of(key).settle(signed, asked);
@@ -173,8 +178,9 @@ public final class Guesses {
     }
 
     /**
-     * The reservation that answers a request, if this run has guessed it; it completes empty if the log has to decide
-     * after all. Empty if nothing was guessed at this position, or something else.
+     * Returns a future of the reservation that answers a request, if this run guessed that request. The future
+     * completes with empty if the request must go through the log after all. Returns no future if there is no matching
+     * guess at this position.
      */
     Optional<CompletableFuture<Optional<ReadyGuess>>> answerTo(KeyId key, Reservation asked) {
         OfKey ofKey = keys.get(key);
@@ -182,8 +188,8 @@ public final class Guesses {
     }
 
     /**
-     * Whether this run can still return a guess at this position, or has returned it. Then only the log can decide, because
-     * the ledger here may have the guess.
+     * Returns whether this run has returned a guess at this position, or can still return it. In that case only the log
+     * can decide, because the local ledger may still contain the guess.
      */
     boolean leavesOpen(KeyId key, HeightRoundStep at) {
         OfKey ofKey = keys.get(key);
@@ -191,8 +197,9 @@ public final class Guesses {
     }
 
     /**
-     * Returns every guess from which nothing was signed, makes the others the mark, and guesses nothing for a while, so that
-     * the next leader or signer, or this one after a lowering, can sign whatever it is asked for. Completes when that is done, or takes too long.
+     * Returns every unsigned guess, advances the mark to the signed guesses, and suspends guessing for a while.
+     * Afterward, no guess restricts the next leader or signer, or this member after the mark is lowered. Completes when
+     * this is done or has timed out.
      */
     public CompletableFuture<Void> beforeHandover() {
         handoverNanos = nanoTime.getAsLong();
@@ -204,27 +211,31 @@ public final class Guesses {
     }
 
     /**
-     * Gives up the guesses that are too old or cannot be signed, and lists all that were given up and may still be open.
-     * Nothing was and nothing will be signed from them, so the caller may return them at any time.
+     * Abandons the guesses that are too old or cannot be signed, and lists all abandoned guesses that may still be
+     * open. They have not been signed and never will be, so the caller may return them at any time.
      */
     public List<Command.Return> unused() {
         return keys.values().stream().flatMap(key -> key.unused().stream()).toList();
     }
 
     /**
-     * Whether a guess of an earlier run of this member may be returned, which allows other bytes at its position. The record
-     * in an older copy of the data directory is no proof: the vote may have been signed after the copy was made.
+     * Checks whether a guess from an earlier run of this member may be returned, which allows different bytes at its
+     * position. The record in an older copy of the data directory proves nothing, because the vote may have been signed
+     * after the copy was made.
      */
     public boolean mayReturnOfEarlierRun(KeyId key, Guess guess) {
         return record.provesUnused(key, guess) && !conditions.isOutdated(key);
     }
 
-    /** For a member that stops: guesses nothing more, and {@link #unused} gives up every guess that was not asked for. */
+    /**
+     * Stops guessing when the member shuts down. From then on, {@link #unused} abandons every guess that was not
+     * requested.
+     */
     public void stop() {
         stopped = true;
     }
 
-    /** What this run has guessed for one key. */
+    /** This run's guesses for one key. */
     private final class OfKey {
         private final KeyId key;
         private final List<Own> open = new ArrayList<>();
@@ -262,7 +273,10 @@ public final class Guesses {
             release.askAhead(key, vote);
         }
 
-        /** The ledger took the guess and no longer has it: it was returned, or the mark passed it and was lowered since. */
+        /**
+         * Checks whether the ledger accepted the guess but no longer contains it. Either the guess was returned, or the
+         * mark passed it and was later lowered.
+         */
         private boolean isOver(Own own) {
             return own.made.isDone()
                     && !own.made.isCompletedExceptionally()
@@ -278,16 +292,20 @@ public final class Guesses {
             return outcome;
         }
 
-        /** Its record is still needed to free that guess, and would be overwritten. */
+        /**
+         * Checks for an open guess from an earlier run of this member. A new guess would overwrite the record that is
+         * needed to free it.
+         */
         private boolean hasOfEarlierRun(KeyState state) {
             String self = member.self().toString();
             return state.guesses().stream().anyMatch(guess -> guess.member().equals(self) && guess.run() != run);
         }
 
         synchronized Optional<CompletableFuture<Optional<ReadyGuess>>> answerTo(Reservation asked) {
-            // The periodic check does not run while the process stands still.
+            // Check the age here too, because the periodic check does not run while the process is suspended.
             at(asked.at()).filter(own -> !own.signed && isOld(own)).ifPresent(own -> own.returned = true);
-            // Once the guess is over, the ledger answers. So it does for a paused key, whose guess then stays unused.
+            // The ledger decides once the guess is no longer open. It also decides for a paused key, whose guess stays
+            // unused.
             Optional<Own> found = at(asked.at())
                     .filter(own -> !own.returned && DoubleSignRule.differInTimeOnly(own.expected, asked))
                     .filter(own -> !own.made.isDone() || isOpen(asked.at()))
@@ -316,7 +334,7 @@ public final class Guesses {
                     : forget(own)));
         }
 
-        /** The ledger that is applied here decides, not the one that the guess was made on. */
+        /** Checks against the currently applied ledger, not the ledger at the time of the guess. */
         private boolean maySign(Guess guess) {
             return member.leadership().ready()
                     && member.ledger()
@@ -331,7 +349,10 @@ public final class Guesses {
                             .isPresent();
         }
 
-        /** The next request at this position goes through the log. Its bytes, if the guess is open, are the guessed ones. */
+        /**
+         * Sends the next request at this position through the log. If the guess is still open, the guessed bytes are
+         * used.
+         */
         private synchronized Optional<ReadyGuess> forget(Own own) {
             open.remove(own);
             return Optional.empty();
@@ -351,7 +372,8 @@ public final class Guesses {
                     if (!own.returned) {
                         listener.ended(key.chainId(), GuessResult.WRONG);
                     }
-                    // Again if it was returned before: that may have been lost with the leadership.
+                    // Submit the return even if it was submitted before, because it may have been lost in a leader
+                    // change.
                     CompletableFuture<Submission> unused = giveBack(own);
                 } else if (inTheWay) {
                     // The signed vote comes first, so that the ledger refuses this request as a conflict.
@@ -368,7 +390,7 @@ public final class Guesses {
             precommitAfter(asked).ifPresent(this::guess);
         }
 
-        /** Empty if the guess is over already. */
+        /** Advances the mark to a signed guess. The result is empty if the guess is no longer open. */
         private Optional<CompletableFuture<Submission>> makeMark(Reservation signed) {
             return isOpen(signed.at())
                     ? Optional.of(member.submit(new Command.Reserve(key, signed)))
@@ -400,7 +422,7 @@ public final class Guesses {
             return unused;
         }
 
-        /** By either clock, since the monotonic one may stand still with a virtual machine. */
+        /** Checks both clocks, because the monotonic clock may stop while a virtual machine is suspended. */
         private boolean isOld(Own own) {
             return nanoTime.getAsLong() - own.madeNanos >= LIFETIME.toNanos()
                     || !clock.instant().isBefore(own.madeAt.plus(LIFETIME));

@@ -15,13 +15,13 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * What a member asks of the leader for one of its links, and how request and answer travel between members. The leader
- * asks itself in the same way, only without a call.
+ * A request that a member sends to the leader on behalf of one of its links. The leader handles its own links in the
+ * same way, but without a network call.
  */
 public sealed interface LeaderRequest {
     KeyId key();
 
-    /** The link of the request. */
+    /** The name of the link that received the request. */
     String validator();
 
     PrivvalRequest.OfChain request();
@@ -29,7 +29,7 @@ public sealed interface LeaderRequest {
     /**
      * @param connection identifies the node's connection; 0 if it is not known
      * @param request a request that complies with {@code RequestLimits}
-     * @throws IllegalArgumentException if it does not, or if it asks for no signature
+     * @throws IllegalArgumentException if it does not, or if it is not a signing request
      */
     static LeaderRequest of(ConsensusPublicKey key, String validator, long connection, PrivvalRequest request) {
         if (request instanceof PrivvalRequest.Sign sign) {
@@ -42,13 +42,13 @@ public sealed interface LeaderRequest {
     }
 
     /**
-     * A vote or proposal, converted to what is replicated and what is signed.
+     * A vote or proposal, converted to the reservation to replicate and the bytes to sign.
      *
      * @param key the key, whose mark decides
      * @param connection identifies the node's connection; 0 if it is not known
      * @param reservation position and canonical sign bytes
-     * @param extensionBytes sign bytes of the vote extension; present exactly for a precommit for a block, unless the
-     *     node skips extensions. They never enter the log
+     * @param extensionBytes sign bytes of the vote extension; present if and only if this is a precommit for a block
+     *     and the node does not skip extensions. These bytes never enter the log
      */
     record SigningRequest(
             KeyId key,
@@ -90,18 +90,18 @@ public sealed interface LeaderRequest {
                             : Optional.empty());
         }
 
-        /** The network that the request and its key show. */
+        /** The network indicated by the request and its key. */
         Network network() {
             return Network.of(request, key.publicKey());
         }
 
-        /** The bytes that are signed as they are along with a precommit, on a network that has them. */
+        /** The bytes that are signed unchanged along with a precommit, on a network that has them. */
         Optional<ByteString> secondExtension() {
             return request instanceof PrivvalRequest.SignVote vote ? vote.vote().secondExtension() : Optional.empty();
         }
 
         /**
-         * Whether there is an extension to sign, but nothing in it. Nodes ask for its signature also on chains without
+         * Returns whether the extension to sign is empty. Nodes request its signature even on chains without
          * extensions, where they do not need it.
          */
         boolean extensionIsEmpty() {
@@ -113,7 +113,7 @@ public sealed interface LeaderRequest {
 
     /** Raw bytes of any network. They can never count as a vote, so nothing about them is replicated. */
     record RawBytesRequest(KeyId key, String validator, PrivvalRequest.SignRawBytes request) implements LeaderRequest {
-        /** The time in answers to such requests, which mean nothing by it. */
+        /** A placeholder for the timestamp in the result, which has no meaning for raw bytes. */
         static final Instant NO_TIME = Instant.EPOCH;
 
         /** The network that has raw bytes of this kind. */
@@ -121,7 +121,7 @@ public sealed interface LeaderRequest {
             return Network.of(request);
         }
 
-        /** What the key signs: built here from the fields, as their network does it. */
+        /** Builds the exact bytes to sign from the request's fields, in the format of their network. */
         ByteString signBytes() {
             return network().signBytes(request);
         }

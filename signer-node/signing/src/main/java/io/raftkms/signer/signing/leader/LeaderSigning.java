@@ -40,48 +40,49 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The leader's part of a signature. A request comes from a link of this member ({@link #sign}), or from another member
- * ({@link #signForwarded}). A vote or proposal is then decided in one of three ways, and {@link Release} signs the bytes of
- * the decision.
+ * The leader's part in creating a signature. A request comes from a link of this member ({@link #sign}) or from another
+ * member ({@link #signForwarded}). A vote or proposal is decided on one of three paths, and {@link Release} then signs
+ * the bytes of the decision.
  *
  * <table>
- * <caption>The three ways; the first row that matches is taken</caption>
- * <tr><th>way<th>when<th>who decides
- * <tr><td>{@link #signGuessed guessed}<td>this run has guessed the vote; only with {@code guess_votes}<td>the ledger did,
- *     when the guess was committed: see {@link Guesses}
- * <tr><td>{@link #signApplied applied}<td>the applied state already contains the decision, and it counts ({@link
- *     #appliedStateCounts})<td>the applied state: it repeats a reservation, or refuses
- * <tr><td>{@link #signLogged logged}<td>otherwise; this is the default way<td>{@code DoubleSignRule}, when a majority has the
- *     entry on disk; a reservation becomes the mark
+ *   <caption>The three paths; the first matching row applies</caption>
+ *   <tr><th>path<th>when<th>decided by
+ *   <tr><td>{@link #signGuessed guessed}<td>this run has guessed the vote; only with {@code guess_votes} <td>the
+ *       ledger, when the guess was committed; see {@link Guesses}
+ *   <tr><td>{@link #signApplied applied}<td>the applied state already contains the decision and may be used
+ *       ({@link #appliedStateCounts}) <td>the applied state, which either reuses a reservation or refuses the request
+ *   <tr><td>{@link #signLogged logged}<td>in all other cases; this is the default path <td>{@code DoubleSignRule}, once
+ *       a majority has the entry on disk; a reservation becomes the mark
  * </table>
  *
  * <table>
- * <caption>The conditions besides the ledger's decision</caption>
- * <tr><th>for<th>condition<th>where
- * <tr><td>every signature<td>this member has a usable key, and its record of signed heights is not ahead of the
- *     ledger<td>{@link Release#hasKey}, and again when the key signs
- * <tr><td>every signature<td>the key's device can sign all that the request needs<td>{@link Release#whyUnsignable}
- * <tr><td>a vote or proposal<td>it has the form of the chain's network, and a second extension is on its
- *     allow-list<td>{@link #whyNotOfNetwork}
- * <tr><td>a guess<td>{@code guess_votes} is on, and the validator has less than a third of the voting power<td>{@link
- *     SigningConditions#mayGuess}
- * <tr><td>a guess with a threshold key<td>T is at most (N + 1) / 2<td>{@link Release#allowsGuesses}
- * <tr><td>confirming a mark<td>the request counts as evidence of where its chain is<td>{@link
- *     SigningConditions#countsAsEvidence}
- * <tr><td>raw bytes<td>the chain's network allows them, the ledger is current, the key is enrolled and neither sealed nor
- *     paused, and they do not belong to a height far ahead<td>{@link #signRawBytes}
+ *   <caption>Conditions in addition to the ledger's decision</caption>
+ *   <tr><th>applies to<th>condition<th>checked in
+ *   <tr><td>every signature<td>this member has a usable key, and its record of signed heights is not ahead of the
+ *       ledger <td>{@link Release#hasKey}, and again when the key signs
+ *   <tr><td>every signature<td>the key's device can sign every part of the request <td>{@link Release#whyUnsignable}
+ *   <tr><td>a vote or proposal<td>it has the format of the chain's network, and any second extension is on the
+ *       network's allow-list <td>{@link #whyNotOfNetwork}
+ *   <tr><td>a guess<td>{@code guess_votes} is on, and the validator has less than a third of the voting power
+ *       <td>{@link SigningConditions#mayGuess}
+ *   <tr><td>a guess with a threshold key<td>T is at most (N + 1) / 2<td>{@link Release#allowsGuesses}
+ *   <tr><td>confirming a mark<td>the request counts as evidence of the chain's current position
+ *       <td>{@link SigningConditions#countsAsEvidence}
+ *   <tr><td>raw bytes<td>the chain's network allows them, the ledger is current, the key is enrolled and neither sealed
+ *       nor paused, and the bytes do not belong to a height far above the mark <td>{@link #signRawBytes}
  * </table>
  *
- * <p>{@link Guesses} is called only for a key that this run was allowed to guess for at some time. A guess of another run or
- * member needs no care here: it is in the ledger, and the rule decides about it.
+ * <p>{@link Guesses} is called only for keys for which guessing has been allowed at some point in this run. A guess
+ * from another run or member needs no special handling here, because it is in the ledger and the rule takes it into
+ * account.
  *
- * <p>If the leader dies after the commit, the next leader has the reservation too. It answers the repeated request in
- * the applied way, with a signature of the same bytes.
+ * <p>If the leader fails after the commit, the next leader also has the reservation. It answers the repeated request on
+ * the applied path, by signing the same bytes.
  */
 public final class LeaderSigning {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderSigning.class);
 
-    /** About the time that a guessed vote needs to reach the node. */
+    /** The approximate time that a guessed vote takes to reach the node. */
     private static final long SETTLE_PRECOMMIT_MILLIS = 3;
 
     private final ClusterMember member;
@@ -98,10 +99,10 @@ public final class LeaderSigning {
      * @param nanoTime a monotonic clock
      * @param unlogged receives the answers that are not in the log
      * @param times receives how long commits take
-     * @param origins receives which member asked
-     * @param conditions the same object that {@code guesses} has
-     * @param guesses reserves what a node will ask for next
-     * @param later runs what a signature does not have to wait for
+     * @param origins receives the member that sent each request
+     * @param conditions the same object that {@code guesses} uses
+     * @param guesses reserves the vote that a node is expected to request next
+     * @param later runs the tasks that a signature does not have to wait for
      */
     public LeaderSigning(
             ClusterMember member,
@@ -178,7 +179,7 @@ public final class LeaderSigning {
                             .orElseGet(() -> notCommitted("the vote was guessed, but the guess cannot be used, so the"
                                     + " request must go through the Raft log")));
         }
-        // In this order: a ledger that was read before this member was ready could lack entries.
+        // The order matters: a ledger read before this member became ready could be missing entries.
         boolean counts = appliedStateCounts(request);
         LedgerState ledger = member.ledger();
         Optional<Decision> applied = counts ? ledger.preview(request.key(), request.reservation()) : Optional.empty();
@@ -187,7 +188,10 @@ public final class LeaderSigning {
                 : signLogged(request, ledger, remaining, startNanos, askedNanos);
     }
 
-    /** The link has checked this too, but by the setting of its own member or relay, which may be an older release. */
+    /**
+     * Checks the request against the chain's network. The link has also checked this, but with the setting of its own
+     * member or relay, which may run an older release.
+     */
     private Optional<Reason> whyNotOfNetwork(SigningRequest asked) {
         String chain = asked.key().chainId();
         Network network = conditions.network(chain);
@@ -209,7 +213,7 @@ public final class LeaderSigning {
         return "the leader, " + member.self().name() + ",";
     }
 
-    /** Tells the listener before the signature leaves. */
+    /** Notifies the listener before the signature is released. */
     private SignatureResult recordSecondExtension(SigningRequest asked, SignatureResult answer) {
         if (answer instanceof SignatureResult.Signed && asked.request() instanceof PrivvalRequest.SignVote vote) {
             Network network = asked.network();
@@ -222,9 +226,10 @@ public final class LeaderSigning {
     }
 
     /**
-     * The applied state counts only while this member is a {@code ready} leader, which has applied every entry that it had
-     * when its leadership began. Otherwise a caller could get an answer from a member that is no longer the leader, or lags
-     * behind. Nor does it count at the position of an unsigned guess of this run, which may be returned at any moment.
+     * The applied state may be used only while this member is a {@code ready} leader, which has applied every entry
+     * that it had when its leadership began. Otherwise a caller could get an answer from a member that is no longer the
+     * leader, or lags behind. The applied state must also not be used at the position of an unsigned guess of this run,
+     * because that guess may be returned at any moment.
      */
     private boolean appliedStateCounts(SigningRequest request) {
         return member.leadership().ready()
@@ -233,7 +238,7 @@ public final class LeaderSigning {
                                 request.key(), request.reservation().at()));
     }
 
-    /** The applied way. The decision gets no entry in the log, so the listener is told of it. */
+    /** The applied path. The decision creates no log entry, so it is reported to the listener. */
     private CompletableFuture<SignatureResult> signApplied(
             SigningRequest request, Decision decision, LedgerState ledger, Duration remaining) {
         report(() -> unlogged.answered(request.key(), request.validator(), request.reservation(), decision, ledger));
@@ -241,14 +246,14 @@ public final class LeaderSigning {
     }
 
     /**
-     * The logged way: nothing is signed before the reservation is committed and applied.
+     * The logged path: nothing is signed before the reservation is committed and applied.
      *
-     * @param startNanos when {@code remaining} began, by the injected clock
-     * @param askedNanos the same moment by {@link System#nanoTime}, which the log uses for its times
+     * @param startNanos when {@code remaining} began, according to the injected clock
+     * @param askedNanos the same moment according to {@link System#nanoTime}, which the log uses for its times
      */
     private CompletableFuture<SignatureResult> signLogged(
             SigningRequest request, LedgerState ledger, Duration remaining, long startNanos, long askedNanos) {
-        // The log names the node's connection only where it can confirm a mark: see NodeEvidence.
+        // The log entry identifies the node's connection only if the request can help confirm a mark; see NodeEvidence.
         boolean counts = ledger.key(request.key())
                 .filter(state -> conditions.countsAsEvidence(state, request.reservation()))
                 .isPresent();
@@ -276,9 +281,9 @@ public final class LeaderSigning {
     }
 
     /**
-     * Where this run guesses, {@link Guesses} must order the reservation among its guesses: an unsigned guess in the way is
-     * returned first, and a signed one becomes the mark first. That stays so after a reload has turned guessing off, because
-     * a guess may still be open or on its way to the log.
+     * If this run guesses votes for the key, {@link Guesses} must order the reservation relative to its guesses. A
+     * blocking guess is first returned if it is unsigned, or first becomes the mark if it is signed. This still applies
+     * after a reload has disabled guessing, because a guess may still be open or in flight to the log.
      */
     private CompletableFuture<Submission> appendToLog(Command.Reserve command) {
         return conditions.mayGuess(command.key()) || conditions.mayHaveGuessed(command.key())
@@ -287,9 +292,9 @@ public final class LeaderSigning {
     }
 
     /**
-     * The guessed way: the bytes are committed already. What follows from a prevote in the log is urgent, since it includes
-     * the guess of the precommit. What follows from a precommit is not, and would compete with the answer for the disk and
-     * the processors.
+     * The guessed path: the bytes are already committed. The follow-up log entries for a prevote are urgent, because
+     * they include the guess of the precommit. The follow-up entry for a precommit is delayed, because it is not urgent
+     * and would compete with the response for disk and CPU time.
      */
     private CompletableFuture<SignatureResult> signGuessed(
             SigningRequest request, ReadyGuess ready, Duration remaining) {
@@ -310,9 +315,9 @@ public final class LeaderSigning {
     }
 
     /**
-     * Signs raw bytes (promise S8). Such a signature can never count as a vote, so there is nothing to
-     * reserve. But the key must be allowed to sign: enrolled, neither sealed nor paused. A member that no longer leads
-     * could miss a seal or a pause. So the leader first makes sure that its ledger has everything committed before.
+     * Signs raw bytes (promise S8). Such a signature can never count as a vote, so there is nothing to reserve. But the
+     * key must be allowed to sign: enrolled, neither sealed nor paused. A member that no longer leads could miss a seal
+     * or a pause. So the leader first confirms that its ledger contains every previously committed entry.
      */
     private CompletableFuture<SignatureResult> signRawBytes(RawBytesRequest asked, Duration remaining) {
         long startNanos = nanoTime.getAsLong();
@@ -349,8 +354,8 @@ public final class LeaderSigning {
     }
 
     /**
-     * Why the key may not sign raw bytes now, if it may not. A pause from some height on counts at once, because most raw
-     * bytes have no height to compare.
+     * Returns the reason why the key may not sign raw bytes now, if any. A pause that starts at a later height applies
+     * immediately, because most raw bytes have no height to compare.
      */
     private Optional<Reason> barred(RawBytesRequest asked) {
         KeyId key = asked.key();

@@ -5,7 +5,10 @@ import io.raftkms.protocol.ConsensusPublicKey;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** The public keys that validator nodes get. The defaults are for keys that never rotate. No method blocks. */
+/**
+ * Provides the public keys that are sent to validator nodes. The default methods suit keys that never rotate. No method
+ * blocks.
+ */
 public interface LinkKeys {
     /**
      * The public key that a validator node gets for a chain, from memory.
@@ -21,8 +24,8 @@ public interface LinkKeys {
     }
 
     /**
-     * Changes to a new key if the chain's next block needs it. A node asks for its public key after every block, so this
-     * is called before each of those answers while a rotation is pending.
+     * Switches to a new key if the chain's next block needs it. A node asks for its public key after every block, so
+     * this is called before each of those answers while a rotation is pending.
      *
      * @return never fails, and completes within 3 s
      */

@@ -18,17 +18,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The last check of signatures that another process made: a follower or a relay passes one on only if a validator node
- * will accept it for exactly this request. The leader has verified what it signed. But it cannot know what was asked
- * for here, nor what arrived here.
+ * The final check of signatures created by another process. A follower or relay passes a signature on only if a
+ * validator node will accept it for exactly this request. The leader has already verified its signature, but it cannot
+ * know which request this process received or which reply arrived here.
  */
 final class ReceivedSignatures {
     private static final Logger LOG = LoggerFactory.getLogger(ReceivedSignatures.class);
 
-    /** Has at most one entry for each key that links have shown. */
+    /** Contains at most one entry for each key that links have offered to nodes. */
     private final Map<ConsensusPublicKey, SignatureVerifier> verifiers = new ConcurrentHashMap<>();
 
-    /** The same result, or {@link Unanswered} in place of a signature that does not fit. */
+    /** Returns the result unchanged, or {@link Unanswered} if its signature does not match the request. */
     SignatureResult verified(LeaderRequest asked, SignatureResult result) {
         if (!(result instanceof Signed signed)) {
             return result;
@@ -52,7 +52,7 @@ final class ReceivedSignatures {
     private static boolean fits(SignatureVerifier verifier, SigningRequest asked, Signed signed) {
         ByteString bytes = asked.reservation().signBytes();
         CanonicalMessage message = CanonicalMessage.parse(bytes).orElseThrow();
-        // A vote may return with the time that was reserved earlier; a proposal only with its own time.
+        // A vote may come back with a previously reserved timestamp. A proposal must have the requested timestamp.
         if (message instanceof CanonicalVote vote) {
             if (!GoTime.isEncodable(signed.timestamp())
                     || (!vote.dated() && !signed.timestamp().equals(vote.timestamp()))) {
@@ -65,7 +65,7 @@ final class ReceivedSignatures {
         if (!verifier.verifies(bytes, signed.signature()) || !fitsSecondExtension(verifier, asked, signed)) {
             return false;
         }
-        // Some keys cannot sign extensions. They sign votes for chains that have none.
+        // Some keys cannot sign extensions. They can still sign votes on chains that do not use extensions.
         return signed.extensionSignature().isEmpty()
                 ? asked.extensionBytes().isEmpty() || asked.extensionIsEmpty()
                 : asked.extensionBytes()

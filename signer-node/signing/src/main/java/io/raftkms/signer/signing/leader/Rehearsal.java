@@ -20,9 +20,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Runs the code for a signature without any real effect. It uses the same code that forwards, releases and verifies,
- * but with a random key that is wiped afterwards, on a chain that does not exist. The release knows no other key. The
- * decisions are made up here, and there is no access to the member, so nothing can get into the log.
+ * Exercises the signing code without side effects. It runs the real code for forwarding, releasing and verifying, but
+ * on a nonexistent chain and with a random key that is wiped afterward. Its {@link Release} has access to no other key.
+ * The decisions are fabricated here, and this class has no reference to the member, so nothing can reach the log.
  */
 public final class Rehearsal implements AutoCloseable {
     private static final String CHAIN = "raftkms-rehearsal";
@@ -51,7 +51,7 @@ public final class Rehearsal implements AutoCloseable {
      * Signs a precommit with an extension.
      *
      * @param height any height from 1
-     * @return whether there was a signature; false once this is closed
+     * @return whether a signature was created; false once this is closed
      */
     public CompletableFuture<Boolean> sign(long height) {
         Vote vote = new Vote(

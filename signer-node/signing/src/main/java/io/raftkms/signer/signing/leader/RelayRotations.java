@@ -11,8 +11,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 
 /**
- * The public keys of a relay's links. The relay learns keys from the members once a second, which is too late for the block
- * at which a chain changes keys. So while a rotation is pending, it asks a member before each answer to its node.
+ * The public keys of a relay's links. The relay learns keys from the members once a second, which is too slow to catch
+ * the block at which a chain changes keys. So while a rotation is pending, it asks a member before each answer to its
+ * node.
  */
 final class RelayRotations implements LinkKeys {
     private static final Duration LIMIT = Duration.ofSeconds(3);
@@ -27,7 +28,7 @@ final class RelayRotations implements LinkKeys {
         this.nanoTime = nanoTime;
     }
 
-    /** A reported rotation counts only as long as the chain's definition names that key. */
+    /** A reported rotation applies only as long as the chain's definition names that key. */
     @Override
     public Optional<ConsensusPublicKey> publicKey(String chainId, String validator) {
         return Optional.ofNullable(done.get(chainId))
@@ -57,7 +58,7 @@ final class RelayRotations implements LinkKeys {
         });
     }
 
-    /** Without an answer the node gets the key that is known, as it does when no rotation is pending. */
+    /** If no member responds, the node receives the last known key, just as when no rotation is pending. */
     private CompletableFuture<RotationState> ask(Iterator<RelayTarget> others, KeyId next, long deadline) {
         long left = deadline - nanoTime.getAsLong();
         if (!others.hasNext() || left <= 0) {

@@ -33,21 +33,26 @@ import java.util.function.Supplier;
  * answers. That is safe, because the ledger decides only once for each position, however often it is asked.
  *
  * <table>
- * <caption>What ends a request</caption>
- * <tr><td>a signature that fits the request</td><td>that signature</td></tr>
- * <tr><td>a refusal by the ledger, once the members that were asked have answered or are late</td><td>that refusal</td></tr>
- * <tr><td>refusals by single members: by a majority, and by all that answer</td><td>the first of them</td></tr>
- * <tr><td>the hold time is over</td><td>{@link Unanswered}; the node asks again</td></tr>
+ *   <caption>Events that end a request</caption>
+ *   <tr><td>a signature that matches the request</td><td>that signature</td></tr>
+ *   <tr><td>a refusal by the ledger, once the members that were asked have answered or are late</td><td>that
+ *       refusal</td></tr>
+ *   <tr><td>member-specific refusals from a majority that includes every reachable member</td><td>the first
+ *       refusal</td></tr>
+ *   <tr><td>the hold time is over</td><td>{@link Unanswered}; the node asks again</td></tr>
  * </table>
  */
 public final class RelaySignatureService implements SignatureService {
-    /** An answer is late after so many times the median of the latest signatures. */
+    /** A response is considered late after this multiple of the median latency of recent signatures. */
     private static final int LATE_FACTOR = 3;
 
     private static final int MEASURED = 15;
-    /** Below this, ordinary pauses of a machine would double the members' work. */
+    /** The lower bound. With a shorter time, normal scheduling pauses would double the members' work. */
     private static final Duration EARLIEST = Duration.ofMillis(30);
-    /** With this, a second member has the request when an election ends. It counts until something is measured. */
+    /**
+     * The upper bound, which ensures that a second member has the request by the time an election ends. It also applies
+     * until the first latency has been measured.
+     */
     private static final Duration LATEST = Duration.ofMillis(400);
     /** Pause before a member that gave no answer is asked again. */
     private static final Duration AGAIN = Duration.ofMillis(100);
@@ -64,8 +69,8 @@ public final class RelaySignatureService implements SignatureService {
     /**
      * @param timer not shut down here
      * @param nanoTime the monotonic clock of the timer and of the links
-     * @param askedAnother is told of each request for which more than one member is asked
-     * @param instance names this copy of the relay, for the audit of members
+     * @param askedAnother called for each request for which more than one member is asked
+     * @param instance identifies this relay instance in the members' audit logs
      */
     public RelaySignatureService(
             RelayTargets members,
@@ -120,7 +125,7 @@ public final class RelaySignatureService implements SignatureService {
         }
     }
 
-    /** One request until it has its result. Nothing that runs under its lock blocks. */
+    /** A request that has no result yet. Nothing that runs under its lock blocks. */
     private final class OpenRequest {
         private final LeaderRequest request;
         private final byte[] bytes;
@@ -129,7 +134,7 @@ public final class RelaySignatureService implements SignatureService {
         private final CompletableFuture<SignatureResult> result = new CompletableFuture<>();
         private final Map<RelayTarget, CompletableFuture<byte[]>> calls = new HashMap<>();
         private final Map<RelayTarget, Refused> refusals = new LinkedHashMap<>();
-        /** When each member last gave no answer. */
+        /** The time of the last failed call to each member. */
         private final Map<RelayTarget, Long> failedNanos = new HashMap<>();
 
         private RelayTarget first;
@@ -164,7 +169,7 @@ public final class RelaySignatureService implements SignatureService {
             Optional<RelayTarget> member = all.stream()
                     .filter(one -> !calls.containsKey(one) && !refusals.containsKey(one))
                     .filter(one -> !failedNanos.containsKey(one) || now - failedNanos.get(one) >= AGAIN.toNanos())
-                    // A member that has not been asked yet goes before one that has failed.
+                    // Prefer a member that has not been called yet to a member that has failed.
                     .min(Comparator.comparing(failedNanos::containsKey));
             askNextAfter(Collections.min(List.of(member.isPresent() ? patience : AGAIN, left)));
             member.ifPresent(one -> ask(one, left, now));
@@ -211,7 +216,7 @@ public final class RelaySignatureService implements SignatureService {
                 return;
             }
             if (answer instanceof Unanswered unanswered) {
-                // What a member says explains more than the silence of another one.
+                // A reason reported by a member is more informative than another member being unreachable.
                 if (unanswered.reason().code() != ReasonCode.MEMBERS_UNREACHABLE
                         || lastReason.code() == ReasonCode.MEMBERS_UNREACHABLE) {
                     lastReason = unanswered.reason();

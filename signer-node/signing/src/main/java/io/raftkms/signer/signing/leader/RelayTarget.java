@@ -3,11 +3,11 @@ package io.raftkms.signer.signing.leader;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/** One member. Two are the same only if they are the same object. */
+/** A member that a relay can call. Instances are compared by identity. */
 public interface RelayTarget {
-    /** Whether it has answered the relay's latest question about the cluster. */
+    /** Returns whether the member responded to the relay's latest query about the cluster. */
     boolean answers();
 
-    /** Cancelling the future cancels the call. */
+    /** Canceling the future cancels the call. */
     CompletableFuture<byte[]> sign(byte[] request, Duration deadline);
 }

@@ -21,6 +21,8 @@ public interface RelayTargets {
         return List.of();
     }
 
-    /** The member that was asked first did not give the answer: the leader may have changed. */
+    /**
+     * Reports that the signature did not come from the member that was called first, so the leader may have changed.
+     */
     void overtaken(RelayTarget first);
 }

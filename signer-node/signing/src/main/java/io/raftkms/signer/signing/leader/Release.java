@@ -33,14 +33,15 @@ import java.util.function.Function;
 
 /**
  * Turns a committed decision into a signature or a refusal. It signs the bytes of the decision, never those of the
- * request. Only vote extensions come from the request, and they are signed separately: a repeated precommit may
- * bring another one, which is no double signature. Every signature comes from a key that verifies its signatures.
+ * request. Only vote extensions come from the request, and they are signed separately. A repeated precommit may carry a
+ * different extension, and signing it is not a double signature. Every signature comes from a key that verifies its
+ * signatures.
  *
  * <p>A decision alone is not enough. Nothing is signed unless all of these conditions hold:
  *
  * <ul>
  *   <li>This member has the key, and the ledger is not outdated for it ({@link #keyThatMaySign}).
- *   <li>The caller still waits for at least {@link #SHORTEST}.
+ *   <li>The caller will keep waiting for at least {@link #SHORTEST}.
  *   <li>The reserved bytes are a vote or proposal at the requested position.
  *   <li>An extension belongs to a precommit for a block.
  *   <li>Raw bytes and a second extension cannot be read as a vote, a proposal or an extension.
@@ -59,7 +60,7 @@ public final class Release {
 
     /**
      * @param keys finds a key of this member's configuration
-     * @param refusals receives the reason of each refusal; must return at once
+     * @param refusals receives the reason of each refusal; must return immediately
      */
     public Release(
             Function<KeyId, Optional<VerifiedKey>> keys,
@@ -71,8 +72,9 @@ public final class Release {
     }
 
     /**
-     * The only way from here to a key. A ledger that is behind the record of signed heights would allow positions at which
-     * the key has signed already, so the key counts as absent until the ledger has caught up.
+     * This is the only method through which this class obtains a key for signing. A ledger that is behind the record of
+     * signed heights would allow positions at which the key has already signed. The key is therefore treated as absent
+     * until the ledger has caught up.
      */
     private Optional<VerifiedKey> keyThatMaySign(KeyId key) {
         return signedHeights.isAheadOfLedger(key) ? Optional.empty() : keys.apply(key);
@@ -84,14 +86,14 @@ public final class Release {
                 .orElse(false);
     }
 
-    /** See {@link VerifiedKey#signAhead}. The signature leaves only through {@link #resultOf}, like any other. */
+    /** See {@link VerifiedKey#signAhead}. The signature is released only through {@link #resultOf}, like any other. */
     void signAhead(KeyId key, ByteString reserved) {
         keyThatMaySign(key).ifPresent(found -> found.signAhead(reserved));
     }
 
     /**
-     * Lets a threshold key ask its partners while the request's entry is on its way to them, unless the rule will refuse it.
-     * Nothing is signed: see {@link VerifiedKey#askAhead}.
+     * Lets a threshold key request signature shares while the log entry is being replicated, unless the rule will
+     * refuse the request. No signature is created; see {@link VerifiedKey#askAhead}.
      */
     void askAhead(SigningRequest request, LedgerState ledger) {
         thresholdKey(request.key())
@@ -107,12 +109,15 @@ public final class Release {
         if (DoubleSignRule.decide(ledger.version(), state, asked) instanceof Decision.Reserve reserve) {
             return Optional.of(reserve.reservation());
         }
-        // A wrong guess is returned by the entry before this one.
+        // A wrong guess will have been returned by the preceding log entry.
         return state.filter(one -> !one.guesses().isEmpty() && asked.at().compareTo(one.mark()) > 0)
                 .map(one -> asked);
     }
 
-    /** The same for a guess. Nodes ask for the signature of an empty extension even on chains without extensions. */
+    /**
+     * Requests signature shares in advance for a guess. Nodes ask for the signature of an empty extension even on
+     * chains without extensions.
+     */
     void askAhead(KeyId id, CanonicalVote guessed) {
         thresholdKey(id).ifPresent(key -> {
             key.askAhead(guessed.signBytes());
@@ -131,7 +136,10 @@ public final class Release {
         return keys.apply(key).filter(VerifiedKey::allowsGuesses).isPresent();
     }
 
-    /** Why the key cannot sign the vote extension or the raw bytes of a request; empty if it can, or need not. */
+    /**
+     * Returns the reason why the key cannot sign the request's vote extension or raw bytes. Returns empty if the key
+     * can sign them or does not need to.
+     */
     Optional<Reason> whyUnsignable(LeaderRequest request) {
         if (request instanceof RawBytesRequest raw) {
             String what = "the request " + raw.request().uniqueId();
@@ -197,7 +205,8 @@ public final class Release {
 
     private CompletableFuture<SignatureResult> ifPossible(
             KeyId id, Duration remaining, Function<VerifiedKey, CompletableFuture<SignatureResult>> signing) {
-        // Without time the caller has stopped waiting. Asking the key now would fail, and count against its health.
+        // With so little time left, the caller is about to stop waiting. Calling the key now would fail and count
+        // against its health.
         if (remaining.compareTo(SHORTEST) < 0) {
             return unanswered(ReasonCode.TOO_LATE.because());
         }
@@ -247,7 +256,7 @@ public final class Release {
         if (extension.isEmpty()) {
             return signature.thenApply(bytes -> new Signed(bytes, timestamp, Optional.empty()));
         }
-        // Each signature with shares can take a round trip, so the two go at the same time.
+        // Each threshold signature can take a round trip, so the two are requested in parallel.
         CompletableFuture<ByteString> extended = key.share().isPresent()
                 ? key.sign(extension.get(), remaining)
                 : signature.thenCompose(bytes -> key.sign(extension.get(), remaining));

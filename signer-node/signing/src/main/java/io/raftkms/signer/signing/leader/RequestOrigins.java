@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.LongSupplier;
 
-/** Counts, for the last minute, which members' links the requests to the leader came from. Safe for several threads. */
+/** Counts the requests that the leader received from each member's links during the last minute. Thread-safe. */
 public final class RequestOrigins {
     static final Duration WINDOW = Duration.ofMinutes(1);
 
@@ -30,13 +30,13 @@ public final class RequestOrigins {
 
     /**
      * Adds a listener that is called after each answered precommit, when the node asks for nothing until the next
-     * height. The listener must return at once.
+     * height. The listener must return immediately.
      */
     public void onPrecommitAnswered(Runnable listener) {
         afterPrecommit.add(listener);
     }
 
-    /** A request came from a link of this member. */
+    /** Records a request from a link of the given member. */
     public synchronized void asked(MemberId by) {
         requests.addLast(new Request(by, nanoTime.getAsLong()));
         if (requests.size() > MOST) {
@@ -60,7 +60,7 @@ public final class RequestOrigins {
         return counts;
     }
 
-    /** Starts again from zero: requests from before another member led say nothing about now. */
+    /** Resets the counts, because requests from before another member's leadership are no longer relevant. */
     public synchronized void forget() {
         requests.clear();
     }

@@ -1,6 +1,6 @@
 package io.raftkms.signer.signing.leader;
 
-/** Where the rotation to a new key is. */
+/** The state of the rotation to a new key. */
 public enum RotationState {
     /** The chain still has the old key, as far as is known. */
     NOT_DUE,

@@ -10,10 +10,10 @@ public sealed interface SignatureResult {
     /**
      * The signature is verified and, if it is over a vote or proposal, reserved.
      *
-     * @param timestamp the signed timestamp; for a reused vote, the stored one; without meaning for raw bytes
-     * @param extensionSignature present exactly for a precommit for a block, unless the node skips extensions, or
-     *     the extension is empty and the key signs none
-     * @param secondExtensionSignature present exactly if the vote has a second extension
+     * @param timestamp the signed timestamp; for a reused vote, the stored one; meaningless for raw bytes
+     * @param extensionSignature absent if this is not a precommit for a block, if the node skips extensions, or if the
+     *     extension is empty and the key cannot sign extensions; otherwise present
+     * @param secondExtensionSignature present if and only if the vote has a second extension
      */
     record Signed(
             ByteString signature,
@@ -31,10 +31,10 @@ public sealed interface SignatureResult {
     }
 
     /**
-     * A definite refusal. The node gets the reason as a RemoteSignerError, and the link stays.
+     * A definite refusal. The node gets the reason as a RemoteSignerError, and the link stays open.
      *
-     * @param byLedger false if it follows from the configuration or the key of one member, so that another member
-     *     may answer differently
+     * @param byLedger false if the refusal is caused by the configuration or the key of one member, so that another
+     *     member may answer differently
      */
     record Refused(Reason reason, boolean byLedger) implements SignatureResult {
         /** A refusal by the ledger. */
@@ -48,8 +48,8 @@ public sealed interface SignatureResult {
     }
 
     /**
-     * There is no outcome, or none that may be reported. The leader is asked again with the same bytes, until the
-     * hold ends; then the link is closed by RST, and the node retries with another member.
+     * There is no outcome, or none that may be reported. The leader is asked again with the same bytes, until the hold
+     * time expires. Then the link is closed by RST, and the node retries with another member.
      */
     record Unanswered(Reason reason) implements SignatureResult {}
 }

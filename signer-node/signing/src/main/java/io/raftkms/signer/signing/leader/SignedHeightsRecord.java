@@ -2,12 +2,18 @@ package io.raftkms.signer.signing.leader;
 
 import io.raftkms.consensus.rule.KeyId;
 
-/** What a single member remembers outside of its data directory, so that it notices an older copy of that directory. */
+/**
+ * A record that a single-member cluster keeps outside its data directory, in order to detect an older copy of that
+ * directory.
+ */
 @FunctionalInterface
 public interface SignedHeightsRecord {
     /** For a member of a larger cluster, where the other members notice an older copy. */
     SignedHeightsRecord NONE = key -> false;
 
-    /** Whether the key may have signed above its mark, and the ledger does not know yet. Must return at once. */
+    /**
+     * Returns whether the key may have signed above its mark without the ledger reflecting that yet. Must return
+     * immediately.
+     */
     boolean isAheadOfLedger(KeyId key);
 }

@@ -8,8 +8,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The conditions that {@link LeaderSigning} and {@link Guesses} share, and that depend on facts outside of the ledger. One
- * object for each run of a member. Safe for several threads.
+ * The conditions that {@link LeaderSigning} and {@link Guesses} share, and that depend on facts outside the ledger. One
+ * object for each run of a member. Thread-safe.
  */
 public final class SigningConditions {
     private final ChainOptions options;
@@ -30,8 +30,9 @@ public final class SigningConditions {
     }
 
     /**
-     * Whether a vote may be guessed now. No round can end without a validator that has a third of the voting power, so the
-     * chain would halt if its leader died with a wrong guess. A yes is remembered for {@link #mayHaveGuessed}.
+     * Returns whether a vote may be guessed now. No round can complete without a validator that has a third of the
+     * voting power, so the chain would halt if that validator's leader failed while a wrong guess was open. A positive
+     * result is remembered for {@link #mayHaveGuessed}.
      */
     boolean mayGuess(KeyId key) {
         boolean allowed = options.guessesVotes(key.chainId()) && votingPower.allowsGuesses(key.chainId());

@@ -1,10 +1,11 @@
 package io.raftkms.signer.signing.leader;
 
-/** What is known of the validator's part of a chain's voting power. */
+/** Reports the validator's fraction of a chain's voting power, as far as it is known. */
 @FunctionalInterface
 public interface VotingPower {
     /**
-     * False if the validator has a third or more, and while the chain's {@code rpc} has not told yet. Must return at once.
+     * Returns false if the validator has a third or more of the voting power, or if the chain's {@code rpc} has not
+     * reported it yet. Must return immediately.
      */
     boolean allowsGuesses(String chainId);
 }

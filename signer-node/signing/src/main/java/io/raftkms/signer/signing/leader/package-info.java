@@ -1,6 +1,6 @@
 /**
- * From a request to its signature. {@code ClusterSignatureService} finds the leader and holds the request until there
- * is an answer. On the leader, {@code LeaderSigning} has the ledger decide, and {@code Release} has the key sign what
- * was decided. It knows no link.
+ * Turns a request into a signature. {@code ClusterSignatureService} finds the leader and holds the request until there
+ * is an answer. On the leader, {@code LeaderSigning} obtains the ledger's decision, and {@code Release} signs the
+ * decided bytes. This package does not depend on links.
  */
 package io.raftkms.signer.signing.leader;

@@ -65,7 +65,7 @@ public final class DecisionLog implements LinkEvents {
         }
     }
 
-    /** Gives a line of the JSON log its reason as a field. The text of a line has it too. */
+    /** Adds the reason code as a field of the JSON log line. The message text also contains the code. */
     public static LoggingEventBuilder withCode(LoggingEventBuilder line, Reason reason) {
         return line.addKeyValue("code", reason.code().word());
     }
@@ -86,7 +86,7 @@ public final class DecisionLog implements LinkEvents {
                 && step(vote.vote().messageType()) == Step.PRECOMMIT;
     }
 
-    /** As {@code precommit:1F2E3D4C5B at h/r/s 12/0/3}; never fails, even on malformed requests. */
+    /** Formats a request as {@code precommit:1F2E3D4C5B at h/r/s 12/0/3}; never fails, even on malformed requests. */
     static String describe(PrivvalRequest request) {
         if (request instanceof PrivvalRequest.SignVote asked) {
             Vote vote = asked.vote();

@@ -58,9 +58,12 @@ public final class Dialer {
     private final Transport transport;
     private final Executor resolver;
     private final SecureRandom random;
-    /** The node's host, if it is written as an IPv4 address. That needs no look-up, and so no other thread. */
+    /**
+     * The node's host, if it is written as an IPv4 address. Such an address needs no DNS lookup, and therefore no other
+     * thread.
+     */
     private final Optional<InetAddress> literal;
-    /** Addresses that were dialled before, the most recent one last. */
+    /** Previously dialed addresses, with the most recent last. */
     private final List<InetAddress> dialled = new ArrayList<>();
 
     private final Duration simulatedDistance = Duration.ofMillis(Long.getLong(SIMULATED_DISTANCE, 0));
@@ -124,8 +127,8 @@ public final class Dialer {
     }
 
     /**
-     * Puts the encryption in its own place when the connection is established. The leader dials an absent node ten times
-     * a second, and an ephemeral key costs more than all the rest of a refused attempt.
+     * Replaces itself with the encryption handler once the connection is established. The leader dials an unreachable
+     * node ten times per second, and generating an ephemeral key costs more than the rest of a refused attempt.
      */
     private final class EncryptWhenConnected extends ChannelInboundHandlerAdapter {
         private final ValidatorAddress.Tcp address;
@@ -180,9 +183,8 @@ public final class Dialer {
     }
 
     /**
-     * Each attempt uses another address of the host, so that a dead address costs one attempt and not the link. Name
-     * servers change the order of the addresses from answer to answer. So the next address is the one that was not
-     * dialled for the longest time.
+     * Selects the least recently dialed address of the host, so that an unreachable address fails only one attempt and
+     * not the whole link. The order of the list cannot be used, because name servers change it between responses.
      */
     private InetAddress next(List<InetAddress> addresses) {
         dialled.retainAll(addresses);
@@ -192,8 +194,8 @@ public final class Dialer {
                 .orElseGet(() -> dialled.get(0));
         dialled.remove(next);
         dialled.add(next);
-        // A node that listens on 0.0.0.0 is on every address of its host, so the one here is on loopback. Without this,
-        // 0.0.0.0 would be dialled as an IPv6 address, on which that node does not listen.
+        // A node that listens on 0.0.0.0 accepts connections on every address of its host, so use loopback. Otherwise
+        // 0.0.0.0 would be dialed as an IPv6 address, on which that node does not listen.
         return next.isAnyLocalAddress() ? LOOPBACK : next;
     }
 
@@ -265,7 +267,7 @@ public final class Dialer {
             }
         };
 
-        /** Parked links are silent by nature, so only keep-alive can detect that the host at the other end is dead. */
+        /** Parked links carry no traffic, so only keep-alive can detect that the host at the other end is dead. */
         private static final int KEEP_IDLE_SECONDS = 5;
 
         private static final int KEEP_INTERVAL_SECONDS = 2;

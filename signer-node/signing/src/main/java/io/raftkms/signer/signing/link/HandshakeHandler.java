@@ -19,10 +19,10 @@ import java.util.Optional;
 /**
  * The Secret Connection of a TCP link: first the handshake, then encrypted frames in both directions. There is no time
  * limit for the node's part of the handshake. If a node already has another signer, it leaves this connection in its
- * accept queue for as long as that signer lives.
+ * accept queue for as long as that signer stays connected.
  *
- * <p>A node has more ports than the one for signers. What answers on those is named, since otherwise only an error in
- * the encoding would be seen.
+ * <p>A node also listens on ports other than its signer port. This handler recognizes them and reports the mistake,
+ * because the operator would otherwise see only a decoding error.
  */
 final class HandshakeHandler extends ChannelDuplexHandler {
     /** The first bytes from the node have arrived: it has accepted this connection from its queue. */
@@ -85,7 +85,7 @@ final class HandshakeHandler extends ChannelDuplexHandler {
             ctx.fireUserEventTriggered(new Established(peer));
         }
         if (inbound.plaintext().length > 0) {
-            // On its P2P port, a node makes the same connection. Then it introduces itself, which it never does to a
+            // A node performs the same handshake on its P2P port. It then sends its node id, which it never sends to a
             // signer.
             if (!spoken
                     && text(inbound.plaintext()).contains(connection.peerId().toString())) {
@@ -116,15 +116,16 @@ final class HandshakeHandler extends ChannelDuplexHandler {
     public void channelInactive(ChannelHandlerContext ctx) {
         connection.destroy();
         if (!begun) {
-            // A node on noise:// takes our first bytes for the length of a long message, waits for it, and gives up.
-            // A node that stops resets the connections in its queue instead, and the reason of that reset came first.
+            // A node on noise:// interprets our first bytes as the length of a long message, waits for that message,
+            // and times out. A node that shuts down resets its queued connections instead. In that case the reset was
+            // reported first and takes precedence.
             ctx.fireExceptionCaught(
                     new ViolationException(CloseReason.PEER_CLOSED, ReasonCode.NO_HANDSHAKE.because(), null));
         }
         ctx.fireChannelInactive();
     }
 
-    /** The bytes of a buffer, which is released. */
+    /** Returns the bytes of a buffer and releases the buffer. */
     static byte[] readAndRelease(ByteBuf buffer) {
         try {
             return ByteBufUtil.getBytes(buffer);

@@ -11,15 +11,15 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * What became of the last requests for votes and proposals on a link. A refused request for the public key counts, too:
- * after it, a node does not even begin to vote.
+ * The outcomes of the latest vote and proposal requests on a link. A refused public key request is included, because
+ * the node does not start voting after such a refusal.
  *
  * @param signed when the last signature was sent, if any
  * @param late how many signatures in a row, up to the last one, took longer than {@link #LATE}
- * @param last the latest request that has got no signature since then
+ * @param last the latest failed request since the last signature
  * @param proposal the latest proposal, if it got no signature
  * @param rawBytes the latest request for raw bytes, if it got no signature
- * @param network the network that the node has shown, if the link is configured for another one
+ * @param network the network detected from the node's requests, if it differs from the configured network
  */
 public record LastAnswers(
         Optional<Instant> signed,
@@ -29,7 +29,7 @@ public record LastAnswers(
         Optional<Failure> rawBytes,
         Precommits precommits,
         Optional<Network> network) {
-    /** A vote that is signed later may miss its block. */
+    /** A vote that takes longer than this to sign may miss its block. */
     static final Duration LATE = Duration.ofSeconds(1);
 
     public static final LastAnswers NONE = new LastAnswers(

@@ -1,10 +1,10 @@
 package io.raftkms.signer.signing.link;
 
-/** What links need to know about the cluster. All methods may be called from any thread and never block. */
+/** The cluster state that links need. All methods may be called from any thread and never block. */
 public interface LeaderWatch {
     /**
      * True if this member has heard from a leader within the leaderless limit. A leader with a majority counts as
-     * hearing itself.
+     * having heard from a leader.
      */
     boolean leaderHeard();
 
@@ -12,12 +12,11 @@ public interface LeaderWatch {
     boolean leading();
 
     /**
-     * Calls the listener after every change of either answer, and after every change in what
-     * {@code SignatureService.publicKey} returns.
+     * Calls the listener whenever the result of either method above, or of {@code SignatureService.publicKey}, changes.
      */
     void onChange(Runnable listener);
 
-    /** Whether a node that comes to this process may have waited for another signer before. */
+    /** Returns whether a node that starts using this process may previously have been waiting for another signer. */
     default boolean takesOver() {
         return true;
     }

@@ -28,7 +28,7 @@ import org.slf4j.spi.LoggingEventBuilder;
 
 /**
  * Provides one validator node with a signer: dials it, parks the connection, serves the node when admitted, and dials
- * again. A node asks one signer at a time. When that connection ends, it admits the next one in its queue, usually of
+ * again. A node asks one signer at a time. When that connection ends, it admits the next one in its queue, usually from
  * another member, and repeats its request there.
  *
  * <pre>
@@ -41,7 +41,7 @@ import org.slf4j.spi.LoggingEventBuilder;
  * PARKED              first request, while a nearer member waits       DIALING, by RST
  * ADMITTED            no leader for the leaderless limit, idle         WAITING_FOR_LEADER, by RST
  * ADMITTED            ping or unanswered request, no leader            WAITING_FOR_LEADER, by RST
- * any with connection mode leader and this member leads no more        WAITING_FOR_LEADER, by RST
+ * any with connection mode leader and this member no longer leads      WAITING_FOR_LEADER, by RST
  * any with connection its key is not the enrolled one                  WAITING_FOR_KEY, by RST
  * DIALING             its key must not be shown, or not yet            WAITING_FOR_KEY
  * WAITING_FOR_KEY     its key may be shown                             DIALING, at once
@@ -53,18 +53,19 @@ import org.slf4j.spi.LoggingEventBuilder;
  * any                 stop                                             CLOSED, after the outstanding answer, by RST
  * </pre>
  *
- * <p>A parked link is never closed because there is no leader, and it has no timeout. The node may need it only after
- * days. And to a node with the old accept loop, each abandoned connection costs 3 s. Except for {@link #status()},
+ * <p>A parked link is never closed because there is no leader, and it has no timeout. The node may not need it for
+ * days, and a node with the old accept loop loses 3 s on each abandoned connection. Except for {@link #status()},
  * everything runs on the link's event loop.
  */
 final class Link implements ConnectionOwner {
     /**
-     * After so many connections in a row that the node turned away, it is of no use to dial as often as a node that
-     * starts needs it: the port belongs to something else, or to a proxy whose node does not run.
+     * After this many consecutive connections are closed immediately, the link dials less often. Frequent dialing only
+     * helps a node that is starting, but here the port belongs to a different service or to a proxy whose node is not
+     * running.
      */
     private static final int TURNED_AWAY = 5;
 
-    /** How long a parked link makes way after it was asked to. An idle node pings about every 3 s. */
+    /** How long a request to yield remains valid for a parked link. An idle node pings about every 3 s. */
     private static final Duration PASSES_ON_FOR = Duration.ofSeconds(6);
 
     private final LinkSettings settings;
@@ -100,7 +101,7 @@ final class Link implements ConnectionOwner {
     private long passesOnSinceNanos;
 
     /**
-     * @param member what all its links share
+     * @param member the dependencies shared by all links of the member
      * @param jitter random source for the redial pause
      */
     Link(LinkSettings settings, EventLoop loop, Dialer dialer, LinkCollaborators member, RandomGenerator jitter) {
@@ -118,8 +119,9 @@ final class Link implements ConnectionOwner {
     }
 
     /**
-     * Keeps what the link that this one replaces knew of an unsigned request, if the network was changed. The node does not
-     * repeat a refused request, so on a halted chain nothing else would show it. Must be called before {@link #start}.
+     * Carries over the replaced link's information about an unsigned request, if the network setting was changed. The
+     * node does not repeat a refused request, so on a halted chain the problem would otherwise be invisible. Must be
+     * called before {@link #start}.
      */
     void succeed(Link ended) {
         LinkStatus before = ended.status();
@@ -130,7 +132,7 @@ final class Link implements ConnectionOwner {
         unsignedBefore = before.answers().last().map(LastAnswers.Failure::at).or(before::unsignedBefore);
         if (unsignedBefore.isPresent()) {
             lastAsked = before.lastAsked();
-            // Votes in upstream's form rule a fork out, but do not show which network is the right one.
+            // Votes in upstream's format rule out the configured fork, but do not identify the correct network.
             answers = answers.showing(before.answers()
                     .network()
                     .filter(shown -> shown.needsSetting() && !shown.equals(settings.network())));
@@ -197,7 +199,10 @@ final class Link implements ConnectionOwner {
         nextDial = after(pause, this::dialIfAllowed);
     }
 
-    /** The leader waits least, so that it reaches the node first: its answers take no detour over another member. */
+    /**
+     * The leader uses the shortest pause so that it reaches the node first, because its requests do not need to be
+     * forwarded.
+     */
     private Duration pause() {
         if (watch.leading()) {
             return timings.redialMin();
@@ -265,7 +270,7 @@ final class Link implements ConnectionOwner {
             makesWay = Optional.empty();
         }
         if (connection == current && !watch.leaderHeard()) {
-            // A member that has never heard a leader gets no event when there is none, so its idle time is measured
+            // A member that has never heard from a leader receives no event about losing one, so check the idle time
             // here.
             long answered = requests;
             after(timings.leaderless(), () -> {
@@ -319,7 +324,8 @@ final class Link implements ConnectionOwner {
 
     /**
      * Closes connections that are of no use. A member with the wrong key does not stay connected. In mode leader, only
-     * the leader stays connected. In mode all, an admitted link leaves as soon as it is idle while there is no leader.
+     * the leader stays connected. In mode all, an admitted link disconnects as soon as it is idle while there is no
+     * leader.
      */
     private void leaveIfUseless(RequestHandler connection) {
         if (!hasKey()) {
@@ -332,8 +338,8 @@ final class Link implements ConnectionOwner {
     }
 
     /**
-     * Lets the node turn to another member after its next precommit, since it then asks for nothing until the next
-     * height. A parked link passes the node on at its first request, if that comes soon.
+     * Lets the node switch to another member after its next precommit, because the node then requests nothing until the
+     * next height. A parked link disconnects at the node's first request, if that request arrives soon.
      */
     void yieldToOtherMember(String sentence) {
         Reason because = ReasonCode.OTHER_IS_NEARER.because(sentence);
@@ -368,12 +374,12 @@ final class Link implements ConnectionOwner {
         closed.complete(null);
     }
 
-    /** The present status; may be called from any thread. */
+    /** The current status; may be called from any thread. */
     LinkStatus status() {
         return status;
     }
 
-    /** @param proved node id of the other side, if it is connected and has proved one */
+    /** @param proved node id of the other side, if it is connected and authenticated */
     private void enter(LinkState next, Optional<NodeId> proved) {
         LinkState previous = state;
         if (next == previous && proved.equals(peer)) {
@@ -435,18 +441,21 @@ final class Link implements ConnectionOwner {
     }
 
     /**
-     * Writes the log lines about one link's connection. Each complaint is logged once until something changes, not once per
-     * attempt.
+     * Writes the log lines about one link's connection. Each problem is logged once until something changes, not once
+     * per attempt.
      */
     static final class LinkReport {
         private static final Logger LOG = LoggerFactory.getLogger(Link.class);
 
-        /** Longer than any takeover in which the node learns at once that its signer is gone, and then finds a live one. */
+        /**
+         * Longer than any failover in which the node notices immediately that its signer is gone and then finds a
+         * working signer.
+         */
         private static final Duration SLOW_TAKEOVER = Duration.ofSeconds(3);
 
         /**
-         * If a vote is older than this, the node is catching up or its clock is wrong: the vote says nothing about a
-         * takeover.
+         * If a vote is older than this, the node is catching up or its clock is wrong, so the vote does not measure a
+         * failover.
          */
         private static final Duration NO_TAKEOVER = Duration.ofSeconds(60);
 

@@ -15,8 +15,8 @@ public interface LinkEvents extends PhaseTimes {
     default void stateChanged(LinkId link, LinkState from, LinkState to) {}
 
     /**
-     * There is a verified signature for a request. It is sent right after this call, unless {@link #answered} reports
-     * it as dropped.
+     * Called when there is a verified signature for a request. It is sent right after this call, unless
+     * {@link #answered} reports it as dropped.
      *
      * @param key the key that signed
      * @param took time from the complete request to the signature
@@ -26,7 +26,7 @@ public interface LinkEvents extends PhaseTimes {
     /**
      * A request was answered, or ended without an answer.
      *
-     * @param why the reason of a refusal, a silence or a dropped answer; otherwise empty
+     * @param why the reason for a refusal, an unanswered request or a dropped answer; otherwise empty
      * @param took time from the complete request to the answer
      */
     default void answered(
@@ -47,14 +47,17 @@ public interface LinkEvents extends PhaseTimes {
      */
     public enum CloseReason {
         PEER_CLOSED,
-        /** The node reset the connection, or the operating system gave it up. */
+        /** The node reset the connection, or the operating system timed it out. */
         CONNECTION_LOST,
         /**
-         * An admitted link received nothing within the read timeout. A node sends a request or a ping every 3.4 s at the
-         * latest.
+         * An admitted link received nothing within the read timeout. A node sends a request or a ping at least every
+         * 3.4 s.
          */
         READ_TIMEOUT,
-        /** There is no leader. The node should try another member; this member connects again when it hears a leader. */
+        /**
+         * There is no leader. The node should try another member; this member connects again when it hears from a
+         * leader.
+         */
         LACK_OF_LEADER,
         /** The request could not be answered: the node will ask again, here or at another member. */
         SILENCE,
@@ -65,18 +68,21 @@ public interface LinkEvents extends PhaseTimes {
         WRONG_NODE,
         /** In mode leader: this member no longer leads. */
         STEPPED_DOWN,
-        /** Another member is nearer to the node, and the node should use that one. */
+        /** Another member is closer to the node, and the node should use that member. */
         OTHER_IS_NEARER,
         /**
-         * The key of this link is not the enrolled one. If the node saw it, the node would take itself for another
+         * This link's key is not the enrolled key. If the node received it, the node would identify as a different
          * validator.
          */
         KEY_WITHHELD,
-        /** The node asked for a chain that this link does not have, but another member signs on: the node should ask that. */
+        /**
+         * The node requested a chain that this link does not serve. Another member signs for that chain, so the node
+         * should use that member.
+         */
         CHAIN_OF_OTHERS,
-        /** The member is shutting down in the regular way, or the link was removed. */
+        /** The member is shutting down normally, or the link was removed. */
         STOPPED,
-        /** A defect in this program, logged with its stack trace. */
+        /** A bug in this program, logged with its stack trace. */
         DEFECT
     }
 }

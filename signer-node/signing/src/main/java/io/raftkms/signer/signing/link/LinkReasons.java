@@ -20,7 +20,7 @@ import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 
 /**
- * What is wrong on one link, as members and relays report it. The JSON form is final: fields may be added, but never
+ * The problems of one link, as members and relays report it. The JSON form is stable: fields may be added, but never
  * changed or removed. Fields that are null are left out.
  *
  * @param errorCode the code of the link's last error; null if nothing is wrong with its connection
@@ -28,8 +28,8 @@ import java.util.regex.Pattern;
  *     was signed since
  * @param proposal the latest proposal, if it got no signature, even if votes were signed since; otherwise null
  * @param rawBytes the latest request for raw bytes, if it got no signature; otherwise null
- * @param network the name of the network that the node has shown, if the link is configured for another one; otherwise null.
- *     It lasts while votes are signed, and across connections
+ * @param network the name of the network detected from the node's requests, if it differs from the configured network;
+ *     otherwise null. The value persists across signed votes and across connections
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record LinkReasons(
@@ -38,12 +38,12 @@ public record LinkReasons(
 
     static final Pattern PLAIN_CHAIN_ID = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,49}");
 
-    /** For a node that has shown no other network. */
+    /** Creates the reasons for a link on which no network mismatch was detected. */
     public LinkReasons(String errorCode, UnsignedRequests last, UnsignedRequests proposal, UnsignedRequests rawBytes) {
         this(errorCode, last, proposal, rawBytes, null);
     }
 
-    /** What a node asks for. */
+    /** The kind of request that a node sends. */
     public enum RequestKind {
         VOTE,
         PROPOSAL,
@@ -84,7 +84,7 @@ public record LinkReasons(
                 answers.network().map(Network::name).orElse(null));
     }
 
-    /** From the fields of a link's report that has no reasons, because an older release made it or passed it on. */
+    /** Derives the reasons from a link report that lacks them because an older release created or forwarded it. */
     public static LinkReasons ofOlder(
             String lastError, String lastAsked, long failures, Long failedMs, boolean refused, String sentence) {
         String errorCode =
@@ -115,7 +115,7 @@ public record LinkReasons(
         return Optional.ofNullable(errorCode).map(ReasonCode::ofWord);
     }
 
-    /** The same, with each text passed through a filter: for the report of a relay, which is not trusted. */
+    /** Returns a copy with all text passed through a filter. Used for reports from relays, which are not trusted. */
     public LinkReasons filtered(UnaryOperator<String> plain) {
         UnaryOperator<UnsignedRequests> request = said -> said == null
                 ? null
@@ -142,7 +142,7 @@ public record LinkReasons(
                         .orElse(null));
     }
 
-    /** The same, without the requests, once the cause of their failure has ended. */
+    /** Returns a copy without the failed requests. Used once the cause of their failure is resolved. */
     public LinkReasons withoutFailures() {
         return new LinkReasons(errorCode, null, null, null, network);
     }

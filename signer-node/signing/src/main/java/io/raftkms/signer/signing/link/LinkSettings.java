@@ -36,15 +36,15 @@ public record LinkSettings(
      * The name of a link in logs and metrics.
      *
      * @param chainId the chain of the link
-     * @param validator the validator node's name or address; on a member that a relay asks, {@code relay:NAME}
-     * @param relay on a member that a relay asks, where the request came from
+     * @param validator the validator node's name or address; for a relayed request, {@code relay:NAME}
+     * @param relay the origin of a relayed request
      */
     public record LinkId(String chainId, String validator, Optional<RelayCopy> relay) {
         public LinkId(String chainId, String validator) {
             this(chainId, validator, Optional.empty());
         }
 
-        /** Whether a request names another chain than that of this link. */
+        /** Returns whether a request is for a chain other than this link's chain. */
         public boolean isForAnotherChain(PrivvalRequest request) {
             return request instanceof PrivvalRequest.OfChain named
                     && !named.chainId().equals(chainId);
@@ -60,8 +60,8 @@ public record LinkSettings(
      * One of the processes that use the certificate of a relay.
      *
      * @param address the IP address from which it calls
-     * @param instance its host name and HTTP port, as it states them; empty if it does not
-     * @param node the address of the validator node that asked, as the relay states it
+     * @param instance its host name and HTTP port, as reported by the relay; empty if not reported
+     * @param node the address of the validator node that asked, as reported by the relay
      */
     public record RelayCopy(String address, String instance, String node) {}
 }

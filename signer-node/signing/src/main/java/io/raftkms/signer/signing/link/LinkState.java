@@ -16,13 +16,12 @@ public enum LinkState {
     /** The node has sent a request on this connection, and this member answers it. */
     ADMITTED,
     /**
-     * There is no connection, and the link does not dial before a leader is heard (in mode leader: before this member
-     * leads).
+     * There is no connection, and the link does not dial until this member hears from a leader. In mode leader, it
+     * waits until this member is the leader.
      */
     WAITING_FOR_LEADER,
     /**
-     * There is no connection, and the link does not dial: this link's key is not, or not yet, known to be the right one
-     * to show.
+     * There is no connection, and the link does not dial, because its key is wrong or is not yet known to be correct.
      */
     WAITING_FOR_KEY,
     /** Ended by {@link ValidatorLinks#close()}. */

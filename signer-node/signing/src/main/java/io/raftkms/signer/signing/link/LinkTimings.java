@@ -6,12 +6,12 @@ import java.time.Duration;
  * Time limits and pauses of a link.
  *
  * @param redialMin shortest pause before a redial
- * @param redialMax longest pause before a redial. The pause is drawn evenly between the two and never grows, since a
- *     starting node gives its signer only 3 s
- * @param behindLeader if the node refused a connection, pause before the redial of a member that does not lead. So the
- *     leader connects first, and its answers take no detour over another member
- * @param aside pause before the redial of a link whose node asked for a chain of other members. Until then they are
- *     connected, and the node turns to them
+ * @param redialMax longest pause before a redial. The pause is chosen uniformly between the two limits and never grows,
+ *     since a starting node gives its signer only 3 s
+ * @param behindLeader pause before a member other than the leader redials after a refused connection. This lets the
+ *     leader connect first, so that requests do not need to be forwarded
+ * @param aside pause before redialing a node that requested a chain served by other members. Those members connect in
+ *     the meantime, and the node switches to them
  * @param connect time limit for one TCP connect; the connection is in the node's queue only after it succeeded
  * @param read longest time for which a node may be silent after its first request on a connection
  * @param leaderless how long an admitted, idle link stays connected without a leader
@@ -35,7 +35,7 @@ public record LinkTimings(
     }
 
     /**
-     * The times that fit unmodified validator nodes.
+     * Returns the timings that suit unmodified validator nodes.
      *
      * @param leaderless 1.5 s, or three times the largest election timeout if that is longer
      */

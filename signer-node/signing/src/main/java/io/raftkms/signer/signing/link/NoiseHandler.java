@@ -20,20 +20,20 @@ import java.security.SecureRandom;
 import java.time.Duration;
 
 /**
- * The encryption of a {@code noise://} link: what {@link HandshakeHandler} is for {@code tcp://}, with the same events
- * and likewise without a time limit. It names the mistakes of a set-up:
+ * Encrypts a {@code noise://} link. This is the counterpart of {@link HandshakeHandler} for {@code tcp://}: it fires
+ * the same events and also has no time limit. It detects these configuration mistakes:
  *
  * <pre>
- * what arrives                                cause
+ * observation                                 cause
  * the first message of a Secret Connection    the node listens on tcp://, or this is its P2P port
- * another identity than the pinned one        a wrong pin, or another node
- * the end, right after the handshake          the node admits another signer identity
+ * an identity that differs from the pin       a wrong pin, or a different node
+ * a close right after the handshake           the node expects a different signer identity
  * </pre>
  */
 final class NoiseHandler extends ChannelDuplexHandler {
     /**
-     * A node closes the connection of a signer that it does not admit at once. If it closes a silent connection later,
-     * it had kept that one in reserve, and is stopping.
+     * A node immediately closes the connection of a signer that it does not accept. If it closes an unused connection
+     * later, it was keeping that connection in reserve and is shutting down.
      */
     private static final Duration REJECTED_WITHIN = Duration.ofSeconds(3);
 
@@ -109,7 +109,7 @@ final class NoiseHandler extends ChannelDuplexHandler {
         ctx.write(Unpooled.wrappedBuffer(connection.seal(plaintext)), promise);
     }
 
-    /** If this member has closed the connection itself, its own reason came first and stays. */
+    /** If this member closed the connection itself, its own reason was recorded first and takes precedence. */
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
         connection.destroy();

@@ -3,9 +3,9 @@ package io.raftkms.signer.signing.link;
 import io.raftkms.consensus.tls.RelayIdentity;
 import java.util.Optional;
 
-/** What a relay may ask of this member. Asked for every request, from any thread; never blocks. */
+/** Determines what a relay may request from this member. Called for every request, from any thread. Never blocks. */
 public interface RelayRights {
-    /** Why the relay may not ask for anything; empty if it may. */
+    /** Returns the reason why all requests from the relay are refused, or empty if the relay is accepted. */
     Optional<String> whyBarred(RelayIdentity relay);
 
     /** Whether a relay that is not barred may ask for signatures on a chain. */

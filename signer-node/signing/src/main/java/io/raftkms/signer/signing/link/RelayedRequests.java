@@ -36,9 +36,9 @@ import java.util.function.Predicate;
  * not well-formed                                none
  * the relay is revoked, or not admitted          refused by this member
  * it may not ask for the chain                   refused by this member
- * this member does not have the key on the chain refused by this member; another one may have it
- * asks where a rotation is                       its state, after a look at the chain
- * any other                                      that of {@link ClusterSignatureService}
+ * this member does not have the key on the chain refused by this member; another member may have it
+ * queries a rotation state                       the state, after checking the chain
+ * any other                                      the answer from {@link ClusterSignatureService}
  * </pre>
  */
 public final class RelayedRequests {
@@ -50,7 +50,7 @@ public final class RelayedRequests {
 
     /**
      * @param hasKey whether this member's configuration has a key on a chain
-     * @param events each receives what became of every request
+     * @param events listeners that receive the outcome of every request
      * @param nanoTime the monotonic clock of the signature service
      */
     public RelayedRequests(
@@ -69,7 +69,7 @@ public final class RelayedRequests {
     /**
      * Answers one request; the result is the reply of the peer call.
      *
-     * @param deadline what is left of the relay's hold time
+     * @param deadline the remainder of the relay's hold time
      */
     public CompletableFuture<byte[]> sign(RelayCaller caller, byte[] bytes, Duration deadline) {
         RelayIdentity relay = caller.identity();
@@ -123,7 +123,7 @@ public final class RelayedRequests {
         return rights.whyBarred(relay).map(ReasonCode.RELAY_REVOKED::because);
     }
 
-    /** Why a relay that is not barred may not ask for a chain. */
+    /** Creates the reason for refusing a chain to a relay that is otherwise accepted. */
     public static Reason notAllowed(RelayIdentity relay, String chainId) {
         return relay.selfSigned()
                 ? ReasonCode.RELAY_REVOKED.because(
@@ -140,7 +140,7 @@ public final class RelayedRequests {
                 : Optional.of(ReasonCode.KEY_NOT_CONFIGURED.because("this key", key.chainId()));
     }
 
-    /** @param awaited false if the relay has its answer from another member, or has ended */
+    /** @param awaited false if the relay already has its answer from another member, or has exited */
     private void report(LinkId link, PrivvalRequest request, SignatureResult result, boolean awaited, Duration took) {
         if (!awaited && result instanceof Unanswered) {
             return;

@@ -45,34 +45,34 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Handles the requests of a validator node on one connection: one request, one answer, in turn. A node never sends a
- * request before it has the answer to the last one, so a second request is a violation. An answer belongs to its
- * request and connection; it is dropped if either is gone. The first matching row applies.
+ * Handles the requests of a validator node on one connection, one at a time. A node never sends a request before it has
+ * the answer to the previous request, so a second request is a violation. An answer belongs to its request and
+ * connection; it is dropped if either is gone. The first matching row applies.
  *
  * <pre>
  * request                                       answer
  * ping, a leader was heard                      pong
  * ping, no leader                               RST at once
- * of a chain that other members sign on         RST: the node should ask them
+ * for a chain that other members serve          RST: the node should ask them
  * public key, another chain                     RemoteSignerError
  * raw bytes: not those of the chain's network   RemoteSignerError, as the node's network sends it
  * vote, proposal or raw bytes: another chain,
  *   malformed, above max_height                 RemoteSignerError in the matching response
  * any of these, no key to show                  RST
- * public key, a rotation is pending             after a look at the chain; RST if it is due, but not committed
+ * public key, a rotation is pending             after checking the chain; RST if it is due, but not committed
  * public key                                    from memory, with or without a leader
  * vote or proposal of another network           RemoteSignerError in the matching response
- * vote, proposal or raw bytes                   asked of the signature service:
+ * vote, proposal or raw bytes                   passed to the signature service:
  *   signed                                      signature and its timestamp, and the request without extensions
  *   refused                                     RemoteSignerError in the matching response
  *   unanswered                                  RST
  * </pre>
  *
- * A RemoteSignerError is final for the node: the vote is lost. So the node gets one only if asking again, here or at
+ * <p>A RemoteSignerError is final for the node: the vote is lost. So the node gets one only if asking again, here or at
  * another member, cannot help.
  *
  * <p>Everything here runs on the link's event loop. Connections are closed by RST, since the dialer sets SO_LINGER 0.
- * After an RST the node turns to the next member one retry earlier than after a FIN.
+ * After an RST the node switches to the next member one retry earlier than after a FIN.
  */
 final class RequestHandler extends SimpleChannelInboundHandler<PrivvalRequest> {
     static final String READ_TIMEOUT = "read-timeout";
@@ -80,7 +80,10 @@ final class RequestHandler extends SimpleChannelInboundHandler<PrivvalRequest> {
     /** CometBFT's own signer always sends this code; nodes only log it. */
     private static final int ERROR_CODE = 0;
 
-    /** The node's log gets no advice of its own: only the status knows enough to give any. */
+    /**
+     * The error sent to the node only refers to the status command, because only the status has enough context to give
+     * advice.
+     */
     private static final String WHERE_TO_LOOK = "; run raftkms cluster status for advice";
 
     private static final String SECOND_REQUEST = "a second request arrived before the first was answered";
@@ -114,17 +117,17 @@ final class RequestHandler extends SimpleChannelInboundHandler<PrivvalRequest> {
         /**
          * The connection has reached the state {@code HANDSHAKE}, {@code PARKED} or {@code ADMITTED}.
          *
-         * @param peer node id of the other side, once the node has proved it
+         * @param peer node id of the other side, once the node has authenticated
          */
         void progressed(RequestHandler connection, LinkState state, Optional<NodeId> peer);
 
         void received(PrivvalRequest request);
 
         /**
-         * Called just before {@link #answered}, with what could show the node's network.
+         * Called just before {@link #answered}, with the data that may identify the node's network.
          *
          * @param message the request before any network has {@link Network#read read} it
-         * @param key the key that the node has or gets, if the request needed it
+         * @param key the key that the node has received or is about to receive, if the request needed it
          */
         void showed(PrivvalRequest message, Optional<ConsensusPublicKey> key);
 
@@ -139,7 +142,7 @@ final class RequestHandler extends SimpleChannelInboundHandler<PrivvalRequest> {
         void ended(RequestHandler connection, CloseReason ending, Reason reason);
     }
 
-    /** A request that has no answer yet. Two of them are the same only if they are the same object. */
+    /** A request that has no answer yet. Instances are compared by identity. */
     private static final class Outstanding {
         private final PrivvalRequest message;
         private final Network reader;
@@ -166,7 +169,7 @@ final class RequestHandler extends SimpleChannelInboundHandler<PrivvalRequest> {
     /** Why the connection will end, as soon as no request is outstanding and the last answer has reached the node. */
     private record PendingClose(CloseReason why, Reason because) {}
 
-    /** The node sent something that no validator node sends, or is another one; the connection is closed by RST. */
+    /** The peer violated the protocol or is not the expected node. The connection is closed by RST. */
     static final class ViolationException extends Exception {
         private static final long serialVersionUID = 1L;
 
@@ -184,7 +187,7 @@ final class RequestHandler extends SimpleChannelInboundHandler<PrivvalRequest> {
             this(CloseReason.VIOLATION, ReasonCode.PROTOCOL_VIOLATION.because(what), cause);
         }
 
-        /** Something else than the node's port for signers answers. */
+        /** The address does not point to the node's signer port. */
         static ViolationException wrongPort(String what) {
             return new ViolationException(CloseReason.VIOLATION, ReasonCode.WRONG_PORT.because(what), null);
         }
@@ -273,15 +276,16 @@ final class RequestHandler extends SimpleChannelInboundHandler<PrivvalRequest> {
         }
         if (!admitted) {
             admitted = true;
-            // Set only now, since before its first request a node may rightly be silent for days.
+            // Start the timeout only now, because a node may legitimately be silent for days before its first request.
             long limit = member.timings().read().toMillis();
             ctx.pipeline().addFirst(READ_TIMEOUT, new ReadTimeoutHandler(limit, TimeUnit.MILLISECONDS));
             owner.progressed(this, LinkState.ADMITTED, peer);
             if (ending != CloseReason.PEER_CLOSED) {
-                return; // the link has left the node to another member
+                return; // the link has yielded to another member
             }
         }
-        // Tags 7 and 9 are read as the network that they show, so that even a refusal has a form that the node reads.
+        // Decode tags 7 and 9 according to the detected network, so that even a refusal has a format that the node can
+        // read.
         Network reader = Network.ofMessage(message).orElse(settings.network());
         PrivvalRequest request = reader.read(message, settings.chainId());
         owner.received(request);
@@ -322,7 +326,7 @@ final class RequestHandler extends SimpleChannelInboundHandler<PrivvalRequest> {
         }
     }
 
-    /** A node keeps the key that it gets for a whole block, but repeats a request that has no answer. */
+    /** A node keeps the public key that it receives for a whole block, but it retries an unanswered request. */
     private void answerDuringRotation(Outstanding asked, KeyId next) {
         member.signatures()
                 .followRotation(next)
@@ -356,7 +360,7 @@ final class RequestHandler extends SimpleChannelInboundHandler<PrivvalRequest> {
         }
     }
 
-    /** Why this link answers a request with an error, whatever the cluster would say. */
+    /** Returns the reason why this link refuses a request without consulting the cluster, if any. */
     private Optional<Reason> refusal(Outstanding asked) {
         Network network = settings.network();
         if (!(asked.request instanceof PrivvalRequest.OfChain named)) {
@@ -506,8 +510,8 @@ final class RequestHandler extends SimpleChannelInboundHandler<PrivvalRequest> {
     }
 
     /**
-     * Whether the connection ended at once and without a request. A node that takes a connection out of its queue keeps
-     * it; one that closes it later has restarted.
+     * Returns whether the connection was closed immediately and without a request. A node keeps a connection that it
+     * has accepted from its queue, so a later close means that the node restarted.
      */
     boolean wasTurnedAway() {
         return !everAsked && System.nanoTime() - openedNanos < AT_ONCE.toNanos();
@@ -528,7 +532,7 @@ final class RequestHandler extends SimpleChannelInboundHandler<PrivvalRequest> {
         }
     }
 
-    /** As {@link #closeWhenIdle}, because the member ends. */
+    /** Calls {@link #closeWhenIdle} because the member is shutting down. */
     void drain() {
         closeWhenIdle(CloseReason.STOPPED, ReasonCode.STOPPED.because());
     }
@@ -560,7 +564,7 @@ final class RequestHandler extends SimpleChannelInboundHandler<PrivvalRequest> {
         }
     }
 
-    /** Closes the connection by RST. If this is called several times, the first reason counts. */
+    /** Closes the connection by RST. If this is called several times, the first reason is kept. */
     void reset(CloseReason why, Reason because) {
         if (ending == CloseReason.PEER_CLOSED) {
             ending = why;

@@ -3,7 +3,7 @@ package io.raftkms.signer.signing.link;
 /** How a request was answered. */
 public enum RequestOutcome {
     SIGNED,
-    /** A RemoteSignerError was sent; the link stays, and the node does not ask again. */
+    /** A RemoteSignerError was sent; the link stays open, and the node does not ask again. */
     REFUSED,
     /** No answer was sent: the connection was reset, and the node asks again. */
     SILENT,

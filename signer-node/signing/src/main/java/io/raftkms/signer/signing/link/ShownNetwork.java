@@ -6,13 +6,14 @@ import io.raftkms.protocol.privval.PrivvalRequest;
 import java.util.Optional;
 
 /**
- * Follows which network the node of a link shows, if that is not the configured one. Signed votes do not end this, because on
- * some networks only proposals are lost. It ends with a request that a node of that network does not send, and with the link.
+ * Tracks the network detected from a node's requests, if it differs from the configured network. Signed votes do not
+ * clear the mismatch, because on some networks it affects only proposals. The mismatch is cleared by a request that no
+ * node of the detected network would send, or when the link is removed.
  */
 final class ShownNetwork {
     private ShownNetwork() {}
 
-    /** @param key the key that the node has or gets, if the request needed it */
+    /** @param key the key that the node has received or is about to receive, if the request needed it */
     static Optional<Network> after(
             Optional<Network> before, LinkSettings link, PrivvalRequest message, Optional<ConsensusPublicKey> key) {
         if (message instanceof PrivvalRequest.Sign sign) {

@@ -16,11 +16,11 @@ import java.util.Optional;
  * @param kind the {@link RequestKind#word}
  * @param refused false if there was no answer, and the node asks again
  * @param inRow how many such requests in a row got no signature
- * @param agoMs time since this one
- * @param asked its h/r/s; null for raw bytes and the public key
- * @param mark the h/r/s against which the rule refused it; null for other reasons
+ * @param agoMs time since this request
+ * @param asked the requested position; null for raw bytes and the public key
+ * @param mark the position against which the rule refused it; null for other reasons
  * @param onlyNil whether the node keeps voting for nil, so that its requests do not confirm a mark
- * @param otherChain the chain that it named; null if that is the chain of the link, or no plain chain id
+ * @param otherChain the chain that it named; null if that is the chain of the link, or is not a plain chain id
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record UnsignedRequests(
@@ -34,7 +34,7 @@ public record UnsignedRequests(
         String mark,
         boolean onlyNil,
         String otherChain) {
-    /** A node or a relay chooses the other chain, and advice puts it into a command. */
+    /** Sanitizes the chain id, because a node or relay supplies it and the advice inserts it into a command. */
     public UnsignedRequests {
         otherChain = otherChain != null
                         && LinkReasons.PLAIN_CHAIN_ID.matcher(otherChain).matches()
@@ -59,7 +59,7 @@ public record UnsignedRequests(
                 PositionText.read(asked), PositionText.read(mark), onlyNil, Optional.ofNullable(otherChain));
     }
 
-    /** What the operator should do about this request. */
+    /** Returns the advice for the operator about this request. */
     public String advice(Situation situation) {
         return reasonCode().advice(situation.about(request()));
     }

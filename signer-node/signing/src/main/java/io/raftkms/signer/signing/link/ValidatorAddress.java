@@ -14,8 +14,9 @@ public sealed interface ValidatorAddress {
     /**
      * Over TCP: with Secret Connection for {@code tcp://}, or with Noise for {@code noise://}.
      *
-     * @param pin node id that the node must prove. On {@code tcp://}, stock nodes create a new identity at every
-     *     start, so a pin is valid only until the next start. On {@code noise://} they keep it, and there is always a pin
+     * @param pin node id with which the node must authenticate. On {@code tcp://}, unmodified nodes create a new
+     *     identity at every start, so a pin is valid only until the next start. On {@code noise://} they keep it, and
+     *     there is always a pin
      * @param host name or IP address; an IPv6 address without its brackets
      * @param port 1 to 65535
      * @param noisePin for {@code noise://}, the pin as it is written: a peer id, or the node id of the same key
@@ -38,8 +39,9 @@ public sealed interface ValidatorAddress {
         }
 
         /**
-         * The line of config.toml with which a node at this address admits a signer over Noise. A node listens only
-         * on an IP address without a zone; in the place of a name, the line has every address of the node's host.
+         * Returns the config.toml line that lets a node at this address accept a signer over Noise. A node can listen
+         * only on an IP address without a zone, so any other host is replaced with the wildcard address, or with
+         * 127.0.0.1 if it is a loopback host.
          */
         public String listenLine(PeerId signer) {
             String listens = SocketAddressText.isLiteral(host) && !host.contains("%")
@@ -77,7 +79,7 @@ public sealed interface ValidatorAddress {
     /**
      * Reads an address. Without a scheme it is a TCP address, as in the node's own configuration.
      *
-     * @param home directory where a relative socket path starts
+     * @param home directory against which a relative socket path is resolved
      * @return empty if the text does not have the form {@link #FORM}
      */
     static Optional<ValidatorAddress> parse(String text, Path home) {

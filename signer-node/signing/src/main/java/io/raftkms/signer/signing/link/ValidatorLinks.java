@@ -48,7 +48,7 @@ public final class ValidatorLinks implements AutoCloseable {
 
     /**
      * @param random source of ephemeral keys and redial pauses
-     * @param silence no byte passes a link during one
+     * @param silence blocks all traffic on the links while it is active
      */
     public ValidatorLinks(
             List<LinkSettings> validators, LinkCollaborators collaborators, SecureRandom random, Silence silence) {
@@ -66,7 +66,7 @@ public final class ValidatorLinks implements AutoCloseable {
             SecureRandom random,
             Transport transport,
             Silence silence) {
-        // Links can be added later. A loop starts its thread only when it gets one.
+        // Links can be added later. A loop starts its thread only when it is assigned a link.
         int threads = Math.min(MAX_LOOPS, Math.max(Runtime.getRuntime().availableProcessors(), validators.size()));
         loops = SilentLink.loops(
                 threads, new DefaultThreadFactory("link", true), transport.ioHandlerFactory(), silence);
@@ -94,7 +94,7 @@ public final class ValidatorLinks implements AutoCloseable {
         return collaborators.enrolled().test(chainId);
     }
 
-    /** Lets a validator node turn to another member, between two heights. */
+    /** Lets a validator node switch to another member, between two heights. */
     public void yieldToOtherMember(LinkId id, String because) {
         Optional.ofNullable(links.get(id)).ifPresent(link -> link.yieldToOtherMember(because));
     }
@@ -154,7 +154,7 @@ public final class ValidatorLinks implements AutoCloseable {
 
     /**
      * Waits for every outstanding request, within the drain limit, then resets all connections. Blocks until done.
-     * Afterwards the process cannot send a signature over these links any more. Idempotent.
+     * Afterward the process cannot send a signature over these links any more. Idempotent.
      */
     @Override
     public void close() {
@@ -170,15 +170,15 @@ public final class ValidatorLinks implements AutoCloseable {
     }
 
     /**
-     * What all links of a member share.
+     * The dependencies shared by all links of a member.
      *
      * @param timings time limits of every link
      * @param signatures answers votes and proposals
      * @param watch knows whether there is a leader
-     * @param events each receives all events, in this order
+     * @param events listeners that each receive all events, in this order
      * @param clock for status times
      * @param hosts finds the addresses of validator nodes
-     * @param enrolled whether a key is enrolled on a chain, or may be, as long as the ledger is not known
+     * @param enrolled whether a key is enrolled on a chain; also true while the ledger is not known yet
      * @param others whether the cluster signs on a chain and has other members that a node could ask
      */
     public record LinkCollaborators(
@@ -191,11 +191,11 @@ public final class ValidatorLinks implements AutoCloseable {
             Predicate<String> enrolled,
             Predicate<String> others) {}
 
-    /** Finds the addresses of validator nodes' hosts. Safe for several threads. */
+    /** Finds the addresses of validator nodes' hosts. Thread-safe. */
     @FunctionalInterface
     public interface HostAddresses {
         /**
-         * Looks the host up again each time, so that a node that has moved is dialled at its new address.
+         * Looks the host up again each time, so that a node that has moved is dialed at its new address.
          *
          * @param host a name, or an address as text
          * @param blocking executor for blocking lookups

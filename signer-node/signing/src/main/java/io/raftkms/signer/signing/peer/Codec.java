@@ -3,10 +3,10 @@ package io.raftkms.signer.signing.peer;
 import java.util.function.Function;
 
 /**
- * How a request or a reply of a {@link PeerCall} is written as bytes, and read again.
+ * Encodes and decodes the request or the reply of a {@link PeerCall}.
  *
  * @param writer returns the bytes of a value
- * @param reader throws {@link IllegalArgumentException} if the bytes are no such value
+ * @param reader throws {@link IllegalArgumentException} if the bytes are not a valid encoding
  */
 public record Codec<T>(Function<T, byte[]> writer, Function<byte[], T> reader) {
     byte[] write(T value) {

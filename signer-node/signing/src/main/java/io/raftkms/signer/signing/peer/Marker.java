@@ -3,7 +3,7 @@ package io.raftkms.signer.signing.peer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** The ASCII text at the beginning of a request, which says what {@link PeerCall} it is. */
+/** The ASCII prefix of a request, which identifies its {@link PeerCall}. */
 public final class Marker {
     private final byte[] text;
     private final int shortestBody;
@@ -25,7 +25,7 @@ public final class Marker {
         return new Marker(text, 1, Integer.MAX_VALUE);
     }
 
-    /** Any number of bytes follows the text, or none. */
+    /** Zero or more bytes follow the text. */
     public static Marker beforeOptionalBody(String text) {
         return new Marker(text, 0, Integer.MAX_VALUE);
     }
@@ -45,12 +45,12 @@ public final class Marker {
         return message;
     }
 
-    /** The body of a message that this marker {@link #begins}. */
+    /** Returns the body of a message for which {@link #begins} is true. */
     public byte[] bodyOf(byte[] message) {
         return Arrays.copyOfRange(message, text.length, message.length);
     }
 
-    /** Whether some message has both markers. */
+    /** Returns whether a message could match both markers. */
     public boolean overlaps(Marker other) {
         Marker longer = text.length >= other.text.length ? this : other;
         byte[] shortest = longer.before(new byte[longer.shortestBody]);

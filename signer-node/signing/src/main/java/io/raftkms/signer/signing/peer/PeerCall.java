@@ -6,9 +6,9 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * One kind of question that a member asks another with the method {@code Status} of the peer port. The request is the
- * marker followed by the body. A member that does not serve the call answers with its facts, so the codec of the reply must
- * cope with those.
+ * One kind of call between members, sent through the {@code Status} method of the peer port. The request is the marker
+ * followed by the body. A member that does not support the call replies with its status facts instead, so the reply
+ * codec must handle that case.
  *
  * @param name for tests and messages; it is not sent
  * @param request the codec of the body
@@ -27,7 +27,10 @@ public record PeerCall<Q, R>(
                 .thenApply(reply::read);
     }
 
-    /** Asks this member's own service, without the network. It needs the same right as any other member. */
+    /**
+     * Calls this member's own service without using the network. The same permission check applies as for any other
+     * member.
+     */
     public CompletableFuture<R> askSelf(ClusterMember member, Q question, PeerService<Q, R> service) {
         return guarded(member, member.self(), question, service);
     }

@@ -21,7 +21,7 @@ public final class PeerDispatcher {
     private final Served<?, ?> fallback;
     private final List<Served<?, ?>> served = new CopyOnWriteArrayList<>();
 
-    /** @param fallback a call without a body; it also stands for every request that is not served, or not served yet */
+    /** @param fallback a call without a body; it also handles every request for which no service is registered yet */
     public <Q, R> PeerDispatcher(ClusterMember member, PeerCall<Q, R> fallback, PeerService<Q, R> service) {
         this.member = member;
         this.fallback = new Served<>(fallback, service);
@@ -31,7 +31,7 @@ public final class PeerDispatcher {
     /**
      * From now on, also answers this call.
      *
-     * @throws IllegalArgumentException if a request could be taken for a call that is already served
+     * @throws IllegalArgumentException if a request could be mistaken for a call that is already served
      */
     public synchronized <Q, R> void serve(PeerCall<Q, R> call, PeerService<Q, R> service) {
         for (Served<?, ?> other : served) {
@@ -43,7 +43,7 @@ public final class PeerDispatcher {
         served.add(new Served<>(call, service));
     }
 
-    /** @param caller named by its certificate, and admitted by the peer port */
+    /** @param caller identified by its certificate, and admitted by the peer port */
     public CompletableFuture<byte[]> answer(MemberId caller, byte[] request) {
         for (Served<?, ?> one : served) {
             if (one.call().marker().begins(request)) {

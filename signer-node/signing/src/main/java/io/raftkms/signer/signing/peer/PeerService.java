@@ -14,7 +14,7 @@ public interface PeerService<Q, R> {
     /** Runs only if the request could be read and the caller has the call's {@link Right}. */
     CompletableFuture<R> answer(MemberId caller, Q request);
 
-    /** Adds to a refusal what every reply of this service contains. Must change no state. */
+    /** Adds the fields that every reply of this service contains to a refusal. Must not change any state. */
     default R completeRefusal(Q request, R refusal) {
         return refusal;
     }

@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Who may make a {@link PeerCall}, and what the others get instead of an answer.
+ * Determines who may make a {@link PeerCall}, and the refusal that other callers receive.
  *
  * @param <Q> the request
  * @param <R> the reply
@@ -14,18 +14,21 @@ import java.util.function.Function;
 @FunctionalInterface
 public interface Right<Q, R> {
     /**
-     * @param called the member that is asked; its own log says who is a voter
-     * @param caller named by its certificate
+     * @param called the member that receives the call; its own log determines who is a voter
+     * @param caller identified by its certificate
      * @return the reply for a caller that may not ask this; empty if it may
      */
     Optional<R> refusal(ClusterMember called, MemberId caller, Q request);
 
-    /** Every member that the peer port admits: listeners and witnesses too, and members that are only configured. */
+    /**
+     * Allows every member that the peer port admits, including listeners, witnesses, and members that exist only in the
+     * configuration.
+     */
     static <Q, R> Right<Q, R> anyMember() {
         return (called, caller, request) -> Optional.empty();
     }
 
-    /** A current voter that is no witness. */
+    /** Allows only current voters that are not witnesses. */
     static <Q, R> Right<Q, R> voterWithKeys(Function<MemberId, R> refusal) {
         return (called, caller, request) ->
                 !caller.isWitness() && called.group().voters().contains(caller)

@@ -2,7 +2,7 @@ package io.raftkms.signer.signing.peer;
 
 import java.util.concurrent.CompletionException;
 
-/** Bytes arrived, but they are not what the {@link Codec} of the call reads. */
+/** The call's {@link Codec} cannot decode the received bytes. */
 public final class UnreadableException extends IllegalArgumentException {
     private static final long serialVersionUID = 1L;
 
@@ -10,7 +10,10 @@ public final class UnreadableException extends IllegalArgumentException {
         super(cause.getMessage(), cause);
     }
 
-    /** Whether {@link PeerCall#ask} failed because of what the other member answered, and not for lack of an answer. */
+    /**
+     * Returns whether {@link PeerCall#ask} failed because the reply was unreadable, rather than because there was no
+     * reply.
+     */
     public static boolean caused(Throwable failure) {
         return (failure instanceof CompletionException ? failure.getCause() : failure) instanceof UnreadableException;
     }

@@ -1,6 +1,6 @@
 package io.raftkms.signer.signing.reason;
 
-/** Whose configuration file has the link. */
+/** The process whose configuration file defines the link. */
 public enum HolderKind {
     THIS_MEMBER,
     OTHER_MEMBER,

@@ -8,12 +8,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Reads the sentences of members and relays whose release sends no {@link ReasonCode}. This is the only place that
- * decides by the text of raftkms' own sentences. Such a member also passes on the sentences of newer ones without their
- * codes.
+ * Recognizes the messages of members and relays that run a release without {@link ReasonCode}. This is the only code
+ * that makes decisions based on the text of raftkms' own messages. An older member also forwards the messages of newer
+ * members without their codes, so current messages must keep matching these patterns.
  */
 public final class OlderReasons {
-    /** How releases before raw bytes end their answer to a request for them. */
+    /** The end of the response that a release without support for raw bytes sends to a request for them. */
     private static final String VOTES_ONLY = "only votes and proposals are forwarded";
 
     private static final Pattern HELD = Pattern.compile("^held for \\d+ ms: ");
@@ -72,7 +72,10 @@ public final class OlderReasons {
             row("this member is shutting down", ReasonCode.STOPPED),
             row("unexpected failure|signing failed", ReasonCode.DEFECT));
 
-    /** The advice in the refusals of the rule. Some of it closes the height at which a chain waits. */
+    /**
+     * Matches the advice that older releases append to refusals by the rule. Following some of that advice would
+     * prevent signing at the height at which a halted chain is waiting.
+     */
     private static final Pattern ADVICE =
             Pattern.compile("; (raftkms cluster status|if that one signs|run: |if the chain really|signing begins"
                     + "|the next vote is not).*");
@@ -83,7 +86,7 @@ public final class OlderReasons {
         return Map.entry(Pattern.compile(beginning), code);
     }
 
-    /** The reason that a sentence stands for, without the advice that the older release has put into it. */
+    /** Returns the reason that a message describes, without the advice that the older release appended. */
     public static Reason read(String sentence) {
         String cause = HELD.matcher(sentence).replaceFirst("");
         ReasonCode code = SENTENCES.stream()
@@ -94,7 +97,7 @@ public final class OlderReasons {
         return new Reason(code, ADVICE.matcher(sentence).replaceFirst(""), mark(sentence));
     }
 
-    /** The chain that the node asked for, if the sentence is that of {@link ReasonCode#WRONG_CHAIN}. */
+    /** The chain that the node asked for, if the sentence belongs to {@link ReasonCode#WRONG_CHAIN}. */
     public static Optional<String> otherChain(String sentence) {
         Matcher other = OTHER_CHAIN.matcher(sentence);
         return other.lookingAt() ? Optional.of(other.group(1)) : Optional.empty();

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The form in which reports carry a height, round and step: that of {@link HeightRoundStep#toString}. */
+/** Parses positions in reports, which use the format of {@link HeightRoundStep#toString}. */
 public final class PositionText {
     private static final Pattern POSITION = Pattern.compile("(\\d{1,18})/(\\d{1,10})/([a-z]+)");
 

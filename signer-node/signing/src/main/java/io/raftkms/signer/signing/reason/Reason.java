@@ -9,11 +9,11 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Why a request got no signature, or why a link has no connection. Code decides by {@link #code}; the sentence is only
- * for people.
+ * Why a request got no signature, or why a link has no connection. Program logic must use {@link #code}; the sentence
+ * is only for people.
  *
- * @param sentence what happened, with the details of this case. It has no advice, since the process that makes it does
- *     not know enough: see {@link ReasonCode#advice}
+ * @param sentence what happened, with the details of this case. It contains no advice, because the process that creates
+ *     it lacks the necessary context; see {@link ReasonCode#advice}
  * @param mark the position against which the rule refused the request; empty for other reasons
  */
 public record Reason(ReasonCode code, String sentence, Optional<HeightRoundStep> mark) {
@@ -44,17 +44,17 @@ public record Reason(ReasonCode code, String sentence, Optional<HeightRoundStep>
         return ReasonCode.WRONG_NETWORK.because(chainId, shown.title(), who, shown.name());
     }
 
-    /** The same reason, with more words at the end of its sentence. */
+    /** Returns the same reason with text appended to its sentence. */
     public Reason adding(String words) {
         return new Reason(code, sentence + words, mark);
     }
 
-    /** The same reason, as the end of a request that was held for this long. */
+    /** Returns the same reason for a request that timed out after being held for this long. */
     public Reason heldFor(Duration hold) {
         return new Reason(code, "held for " + hold.toMillis() + " ms: " + sentence, mark);
     }
 
-    /** As log lines show it: {@code SENTENCE [CODE]}. */
+    /** Formats the reason for log lines: {@code SENTENCE [CODE]}. */
     @Override
     public String toString() {
         return sentence + " [" + code.word() + "]";

@@ -13,14 +13,17 @@ import java.util.stream.Stream;
 
 /**
  * The table of all reasons why a request gets no signature or a link has no connection. Each row has a summary, the
- * sentence, and the advice. The {@link #word} of a code is in peer messages, JSON, logs and metrics: never change it.
+ * sentence, and the advice. The {@link #word} of a code appears in peer messages, JSON, logs and metrics: never change
+ * it.
  *
- * <p>Two rules hold for every row. A sentence advises nothing, because it goes to the validator node's log, and to older
- * members that take commands out of it. And no advice puts the mark at or above the height that the node asks for, since
- * the chain may be waiting for this validator at that height.
+ * <p>Two rules apply to every row. First, the sentence contains no advice, because it is sent to the validator node's
+ * log and to older members that extract commands from it. Second, advice never sets the mark at or above the height
+ * that the node requests, because the chain may be waiting for this validator at that height.
+ *
+ * <p>{@link OlderReasons} recognizes a sentence by its first words, so keep them when you reword it.
  */
 public enum ReasonCode {
-    // Refusals by the double-sign rule. The detail of each sentence is the chain id.
+    // Refusals by the double-sign rule. The argument of each sentence is the chain id.
     NOT_ENROLLED(
             "the key is not enrolled",
             "key is not enrolled on chain %s",
@@ -60,7 +63,9 @@ public enum ReasonCode {
 
     // Refusals by a link, or by one member.
     WRONG_CHAIN(
-            "the node asks for a different chain", "this link signs on chain %s, not on %s", ReasonCode::forAnotherChain),
+            "the node asks for a different chain",
+            "this link signs on chain %s, not on %s",
+            ReasonCode::forAnotherChain),
     INVALID_REQUEST(
             "the request is invalid",
             "the request is invalid: %s",
@@ -210,12 +215,15 @@ public enum ReasonCode {
             "the configured key is not the enrolled key",
             "this member's key for chain %s is not the enrolled key, so the member does not offer it to the node",
             s -> "replace the configured key with the enrolled key, then run on that member: " + s.command("reload")),
-    STEPPED_DOWN("the member is no longer the leader", "this member is no longer the leader", ReasonCode::anotherTakesOver),
+    STEPPED_DOWN(
+            "the member is no longer the leader", "this member is no longer the leader", ReasonCode::anotherTakesOver),
     OTHER_IS_NEARER("another member is closer to the node", "%s", ReasonCode::anotherTakesOver),
     STOPPED("the link was stopped", "this member is shutting down", ReasonCode::anotherTakesOver),
 
     DEFECT("an internal error occurred in raftkms", "unexpected failure: %s", ReasonCode::reportDefect),
-    /** The code of a newer release, or a sentence of an older one that {@link OlderReasons} does not know. */
+    /**
+     * A code from a newer release, or a sentence from an older release that {@link OlderReasons} does not recognize.
+     */
     UNKNOWN("a different release of raftkms reported an unknown failure", "%s", s -> "read the log of " + s.holder());
 
     private final String summary;
@@ -264,19 +272,20 @@ public enum ReasonCode {
         return summary;
     }
 
-    /** @param details what the sentence of this row leaves open, in its order */
+    /** @param details the values for the placeholders in this row's sentence, in order */
     public Reason because(Object... details) {
         return new Reason(this, String.format(Locale.ROOT, sentence, details), Optional.empty());
     }
 
-    /** What the operator should do. If there is a command to paste, it comes last. */
+    /** Returns the advice for the operator. If there is a command to paste, it comes last. */
     public String advice(Situation situation) {
         return advice.apply(situation);
     }
 
-    /** The chain confirms an unconfirmed mark and a jump beyond the limit in the same ways.
+    /**
+     * Returns the advice for an unconfirmed mark or a jump beyond the limit. The chain confirms both in the same ways.
      *
-     * @param byNodeInOldLog whether the node's requests confirm it in a log before version 4, too
+     * @param byNodeInOldLog whether the node's requests are sufficient even if the log version is below 4
      */
     private static String confirming(String what, boolean byNodeInOldLog, Situation s) {
         if (s.haltedAt().isPresent()) {

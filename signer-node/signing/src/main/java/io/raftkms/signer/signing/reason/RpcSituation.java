@@ -4,9 +4,9 @@ package io.raftkms.signer.signing.reason;
 public enum RpcSituation {
     /** The chain has no {@code rpc}, or it does not answer. */
     NONE,
-    /** Likewise, and the log is of a version before 4: neither a command nor the node confirms a jump. */
+    /** No RPC is available, and the log version is below 4, so neither a command nor the node can confirm a jump. */
     NONE_AND_OLD_LOG,
-    /** It could, but the log is of a version before 4. */
+    /** The RPC is available, but cannot confirm a mark because the log version is below 4. */
     NEEDS_UPGRADE,
     CONFIRMS
 }

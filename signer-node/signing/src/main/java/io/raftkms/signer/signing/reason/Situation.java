@@ -9,11 +9,11 @@ import java.util.OptionalLong;
  * The facts from which {@link ReasonCode#advice} is built.
  *
  * @param configuration the configuration file of the member that gives the advice, ready to be pasted into a shell
- * @param holder the process that has the link
- * @param haltedAt the height that the chain is trying to decide, if the chain is halted: RPC shows it, or the node was
- *     refused and has not asked since
- * @param defined whether the cluster defines the chain, so that commands change it and not edits of files
- * @param network the name of the network that the node has shown, if the chain is not configured for it
+ * @param holder the process that holds the link
+ * @param haltedAt the height that the chain is trying to decide, if the chain is halted. A halt is detected through
+ *     RPC, or because the node was refused and has not asked since
+ * @param defined whether the cluster defines the chain, so that it is changed with commands instead of by editing files
+ * @param network the name of the network detected from the node's requests, if the chain is not configured for it
  */
 public record Situation(
         String chainId,
@@ -25,7 +25,7 @@ public record Situation(
         boolean defined,
         Optional<String> network) {
     /**
-     * The process that has a link, seen from the member that gives the advice.
+     * The process that holds a link, from the perspective of the member that gives the advice.
      *
      * @param chains for a relay, the chains that its certificate names, as far as they are known
      */
@@ -41,7 +41,7 @@ public record Situation(
     }
 
     /**
-     * What is known about the request that got no signature.
+     * Details of the request that got no signature.
      *
      * @param asked its position; empty for raw bytes and the public key
      * @param mark the position against which the rule refused it
@@ -56,7 +56,7 @@ public record Situation(
         public static final Request NONE = new Request(Optional.empty(), Optional.empty(), false, Optional.empty());
     }
 
-    /** Without a request, as for the error of a link. */
+    /** Creates a situation without a request, for example for a link error. */
     public Situation(String chainId, String configuration, Holder holder, RpcSituation rpc, OptionalLong haltedAt) {
         this(chainId, configuration, holder, rpc, haltedAt, Request.NONE, false, Optional.empty());
     }
@@ -65,12 +65,12 @@ public record Situation(
         return new Situation(chainId, configuration, holder, rpc, haltedAt, refused, defined, network);
     }
 
-    /** The same for a chain that the cluster defines. */
+    /** Returns a copy for a chain that is defined in the cluster. */
     public Situation ofDefinedChain() {
         return new Situation(chainId, configuration, holder, rpc, haltedAt, request, true, network);
     }
 
-    /** The same for a node that has shown the network with this name. */
+    /** Returns a copy for a node that was detected as belonging to the named network. */
     public Situation ofNetwork(String name) {
         return new Situation(chainId, configuration, holder, rpc, haltedAt, request, defined, Optional.of(name));
     }
@@ -80,7 +80,7 @@ public record Situation(
         return "raftkms " + name + " -c " + configuration;
     }
 
-    /** As {@link #command}, for this chain. */
+    /** Like {@link #command}, for this chain. */
     String chainCommand(String name) {
         return command(name) + " --chain-id " + chainId;
     }
@@ -91,9 +91,9 @@ public record Situation(
     }
 
     /**
-     * Says how to give the chain a setting.
+     * Returns instructions for changing a setting of the chain.
      *
-     * @param options of {@code chain set}, if the cluster defines the chain
+     * @param options the options for {@code chain set}, used if the chain is defined in the cluster
      */
     String inChainTable(String setting, String options) {
         return defined
@@ -102,14 +102,14 @@ public record Situation(
                         + command("reload");
     }
 
-    /** Says where to change the address of the node, and how to apply it. */
+    /** Returns instructions for changing the node's address and applying the change. */
     String inLinkTable(String change) {
         return inLinkTable(
                 change,
                 holder.kind() == HolderKind.RELAY ? "--relay " + holder.name() + ":PORT" : "--validator ADDRESS");
     }
 
-    /** @param options of {@code chain set}, if the cluster defines the chain */
+    /** @param options the options for {@code chain set}, used if the chain is defined in the cluster */
     String inLinkTable(String change, String options) {
         if (defined) {
             return change.replaceFirst(",$", "") + ": " + chainSet(options);

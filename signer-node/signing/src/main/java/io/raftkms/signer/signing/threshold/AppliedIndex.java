@@ -10,8 +10,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * How far this member has applied the log. A follower learns of a commit after the leader, so it waits here before it
- * looks into its ledger for the leader's reservation.
+ * Tracks how far this member has applied the log. A follower learns of a commit after the leader, so it waits here
+ * before it looks up the leader's reservation in its ledger.
  */
 public final class AppliedIndex implements AppliedObserver {
     private record Waiting(long index, CompletableFuture<Void> reached) {}
@@ -22,7 +22,7 @@ public final class AppliedIndex implements AppliedObserver {
             new AtomicReference<>(new CompletableFuture<>());
     private volatile long index = -1;
 
-    /** @param next is notified of everything, too */
+    /** @param next the observer to which every event is forwarded */
     public AppliedIndex(AppliedObserver next) {
         this.next = next;
     }

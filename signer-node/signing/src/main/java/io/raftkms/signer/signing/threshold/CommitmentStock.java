@@ -22,23 +22,31 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The first round of FROST, done before a vote is asked for: with each partner, this member exchanges commitments for the
- * next signatures, and both check them. Safe for several threads.
+ * Performs the first round of FROST before a vote is requested. This member exchanges commitments for future signatures
+ * with each partner, and both sides validate them. Thread-safe.
  */
 final class CommitmentStock {
-    /** Half of it lasts for a proposal, two votes and an extension. */
+    /** The stock size on the leader. Half of it is enough for a proposal, two votes and an extension. */
     private static final int ON_LEADER = 8;
-    /** For self-tests, and for the first votes after an election. */
+    /**
+     * The stock size on a follower, which needs commitments for self-tests and for the first votes after an election.
+     */
     private static final int ON_FOLLOWER = 4;
-    /** A commitment is not used after this, well before its nonces expire. */
+    /** The maximum age of a usable commitment. It is well below the lifetime of the nonces. */
     private static final Duration LIFE = ShareGiving.NONCE_LIFE.minusSeconds(3);
     /** Commitments of this age are replaced. */
     private static final Duration RENEW_AFTER = LIFE.minusSeconds(2);
 
-    /** A partner's commitment, and the nonces of this member whose commitment the partner has got for it. */
+    /**
+     * A partner's commitment, paired with this member's nonces. The partner has received the commitment to those
+     * nonces.
+     */
     record Pair(FrostCommitment theirs, Drawn own) {}
 
-    /** @param lapses the partner's when the pair was asked for: a reply can arrive after its sender has restarted */
+    /**
+     * @param lapses the partner's lapse count when the pair was requested; needed because a reply can arrive after its
+     *     sender has restarted
+     */
     private record Stocked(Pair pair, long askedNanos, long lapses) {}
 
     private static final class OfPartner {
@@ -58,7 +66,7 @@ final class CommitmentStock {
         this.around = around;
     }
 
-    /** Takes a pair, which nobody else gets. If none is left, that takes a round trip. */
+    /** Takes a pair for exclusive use. If the stock is empty, this needs a round trip. */
     CompletableFuture<Pair> take(MemberId other, KeyShare own) {
         CompletableFuture<Pair> taken = new CompletableFuture<>();
         synchronized (this) {
@@ -89,12 +97,12 @@ final class CommitmentStock {
             }
             partner.fetching = true;
             urgent = !partner.waiting.isEmpty() || (partner.used && partner.stock.size() <= full / 2);
-            // The rest of the stock follows an exchange for waiting signatures, and is as urgent.
+            // After an exchange for waiting signatures, a second exchange refills the stock and is equally urgent.
             partner.used = !partner.waiting.isEmpty();
             while (!partner.waiting.isEmpty() && served.size() < ShareGiving.MOST_AT_ONCE - 1) {
                 served.add(partner.waiting.remove());
             }
-            // A signature that waits should not wait for a whole stock to be drawn.
+            // A waiting signature should not be delayed by generating a full stock.
             count = served.isEmpty() ? full - young : served.size() + 1;
         }
         CompletableFuture<?> unused = exchange(other, own, count, urgent)
@@ -137,9 +145,10 @@ final class CommitmentStock {
     }
 
     /**
-     * Those that began to wait after the call was made do not share its failure, and get no commitment from before a lapse.
+     * Handles the result of an exchange. Signatures that started waiting after the call was sent are not affected by
+     * its failure, and never receive a commitment from before a lapse.
      *
-     * @param served those that waited when the call was made
+     * @param served the signatures that were waiting when the call was sent
      */
     private void fetched(
             MemberId other,

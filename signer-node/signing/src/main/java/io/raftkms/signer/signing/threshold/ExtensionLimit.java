@@ -13,13 +13,14 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Limits for how many different vote extensions of one precommit this member gives its share. A repeated extension is not
- * counted again. One is not enough, because each node of a validator, and each restart of a node, can bring another. Nor
- * can the limit be final, because a halted chain may need the vote of a node that has restarted many times.
+ * Limits the number of different vote extensions per precommit for which this member provides a signature share. A
+ * repeated extension counts only once. A limit of one would be too low, because each node of a validator, and each
+ * restart of a node, can produce a different extension. The limit cannot be absolute either, because a halted chain may
+ * need the vote of a node that has restarted many times.
  */
 final class ExtensionLimit {
     static final int MOST = 32;
-    /** Beyond {@link #MOST}, one more extension is allowed after each such time. */
+    /** Once {@link #MOST} is reached, one more extension is allowed per interval. */
     static final Duration INTERVAL = Duration.ofSeconds(10);
 
     private static final class OfPrecommit {
@@ -34,7 +35,10 @@ final class ExtensionLimit {
         this.clock = clock;
     }
 
-    /** Whether a share may be given for the extension with this hash. If so, it is counted. */
+    /**
+     * Returns whether a signature share may be provided for the extension with this hash, and counts the extension if
+     * so.
+     */
     synchronized boolean allows(KeyId key, HeightRoundStep precommit, ByteString sha256) {
         NavigableMap<HeightRoundStep, OfPrecommit> recent = keys.computeIfAbsent(key, any -> new TreeMap<>());
         if (!recent.containsKey(precommit) && recent.size() == GivenShares.CAPACITY) {

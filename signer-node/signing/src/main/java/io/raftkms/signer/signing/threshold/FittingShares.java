@@ -14,7 +14,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** Finds the members whose public shares fit one given share: any T of them give the public key. */
+/**
+ * Finds the members whose public shares match a given share. Shares match if any T of them interpolate to the public
+ * key.
+ */
 record FittingShares(ConsensusPublicKey key, long generation, int threshold, int index, ByteString publicShare) {
 
     static FittingShares with(KeyShare own) {
@@ -34,7 +37,10 @@ record FittingShares(ConsensusPublicKey key, long generation, int threshold, int
         return holding.getOlderThresholdsOrDefault(generation, holding.getThreshold());
     }
 
-    /** None if too few fit, since only enough shares show that they fit. */
+    /**
+     * Returns the matching members. The result is empty if too few shares match, because it takes T shares to verify a
+     * match.
+     */
     Map<MemberId, Holding> among(Map<MemberId, Holding> holdings) {
         Map<MemberId, Holding> fitting = new LinkedHashMap<>(holdings);
         fitting.values()
@@ -49,7 +55,10 @@ record FittingShares(ConsensusPublicKey key, long generation, int threshold, int
         return Collections.unmodifiableMap(fitting);
     }
 
-    /** Tries every choice of the remaining shares, until the chosen ones and the given one give the key. */
+    /**
+     * Searches the combinations of the remaining shares until the chosen shares and the given share interpolate to the
+     * public key.
+     */
     private boolean complete(List<Holding> chosen, List<Holding> remaining) {
         if (chosen.size() == threshold - 1) {
             return fit(chosen);

@@ -30,18 +30,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * For each key, how far this member's ledger has ever got, and the hashes of its last reservations, in {@code
- * data/given-shares/}. The record only moves up.
+ * Records, for each key, the highest position that this member's ledger has ever reached and the hashes of its latest
+ * reservations. The record is stored in {@code data/given-shares/}. It only advances, unless the operator accepts a
+ * lowering.
  *
- * <p>Raft believes its leader. A leader under an intruder's control could send a forged snapshot or lower a mark, and then
- * ask for other bytes at an old position. This record still refuses them. It is written before a share is computed, so it
- * survives the end of the process. A second copy in the same file is forced to disk every few seconds, and counts if a
- * power failure has torn the first. Without either, the record begins anew from the ledger.
+ * <p>Raft trusts its leader. A compromised leader could send a forged snapshot or lower a mark, and then request
+ * different bytes at an old position. This record ensures that the member still refuses them. It is written before a
+ * signature share is computed, so it survives a process crash. A second copy in the same file is fsynced every few
+ * seconds, and is used if a power failure has corrupted the first copy. If neither copy is intact, the record is
+ * rebuilt from the ledger.
  */
 final class GivenShares implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(GivenShares.class);
 
-    /** More than the ledger keeps, so that a member can sign again whatever the ledger allows to be reused. */
+    /**
+     * Larger than the ledger's capacity, so that a member can sign every reservation that the ledger allows to be
+     * reused.
+     */
     static final int CAPACITY = 2 * RecentReservations.CAPACITY;
 
     private static final int POSITION_BYTES = Long.BYTES + Integer.BYTES + 1;
@@ -49,10 +54,10 @@ final class GivenShares implements AutoCloseable {
     private static final int COPY_BYTES =
             2 * Long.BYTES + POSITION_BYTES + 1 + CAPACITY * (POSITION_BYTES + Sha256.BYTES);
 
-    /** Where the second copy begins: in a page of its own. */
+    /** The offset of the second copy, which is in a separate page. */
     static final int SECOND_COPY = 4096;
 
-    /** Stands at a position for which two members know different bytes. */
+    /** The placeholder hash for a position at which two members have recorded different bytes. */
     private static final ByteString NO_BYTES = ByteString.copyFrom(new byte[Sha256.BYTES]);
 
     private final Path directory;
@@ -61,9 +66,9 @@ final class GivenShares implements AutoCloseable {
     private static final class OfKey {
         final RandomAccessFile file;
         final NavigableMap<HeightRoundStep, ByteString> hashes = new TreeMap<>();
-        /** At or below this, only the reservations with these hashes are signed. */
+        /** At or below this position, only reservations whose hashes are recorded may be signed. */
         HeightRoundStep floor = HeightRoundStep.ZERO;
-        /** The highest position at which a share was given without a record. In memory only. */
+        /** The highest position at which a signature share was provided without being recorded. Kept only in memory. */
         HeightRoundStep unrecorded = HeightRoundStep.ZERO;
         /** The log index of the last lowering that the operator has accepted here. */
         long acceptedLowering;
@@ -80,16 +85,20 @@ final class GivenShares implements AutoCloseable {
         this.directory = directory;
     }
 
-    /** Whether a share may be given for the reservation with this hash, which the state has. If so, that is recorded. */
+    /**
+     * Returns whether a signature share may be provided for the reservation with this hash, which must be in the state.
+     * If so, the reservation has been recorded.
+     */
     synchronized boolean allows(KeyState state, HeightRoundStep at, ByteString sha256) throws IOException {
         return sha256.equals(follow(state).hashes.get(at));
     }
 
     /**
-     * Whether a share may be given for an entry that can still change: it is not applied yet, or it is a guess.
+     * Returns whether a signature share may be provided for an entry that can still change, because it is not applied
+     * yet or is a guess.
      *
      * @param state the applied state
-     * @param binding whether to record the hash, and so to refuse other bytes at this position for good
+     * @param binding whether to record the hash, which permanently rules out different bytes at this position
      */
     synchronized boolean allowsEarly(KeyState state, HeightRoundStep at, ByteString sha256, boolean binding)
             throws IOException {
@@ -107,14 +116,14 @@ final class GivenShares implements AutoCloseable {
         return true;
     }
 
-    /** Whether the record has every share that this process gave at this position. */
+    /** Returns whether the record covers every signature share that this process provided at this position. */
     synchronized boolean isCompleteAt(KeyId key, HeightRoundStep at) {
         return !keys.containsKey(key) || at.compareTo(keys.get(key).unrecorded) > 0;
     }
 
     /**
-     * Takes over what is new in the ledger, also if others have signed it: a leader chooses its partners, and could keep a
-     * member's record empty.
+     * Records new reservations from the ledger, even if other members signed them. The leader chooses its partners, so
+     * it could otherwise keep a member's record empty.
      *
      * @return the highest position that this member knows of
      */
@@ -135,7 +144,10 @@ final class GivenShares implements AutoCloseable {
         return raised(given, state.mark());
     }
 
-    /** The record of one key: at or below the floor, and at the position of a hash, only bytes with that hash are signed. */
+    /**
+     * The record of one key. At or below the floor, and at any position with a recorded hash, bytes are signed only if
+     * they match the recorded hash.
+     */
     record Positions(HeightRoundStep floor, Map<HeightRoundStep, ByteString> hashes) {}
 
     synchronized Positions positions(KeyId key) throws IOException {
@@ -143,7 +155,7 @@ final class GivenShares implements AutoCloseable {
         return new Positions(given.floor, Map.copyOf(given.hashes));
     }
 
-    /** Refuses from now on whatever the record of another member refuses. */
+    /** Merges another member's record, so that this member also refuses everything that the other record refuses. */
     synchronized void takeOver(KeyId key, Positions other) throws IOException {
         OfKey given = of(key);
         given.hashes.headMap(other.floor, true).keySet().retainAll(other.hashes.keySet());
@@ -171,7 +183,7 @@ final class GivenShares implements AutoCloseable {
         return given;
     }
 
-    /** Writes the second copy of every record that has changed, and forces it to disk. Signatures do not wait for it. */
+    /** Writes the second copy of every record that has changed, and fsyncs it. Signing does not wait for the fsync. */
     void force() throws IOException {
         List<RandomAccessFile> changed = new ArrayList<>();
         synchronized (this) {
@@ -188,7 +200,10 @@ final class GivenShares implements AutoCloseable {
         }
     }
 
-    /** Whether this record refuses what the ledger allows, because the mark was lowered below it. */
+    /**
+     * Returns whether this record refuses positions that the ledger allows, because the mark was lowered below the
+     * record.
+     */
     synchronized boolean standsAgainstLowering(KeyState state) throws IOException {
         OfKey given = follow(state);
         return state.lowering()
@@ -206,7 +221,10 @@ final class GivenShares implements AutoCloseable {
         return ByteString.copyFrom(Sha256.of(bytes.toByteArray()));
     }
 
-    /** Goes back to the state's lowered mark, on the word of this member's operator. Does nothing if there is no need. */
+    /**
+     * Resets the record to the lowered mark at the request of this member's operator. Does nothing if no reset is
+     * needed.
+     */
     synchronized void acceptLowering(KeyState state) throws IOException {
         if (standsAgainstLowering(state)) {
             Lowering lowering = state.lowering().orElseThrow();

@@ -38,17 +38,20 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One signature of a threshold key, with all its tries. {@link JointSigning} describes the steps. */
+/** One signature of a threshold key, including all attempts. {@link JointSigning} describes the steps. */
 final class JointSignature {
     private static final Logger LOG = LoggerFactory.getLogger(JointSignature.class);
 
-    /** A signature that was begun ahead is dropped after this. Neither a request nor a guess lasts longer. */
+    /** A signature that was started in advance is discarded after this time. No request or guess lasts longer. */
     private static final Duration AHEAD_LIFE = Duration.ofSeconds(4);
-    /** About the time that a signature needs to reach the node. New nonces would compete with it for the processors. */
+    /**
+     * The approximate time that a signature takes to reach the node. Generating nonces earlier would compete with it
+     * for CPU time.
+     */
     private static final Duration REFILL_DELAY = Duration.ofMillis(2);
-    /** A second chance is for a partner that has only lost its nonces. */
+    /** A partner gets a second attempt, because it may only have lost its nonces. */
     private static final int TRIES_OF_A_PARTNER = 2;
-    /** After this time and two round trips, other partners are asked too. */
+    /** After this time plus two round trips, other partners are asked too. */
     private static final Duration PATIENCE = Duration.ofMillis(25);
 
     final CompletableFuture<ByteString> result = new CompletableFuture<>();
@@ -63,20 +66,23 @@ final class JointSignature {
     private final ShareKeyFile own;
     private final ByteString bytes;
     private final Subject subject;
-    /** Completes when the key is asked to sign, with the caller's check. This member gives no share before that. */
+    /**
+     * Completes with the caller's verification function when the key is asked to sign. This member does not compute its
+     * signature share before then.
+     */
     private final CompletableFuture<Predicate<ByteString>> asked = new CompletableFuture<>();
 
     private final Set<MemberId> busy = new HashSet<>();
     private final Map<MemberId, Integer> failures = new HashMap<>();
     private final Set<String> reasons = new LinkedHashSet<>();
-    /** Is held while this member adds its share. */
+    /** The lock that is held while this member adds its signature share. */
     private final Object completing = new Object();
 
     private volatile long endNanos;
     private boolean triedEarly;
     private boolean wantsTry = true;
     private boolean askedAll;
-    /** Tries and questions that have not ended yet. */
+    /** The number of attempts and queries in progress. */
     private int open;
 
     JointSignature(
@@ -143,7 +149,10 @@ final class JointSignature {
         }
     }
 
-    /** Begins a try if one is wanted and enough partners are free; fails if none will ever be. */
+    /**
+     * Starts an attempt if one is needed and enough partners are available. Fails the signature if enough partners will
+     * never be available.
+     */
     private void goOn() {
         Runnable next;
         synchronized (this) {
@@ -190,8 +199,8 @@ final class JointSignature {
     }
 
     private boolean answersEarly(Circle circle, MemberId other) {
-        // Voters without a share could elect a leader that lacks the entry, and that needs a partner who is bound
-        // to it.
+        // Voters without a key share could elect a leader that lacks the entry. That leader might then need a partner
+        // that is already bound to the entry.
         boolean allVotersHold =
                 circle.others().size() + 1 >= around.member().group().voters().size();
         return (allVotersHold || holders.isLow(circle))
@@ -199,7 +208,10 @@ final class JointSignature {
                 && partners.trouble(other).isEmpty();
     }
 
-    /** An entry makes a guess the mark as soon as the node has asked for it. Then every partner signs it. */
+    /**
+     * Waits for the next log entry. As soon as the node requests a guessed vote, an entry advances the mark to that
+     * vote, and then every partner will sign it.
+     */
     private void goOnAfter(long applied) {
         CompletableFuture<Void> unused = around.applied()
                 .reached(applied + 1, left().minus(PATIENCE))
@@ -237,8 +249,8 @@ final class JointSignature {
     private void attempt(Circle circle, List<MemberId> chosen, boolean early) {
         Try attempt = new Try(circle, chosen, early);
         chosen.forEach(other -> attempt.await(other, stock.take(other, circle.own()), attempt::committed));
-        // The time of the commit is not the partners' fault, and a needless second try would slow a busy machine
-        // further.
+        // Start the timer only when the key is asked to sign. The partners are not responsible for the commit latency,
+        // and an unnecessary second attempt would further slow down a busy machine.
         CompletableFuture<Void> unused = asked.thenRun(() -> runHere(() -> limit(attempt, chosen)));
     }
 
@@ -257,9 +269,11 @@ final class JointSignature {
         private final boolean early;
         private final Map<MemberId, Pair> pairs = new HashMap<>();
         private final Map<MemberId, ByteString> shares = new HashMap<>();
-        /** Those whose commitment or share this try waits for. */
+        /** The partners whose commitment or signature share this attempt is waiting for. */
         private final Set<MemberId> awaited;
-        /** Made while the partners make theirs, and complete once the bytes are admitted here. */
+        /**
+         * Computed in parallel with the partners' sessions. Completes once this member's rule has allowed the bytes.
+         */
         private final CompletableFuture<FrostSession> session = new CompletableFuture<>();
 
         /** Set before the session is complete. */
@@ -274,7 +288,10 @@ final class JointSignature {
             this.awaited = new HashSet<>(chosen);
         }
 
-        /** Goes on at once with an answer, on the thread that brings it: waking another one would take as long as the work. */
+        /**
+         * Handles a reply on the thread that delivers it, because waking another thread would take as long as the work
+         * itself.
+         */
         <T> void await(MemberId other, CompletableFuture<T> answer, BiConsumer<MemberId, T> then) {
             CompletableFuture<?> unused = answer.whenComplete((value, failure) -> {
                 if (failure == null) {
@@ -337,11 +354,14 @@ final class JointSignature {
             }));
         }
 
-        /** Always by the applied ledger (promise S2), in which a guess of this member counts too. */
+        /**
+         * Checks the bytes, always against the applied ledger (promise S2). A guess by this member also counts as a
+         * reservation there.
+         */
         private void admit(boolean low) {
             try {
                 if (ShareRule.isSelfTest(subject)) {
-                    // A member that cannot write its record signs no vote, and must not lead.
+                    // A member that cannot write its record cannot sign votes, and must not be the leader.
                     rule.keepUp(key);
                 }
                 rule.admit(
@@ -354,7 +374,10 @@ final class JointSignature {
             }
         }
 
-        /** Those whose commitment the first partner has checked already, unless they are too old or of another share. */
+        /**
+         * Returns the nonces whose commitment the first partner has already validated. Generates new nonces if those
+         * are too old or belong to a different key share.
+         */
         private FrostNonces ownNonces() {
             Drawn drawn = pairs.get(chosen.get(0)).own();
             return drawn.isFresh(around.clock())
@@ -404,7 +427,8 @@ final class JointSignature {
                             + " share"));
                     return;
                 }
-                // If it is wrong and no partner is to blame, the caller's own check raises the alarm.
+                // If the signature is invalid and no partner is at fault, the caller's own verification raises the
+                // alarm.
                 result.complete(signature.orElseThrow());
             }
             Future<?> unused =
@@ -429,10 +453,12 @@ final class JointSignature {
             synchronized (JointSignature.this) {
                 busy.removeAll(awaited);
                 awaited.clear();
-                // Only the first failure of a try counts: the next try may have used another lost commitment.
+                // Count only the first failure of an attempt, because the next attempt may have used another lost
+                // commitment.
                 failures.merge(other, early || over ? 0 : 1, Integer::sum);
                 reasons.add(reason);
-                // Also after a try that was overdue: this partner may be the only one, and is free again.
+                // Retry even if this attempt was overdue, because this may be the only partner, and it is available
+                // again.
                 wantsTry |= !over;
                 open -= over ? 0 : 1;
                 over = true;

@@ -19,17 +19,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes the signatures of one threshold key together with other members, usually on the leader:
+ * Creates the signatures of one threshold key together with other members, which are called partners. This usually runs
+ * on the leader.
  *
  * <ol>
- *   <li>It chooses as few partners as the threshold needs: first those that have the log entry already, then the nearest.
- *   <li>It takes a commitment of each, and nonces of its own, from the {@link CommitmentStock}, and asks each for its
- *       signature share. The first try is <em>early</em>: it goes out with the log entry ({@link #askAhead}). Any other try
- *       waits until the reservation is applied here and is no guess, and tells the partners of the commit.
- *   <li>When the key is asked to {@link #sign}, {@link ShareRule} admits the bytes by this member's applied ledger.
- *   <li>If one fails or takes too long, it asks other partners at once, with new nonces from everybody.
- *   <li>When the bytes are admitted and all partners of one try have answered, it adds its own share and verifies the
- *       sum. It does that for one try after the other, so only one signature comes into being.
+ *   <li>The member chooses only as many partners as the threshold requires. It prefers partners that already have the
+ *       log entry, and then the closest partners.
+ *   <li>It takes each partner's commitment and its own nonces from the {@link CommitmentStock}, and requests a
+ *       signature share from each partner. The first attempt is <em>early</em>: it is sent together with the log entry
+ *       ({@link #askAhead}). Any other attempt waits until the reservation is applied locally and is not a guess, and
+ *       it notifies the partners of the commit.
+ *   <li>When the key is asked to {@link #sign}, {@link ShareRule} checks the bytes against this member's applied
+ *       ledger.
+ *   <li>If a partner fails or takes too long, the member immediately calls other partners, and all signers use new
+ *       nonces.
+ *   <li>When the bytes are allowed and all partners of one attempt have replied, the member adds its own signature
+ *       share and verifies the sum. It completes attempts one at a time, so only one signature is ever created.
  * </ol>
  */
 final class JointSigning {
@@ -54,7 +59,7 @@ final class JointSigning {
         this.around = around;
     }
 
-    /** As {@link ConsensusKey#sign}. */
+    /** See {@link ConsensusKey#sign}. */
     CompletableFuture<ByteString> sign(
             ShareKeyFile own, ByteString bytes, Duration deadline, Predicate<ByteString> verifies) {
         return signatures.finish(bytes, () -> begin(own, bytes), deadline, verifies);
@@ -64,14 +69,14 @@ final class JointSigning {
         return new JointSignature(this, partners, holders, stock, rule, around, own, bytes);
     }
 
-    /** Asks partners for their signature shares of bytes whose entry is on its way to them. */
+    /** Requests signature shares from partners while the log entry for the bytes is still being replicated to them. */
     void askAhead(ShareKeyFile own, ByteString bytes) {
         signatures.beginAhead(bytes, () -> begin(own, bytes));
     }
 
     /**
-     * Whether partners will give their shares for a guess. A holder that does not answer is not counted, because a partner
-     * that has restarted since does not know of it.
+     * Returns whether partners will provide signature shares for a guess. An unreachable holder is not counted, because
+     * a partner that has restarted in the meantime does not know about that holder.
      */
     boolean allowsGuesses(ShareKeyFile own) {
         boolean allowed = partners.circles(own.shares()).stream()
@@ -90,7 +95,9 @@ final class JointSigning {
         return allowed;
     }
 
-    /** Keeps commitments in stock with every partner that answers, and drops signatures that nobody has asked for. */
+    /**
+     * Refills the commitments for every reachable partner, and discards expired signatures that were never requested.
+     */
     void prepare(ShareKeyFile own) {
         signatures.dropExpired();
         for (Circle circle : partners.circles(own.shares())) {
@@ -100,7 +107,7 @@ final class JointSigning {
         }
     }
 
-    /** Why the key does not sign, or has fewer partners than it should, for each other member. */
+    /** Returns the reason why each unavailable partner cannot take part in signing. */
     List<String> obstacles(ShareKeyFile own) {
         List<Circle> circles = partners.circles(own.shares());
         List<String> obstacles = new ArrayList<>();

@@ -9,11 +9,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The keys of this member's configuration, which a reload changes. */
+/** The keys in this member's configuration. A reload can change them. */
 public interface OwnKeys {
     Map<KeyId, VerifiedKey> byId();
 
-    /** The key with these public key bytes, on whichever chain. Every call for a signature share asks this. */
+    /** Finds the key with these public key bytes on any chain. Called for every signature share request. */
     default Optional<VerifiedKey> withPublicKey(ByteString publicKey) {
         return byId().values().stream()
                 .filter(one -> one.publicKey().bytes().equals(publicKey))
@@ -22,7 +22,7 @@ public interface OwnKeys {
 
     Network network(String chainId);
 
-    /** One for each threshold key. */
+    /** Returns one share file for each threshold key. */
     default List<ShareKeyFile> shareFiles() {
         return byId().values().stream()
                 .flatMap(key -> key.share().stream())

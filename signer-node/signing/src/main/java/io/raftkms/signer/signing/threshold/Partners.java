@@ -26,32 +26,35 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * What this member knows about the others for one threshold key: whether they answer, which shares they hold, and which
- * of those fit its own. Every reply brings what its sender holds. Safe for several threads.
+ * Tracks the other members for one threshold key: whether they are reachable, which key shares they hold, and which of
+ * those match this member's shares. Every reply describes the shares that its sender holds. Thread-safe.
  */
 final class Partners {
     private static final Duration ANSWER = Duration.ofSeconds(2);
     private static final int LONGEST_REFUSAL = 400;
     private static final String SILENT = "it is unreachable";
 
-    /** Makes a call to a member, which may be this one. */
+    /** Calls a member, which may be the local member. */
     @FunctionalInterface
     interface Transport {
         CompletableFuture<Reply> call(MemberId to, Call call, Duration deadline);
     }
 
     /**
-     * One of this member's shares, and the other members whose shares fit it. Two of them may have the same share: a
-     * copy, or a false claim.
+     * One of this member's key shares, together with the other members whose shares match it. Two members may report
+     * the same share, because of a copy or a false claim.
      *
-     * @param others with what they held when they last answered
+     * @param others the matching members, with the holding from their last reply
      */
     record Circle(KeyShare own, Map<MemberId, Holding> others) {
         ByteString publicShare(MemberId other) {
             return others.get(other).getPublicSharesOrThrow(own.generation());
         }
 
-        /** Of these members those in the circle, in their order, without any whose share this member or an earlier one has. */
+        /**
+         * Returns the given members that are in the circle, in the same order. Omits any member that has the same share
+         * as this member or as an earlier member in the stream.
+         */
         List<MemberId> distinct(Stream<MemberId> members) {
             Set<Integer> indices = new HashSet<>(Set.of(own.index()));
             return members.filter(other -> others.containsKey(other)
@@ -63,12 +66,12 @@ final class Partners {
     private static final class Partner {
         /** Null before the first reply. */
         Holding holding;
-        /** Why it is avoided; empty after any reply. */
+        /** The reason why the partner is avoided. Any reply clears it. */
         String trouble = "it has not responded yet";
 
         /** The last call got no reply. */
         boolean silent;
-        /** Counts the signs that it may have lost its nonces. */
+        /** Counts the events after which the partner may have lost its nonces. */
         long lapses;
 
         long roundTripNanos;
@@ -96,7 +99,7 @@ final class Partners {
         this.nanoTime = nanoTime;
     }
 
-    /** The other members that could hold a share, by name. */
+    /** The other members that could hold a share, sorted by name. */
     List<MemberId> others() {
         return member.group().voters().stream()
                 .filter(id -> !id.isWitness() && !id.equals(member.self()))
@@ -104,7 +107,9 @@ final class Partners {
                 .toList();
     }
 
-    /** Asks a member. Fails with a {@link ShareRefusal} that names the member, also if it does not answer. */
+    /**
+     * Calls a member. If the member refuses or is unreachable, fails with a {@link ShareRefusal} that names the member.
+     */
     CompletableFuture<Reply> call(MemberId to, Call.Builder call, Duration deadline) {
         return transport
                 .call(to, call.setPublicKey(key.bytes()).build(), deadline)
@@ -139,18 +144,18 @@ final class Partners {
         of(other).silent = true;
     }
 
-    /** Until its next reply, other members are asked first. It may have lost its nonces, too. */
+    /** Prefers other partners until the given member replies again, and assumes that it may have lost its nonces. */
     synchronized void avoid(MemberId other, String why) {
         of(other).trouble = why;
         of(other).lapses++;
     }
 
-    /** A number that rises whenever a member's commitments may have become useless. */
+    /** Returns a counter that increases whenever a member's commitments may have become unusable. */
     synchronized long lapses(MemberId other) {
         return of(other).lapses;
     }
 
-    /** Until its next reply, other members are asked first. */
+    /** Prefers other partners until the given member replies again. */
     synchronized void slow(MemberId other) {
         of(other).trouble = "it did not respond in time";
     }
@@ -166,7 +171,7 @@ final class Partners {
         });
     }
 
-    /** Asks a member for one commitment for each of these. */
+    /** Requests one commitment from a member in exchange for each of the given commitments. */
     CompletableFuture<Reply> offer(MemberId other, List<ByteString> commitments, boolean urgent) {
         Offer.Builder offer = Offer.newBuilder()
                 .setHolding(own.get())
@@ -176,7 +181,7 @@ final class Partners {
         return call(other, Call.newBuilder().setOffer(offer), ANSWER);
     }
 
-    /** Asks all the others now. Never fails: those that do not answer are missing. */
+    /** Queries all other members now. Never fails; members that do not respond are omitted from the result. */
     CompletableFuture<Map<MemberId, Holding>> askAll() {
         Map<MemberId, Holding> answers = new ConcurrentHashMap<>();
         return CompletableFuture.allOf(others().stream()
@@ -189,12 +194,12 @@ final class Partners {
         return Optional.ofNullable(of(other).holding);
     }
 
-    /** Whether a member has answered the last call, be it with a refusal. */
+    /** Returns whether a member replied to the last call, even if the reply was a refusal. */
     synchronized boolean answers(MemberId other) {
         return of(other).holding != null && !of(other).silent;
     }
 
-    /** Why a member is avoided; empty if it is not. */
+    /** Returns the reason why a member is avoided, or an empty string if it is not. */
     synchronized String trouble(MemberId other) {
         return of(other).trouble;
     }
@@ -203,7 +208,7 @@ final class Partners {
         return of(other).roundTripNanos;
     }
 
-    /** For each of this member's shares its circle, the newest generation first. */
+    /** Returns the circle of each of this member's shares, newest generation first. */
     List<Circle> circles(List<KeyShare> own) {
         Map<MemberId, Holding> holdings = new LinkedHashMap<>();
         others().forEach(other -> holding(other).ifPresent(holding -> holdings.put(other, holding)));

@@ -25,14 +25,18 @@ final class Plans {
     private Plans() {}
 
     /**
-     * Without a limit, one member could use up all numbers. This limit is the same on all members and rises by one each
-     * second, so a higher number is always free. It also leaves room if the clock is not set.
+     * Returns the highest allowed generation. Without a limit, one member could exhaust the generation numbers. The
+     * limit is the same on all members and increases by one every second, so a higher number always becomes available.
+     * It also leaves room if the clock is not set.
      */
     static long highestGeneration(Clock clock) {
         return ENOUGH_GENERATIONS + Math.max(0, clock.instant().getEpochSecond());
     }
 
-    /** What a dealer signs with its commitments. The plan's maps are sorted, so the bytes are the same on all members. */
+    /**
+     * Returns the bytes that a dealer signs together with its commitments. The plan's maps are sorted, so the bytes are
+     * the same on all members.
+     */
     static ByteString context(Plan plan) {
         byte[] bytes = new byte[plan.getSerializedSize()];
         CodedOutputStream out = CodedOutputStream.newInstance(bytes);

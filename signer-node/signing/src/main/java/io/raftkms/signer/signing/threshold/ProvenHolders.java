@@ -12,13 +12,14 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Finds out whether the threshold of one key is <em>low</em>: T is at most (N + 1) / 2, as with 2 of 3 and 3 of 5. Two sets
- * of signers then need have only the leader in common. A dishonest leader gets two signatures for one position anyway, so a
- * partner that binds itself to an entry that may still change would only risk the vote.
+ * Determines whether the threshold of a key is <em>low</em>, which means that T is at most (N + 1) / 2, as with 2 of 3
+ * and 3 of 5. With a low threshold, two sets of signers can overlap in only the leader. A dishonest leader can then
+ * obtain two signatures for one position anyway. A partner therefore gains nothing by binding itself to an entry that
+ * may still change, and would only risk missing the vote.
  *
- * <p>N does not come from the membership or from a definition, which a leader controls. It counts the different shares that
- * fit this member's, and that come with a {@link PossessionProof}. A leader can make that number smaller, but never larger.
- * Safe for several threads.
+ * <p>N is not taken from the membership or from a definition, because the leader controls both. N is the number of
+ * distinct key shares that match this member's share and come with a {@link PossessionProof}. A leader can make that
+ * number smaller, but never larger. Thread-safe.
  */
 final class ProvenHolders {
     private static final int MOST_REMEMBERED = 256;
@@ -52,8 +53,9 @@ final class ProvenHolders {
     }
 
     /**
-     * Whether a signature needs the caller's own share. Otherwise somebody who has a certificate but no share could add up
-     * the signature shares of others. An earlier proof counts too, because a member keeps its index in a resharing.
+     * Returns whether the signature needs the caller's own key share. If it does not, an attacker with a certificate
+     * but no key share could combine the signature shares of other members. A proof for an earlier generation is also
+     * accepted, because a member keeps its index in a resharing.
      *
      * @param signers indices of the shares that sign
      */
@@ -74,7 +76,7 @@ final class ProvenHolders {
         return isProven(other, circle.others().get(other), circle.own().generation());
     }
 
-    /** Whether a member has proved to have its share of a generation. */
+    /** Returns whether a member has proved that it holds its share of a generation. */
     synchronized boolean isProven(MemberId other, Holding holding, long generation) {
         ByteString proof = holding.getProofsOrDefault(generation, ByteString.EMPTY);
         return proof.size() == PossessionProof.BYTES

@@ -44,15 +44,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Leads the members through a {@link Resharing} of one key: on the operator's command, or by itself to finish a failed
- * attempt and to make the share of a removed member useless. Safety does not depend on this class.
+ * Coordinates a {@link Resharing} of one key. It runs on the operator's command, or automatically to finish a failed
+ * attempt or to invalidate the share of a removed member. Safety does not depend on this class.
  *
  * <p>All futures fail with {@link ShareRefusal}.
  */
 final class ReshareCoordinator {
     private static final Logger LOG = LoggerFactory.getLogger(ReshareCoordinator.class);
 
-    /** Each member waits so much longer than the one before it, so that automatic refreshes do not collide. */
+    /** Each member waits this much longer than the previous member, so that automatic refreshes do not collide. */
     private static final Duration STAGGER = Duration.ofMillis(1500);
 
     private static final Duration FIRST_RETRY = Duration.ofSeconds(3);
@@ -66,12 +66,15 @@ final class ReshareCoordinator {
     private final MemberId self;
     private final AtomicBoolean refreshing = new AtomicBoolean();
 
-    /** Since when an automatic refresh has been needed and possible. Only the check uses this field and the next. */
+    /**
+     * The time since which an automatic refresh has been needed and possible. Only {@link #check} uses this field and
+     * the next.
+     */
     private OptionalLong wantedSince = OptionalLong.empty();
 
     private Duration retry = Duration.ZERO;
 
-    /** @param waiting its threads wait for the other members */
+    /** @param waiting the executor whose threads block while waiting for the other members */
     ReshareCoordinator(Resharing resharing, Partners partners, Rosters rosters, Surroundings around, Executor waiting) {
         this.resharing = resharing;
         this.partners = partners;
@@ -81,7 +84,7 @@ final class ReshareCoordinator {
         this.self = around.member().self();
     }
 
-    /** Gives every holder a new share, and fails unless all old ones are deleted. */
+    /** Gives every holder a new share, and fails unless all old shares are deleted. */
     CompletableFuture<Reshared> refresh(ShareKeyFile file) {
         return command(file, survey -> {
             for (MemberId other : survey.others()) {
@@ -117,7 +120,7 @@ final class ReshareCoordinator {
         return done;
     }
 
-    /** Consents that a member gets a share, and makes it if enough holders have consented. */
+    /** Consents to giving a member a key share, and creates the share if enough holders have consented. */
     CompletableFuture<Reshared> repair(ShareKeyFile file, String name) {
         return command(file, survey -> {
             ShareRefusal.unless(!name.equals(self.name()), "run this command on other members, not on " + name);
@@ -126,7 +129,7 @@ final class ReshareCoordinator {
             boolean fits = terms.containsHolders(newcomer.toString())
                     && survey.base().others().containsKey(newcomer);
             for (MemberId holder : members(terms.getHoldersMap().keySet().stream())) {
-                // With all members present, the automatic refresh includes such a holder.
+                // If all members are reachable, the automatic refresh includes a holder that missed a generation.
                 boolean current = holder.equals(self) || survey.base().others().containsKey(holder);
                 ShareRefusal.unless(
                         !fits || current || terms.getAbsentCount() == 0,
@@ -138,7 +141,9 @@ final class ReshareCoordinator {
         });
     }
 
-    /** Consents to a threshold and its holders, and makes their shares if enough present holders have consented. */
+    /**
+     * Consents to a threshold and a set of holders, and creates their shares if enough current holders have consented.
+     */
     CompletableFuture<Reshared> reshare(ShareKeyFile file, int threshold, List<String> names) {
         return command(file, survey -> {
             Set<MemberId> holders = names.stream().map(this::named).collect(Collectors.toSet());
@@ -174,7 +179,7 @@ final class ReshareCoordinator {
                         + " shares"));
     }
 
-    /** The survey begins only when a thread is free, so that it is fresh. */
+    /** The survey begins only when a thread is free, so that its result is current. */
     private CompletableFuture<Reshared> command(ShareKeyFile file, Function<ShareSurvey, Reshared> work) {
         return CompletableFuture.supplyAsync(
                 () -> work.apply(resharing.survey(file, Function.identity()).join()), waiting);
@@ -228,7 +233,7 @@ final class ReshareCoordinator {
         return result(plan, missing, missing == 0 ? plan.getGeneration() : terms.getBase(), dealers, settled);
     }
 
-    /** This member first, and at most as many as the old threshold. */
+    /** Selects the dealers, starting with this member. Their number is at most the old threshold. */
     private List<MemberId> dealers(ShareSurvey survey, Map<MemberId, Reply> prepared) {
         Predicate<MemberId> deals =
                 one -> prepared.containsKey(one) && prepared.get(one).getDeals();
@@ -301,7 +306,10 @@ final class ReshareCoordinator {
                         .reduce(newest, Math::max);
     }
 
-    /** The lowest first, unless a member that has never answered may have those. */
+    /**
+     * Returns the free indices, lowest first. If a member has never responded, the low indices come last, because that
+     * member may hold one of them.
+     */
     private IntStream freeIndices(ShareSurvey survey) {
         Set<Integer> taken = new HashSet<>(Set.of(survey.index(self)));
         boolean allKnown = true;

@@ -4,16 +4,16 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The plan of a refresh, repair or resharing of one key, and how far it has got. Members are given by name.
+ * The plan and progress of a refresh, repair or resharing of one key. Members are identified by name.
  *
  * @param missing how many more holders must consent; 0 if the holders have their shares
- * @param generation of the new shares; of the present ones if none were made
- * @param threshold of the plan
- * @param holders of the plan, with the index of each share
- * @param newcomers the id and address of each holder of the plan that had no share that fits
- * @param dealers the members that have consented or dealt; empty if the shares were as wanted already
- * @param absent the members that did not answer, and get their share when they are back
- * @param settled whether every holder has the planned share and no other
+ * @param generation the generation of the new shares, or of the current shares if none were created
+ * @param threshold the planned threshold
+ * @param holders the planned holders, with the index of each share
+ * @param newcomers the id and address of each planned holder that had no matching share
+ * @param dealers the members that have consented or dealt; empty if the shares already matched the request
+ * @param absent the unreachable members, which receive their share when they return
+ * @param settled whether every holder has the planned share and no other share
  */
 public record Reshared(
         int missing,

@@ -44,31 +44,35 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This member's part in the resharing of one key. A refresh, a repair and a change of the threshold are all this one
- * protocol (decision 0112). A {@link ReshareCoordinator} calls each step on all participants; it is not trusted.
+ * This member's part in the resharing of one key. A refresh, a repair and a change of the threshold all use this
+ * protocol (decision 0112). A {@link ReshareCoordinator} calls each step on all participants. The coordinator is not
+ * trusted.
  *
  * <table>
- * <caption>Steps</caption>
- * <tr><td>prepare<td>A receiver proves that it can write its files. A holder agrees to deal if the terms are those of a
- *     refresh by its own {@link ShareSurvey}, or those that its own operator has consented to.
- * <tr><td>collect<td>A receiver fetches its encrypted part from each dealer, and checks it.
- * <tr><td>store<td>A receiver stores the new share beside its old ones. A newcomer first takes over how far the holders
- *     have signed.
- * <tr><td>finish<td>A member forgets the attempt, and deletes what {@link ShareCleanUp} allows.
+ *   <caption>Steps</caption>
+ *   <tr><td>prepare<td>A receiver proves that it can write its files. A holder agrees to deal if the terms describe a
+ *       refresh according to its own {@link ShareSurvey}, or if its own operator has consented to them.
+ *   <tr><td>collect<td>A receiver fetches its encrypted part from each dealer, and checks it.
+ *   <tr><td>store<td>A receiver stores the new share together with its old shares. A newcomer first copies the holders'
+ *       records of signed positions.
+ *   <tr><td>finish<td>A member forgets the attempt, and deletes the shares that {@link ShareCleanUp} does not keep.
  * </table>
  *
- * <p>Attempt and consent are in memory only. They change only on the thread that changes share files.
+ * <p>The attempt and the consent are kept only in memory. They change only on the thread that changes share files.
  */
 final class Resharing {
-    /** Longer than the slowest step, in which a member waits for another one that does not answer. */
+    /** Longer than the slowest step, in which a member waits for an unreachable member. */
     static final Duration STEP = Duration.ofSeconds(8);
 
-    /** After this time, the coordinator of an attempt counts as lost. */
+    /** After this time, the coordinator of an attempt is assumed to have failed. */
     static final Duration ATTEMPT = STEP.multipliedBy(5);
 
     static final Duration CONSENT = Duration.ofMinutes(15);
 
-    /** Only a member that does not follow the protocol can leave so many. They stop counting when it is removed. */
+    /**
+     * Only a member that violates the protocol can cause this many generations to accumulate. They no longer count once
+     * that member is removed.
+     */
     static final int MOST_GENERATIONS = 16;
 
     private static final Logger LOG = LoggerFactory.getLogger(Resharing.class);
@@ -104,7 +108,7 @@ final class Resharing {
     private volatile ReceivingKey newcomerKey;
     private Optional<ShareFile> lastWritten = Optional.empty();
     private Optional<Consent> consent = Optional.empty();
-    /** Each command of the operator allows one share beyond {@link #MOST_GENERATIONS}, so nobody else can fill the file. */
+    /** Each operator command allows one share beyond {@link #MOST_GENERATIONS}, so no one else can fill the file. */
     private boolean storedSinceConsent;
 
     private Optional<Attempt> attempt = Optional.empty();
@@ -128,7 +132,7 @@ final class Resharing {
         this.newcomerKey = ReceivingKey.draw(around.random());
     }
 
-    /** The point to which dealers encrypt if this member has no share that fits. */
+    /** The point to which dealers encrypt if this member has no matching share. */
     ByteString newcomerKey() {
         return newcomerKey.point();
     }
@@ -138,7 +142,10 @@ final class Resharing {
         return survey(file, partners::askAll, then);
     }
 
-    /** @param askAll must ask anew: answers from before this member stored a share would let it delete too much */
+    /**
+     * @param askAll must send new queries, because replies from before this member stored a share could cause it to
+     *     delete shares that are still needed
+     */
     <T> CompletableFuture<T> survey(
             ShareKeyFile file,
             Supplier<CompletableFuture<Map<MemberId, Holding>>> askAll,
@@ -162,7 +169,10 @@ final class Resharing {
                 && receivers(one.terms).stream().allMatch(around.member().group()::isVoterWithKeys));
     }
 
-    /** Lets this member deal on these terms. Only a command on its own admin socket may lead here. */
+    /**
+     * Allows this member to deal on these terms. Must only be called for a command received on this member's own admin
+     * socket.
+     */
     CompletableFuture<Void> consent(Terms terms) {
         return CompletableFuture.runAsync(
                 () -> {
@@ -246,7 +256,10 @@ final class Resharing {
         return Reply.newBuilder().setDeals(next.toDeal.isPresent());
     }
 
-    /** Whether a refresh on these terms would end a running attempt, or void the consent of this member's operator. */
+    /**
+     * Whether a refresh on these terms would abort a running attempt, or invalidate the consent of this member's
+     * operator.
+     */
     boolean isBusy(Terms refresh) {
         return attempt.isPresent()
                 || consent.filter(one -> one.terms.getBase() == refresh.getBase())
@@ -273,8 +286,8 @@ final class Resharing {
     }
 
     /**
-     * The shares that stay beside the new one. A file has one index, so a newcomer gives up what it has if the dealers
-     * have signed a plan in which a holder has that index.
+     * Returns the old shares to keep together with the new share. All shares in a file have the same index. A newcomer
+     * therefore discards its old shares if the dealers have signed a plan that assigns their index to a holder.
      */
     private List<KeyShare> olderShares(ShareKeyFile file, Plan plan) {
         List<KeyShare> own = file.shares();
@@ -386,7 +399,7 @@ final class Resharing {
         rosters.put(share, roster, older);
         write(file, Stream.concat(Stream.of(share), older.stream()).toList());
         storedSinceConsent = true;
-        // This voids every consent that was given while this member lacked the share.
+        // This invalidates every consent that was given while this member lacked the share.
         newcomerKey = ReceivingKey.draw(around.random());
         now.receivingKey = Optional.empty();
         report(
@@ -409,7 +422,10 @@ final class Resharing {
                         }));
     }
 
-    /** Deletes the shares that are no longer needed. A running attempt has what it needs in memory, and goes on. */
+    /**
+     * Deletes the shares that are no longer needed. A running attempt can continue, because it keeps its data in
+     * memory.
+     */
     void cleanUp(ShareKeyFile file, ShareSurvey survey) {
         List<KeyShare> own = file.shares();
         if (own.size() < 2 || !own.equals(survey.own())) {

@@ -23,9 +23,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Remembers which members got a share of each generation of one key, in {@code data/share-holders/}. Only this record can
- * tell that a removed member still has a share that fits. It is not in the share file, which older versions must open.
- * Only the thread that changes share files may change it.
+ * Records which members received a share of each generation of one key, in {@code data/share-holders/}. This is the
+ * only record that shows whether a removed member still holds a matching share. It is separate from the share file,
+ * which older versions must be able to read. Only the thread that changes share files may modify it.
  */
 final class Rosters {
     private static final Logger LOG = LoggerFactory.getLogger(Rosters.class);
@@ -42,14 +42,14 @@ final class Rosters {
         this.file = directory.resolve(key.hex());
     }
 
-    /** Empty for a share that no check has seen yet. Does not read the disk. */
+    /** Returns the roster of a share, or empty if no check has seen the share yet. Does not read the disk. */
     Optional<Roster> of(KeyShare share) {
         return Objects.requireNonNullElse(rosters, List.<Roster>of()).stream()
                 .filter(roster -> roster.getPublicShare().equals(share.publicShare()))
                 .findFirst();
     }
 
-    /** The names of the members that may have one of these generations and are no voters any more. */
+    /** The names of the members that may hold one of these generations and are no longer voters. */
     List<String> formerHolders(List<KeyShare> own, ClusterMember member) {
         return own.stream()
                 .filter(any -> member.caughtUp())
@@ -64,8 +64,8 @@ final class Rosters {
     }
 
     /**
-     * Adds the members that prove to have a share that fits. For a share that came from a split, every member counts that has not
-     * shown that it lacks the generation.
+     * Adds the members that prove that they hold a matching share. For a share created by a split, every member is
+     * included unless it has reported that it lacks the generation.
      */
     void update(List<KeyShare> own, Partners partners, ProvenHolders proofs) {
         load();
@@ -98,7 +98,7 @@ final class Rosters {
     /**
      * Records the roster of a share durably.
      *
-     * @param held the shares whose rosters must stay
+     * @param held the shares whose rosters must be kept
      * @throws ShareRefusal if the file cannot be written
      */
     void put(KeyShare share, Roster.Builder roster, List<KeyShare> held) {

@@ -8,22 +8,27 @@ import java.util.LongSummaryStatistics;
 import java.util.stream.Stream;
 
 /**
- * Decides which of its shares a member keeps. The key survives crashes, attempts that overlap, members that the leader
- * removes, and one member that lies; docs/model.md has the model.
+ * Decides which of its key shares a member keeps. The key survives crashes, overlapping attempts, the removal of
+ * members by the leader, and one dishonest member. See docs/internals/model.md for the model.
  *
  * <table>
- * <caption>When shares are deleted</caption>
- * <tr><td>settle: all but the newest<td>more members than its threshold have that generation as their newest, and fit.
- *     One of them may lie. The threshold itself is enough only if the operators have consented to that few holders. And
- *     no member that is meant to hold it would be left with only an older share
- * <tr><td>drop: one between the newest and the oldest<td>every other receiver of it answers, and none has it as its newest
- *     or oldest. So none has settled on it, and none can count on this member for that any more
+ *   <caption>When shares are deleted</caption>
+ *   <tr><td>settle: delete all shares except the newest <td>More than T members have that generation as their newest,
+ *       and their shares match. T is the threshold of that generation, and the extra member is needed because one
+ *       member may lie. Exactly T members are enough only if the operators have consented to that few holders. In
+ *       addition, no intended holder may be left with only an older share.
+ *   <tr><td>drop: delete a share between the newest and the oldest <td>Every other receiver of that generation
+ *       responds, and none has it as its newest or oldest. Therefore no receiver has settled on that generation, and
+ *       none can settle on it later by counting this member as a holder.
  * </table>
  */
 final class ShareCleanUp {
     private ShareCleanUp() {}
 
-    /** The newest first. Holds only while the member still has the shares with which it began the survey. */
+    /**
+     * Returns the shares to keep, newest first. The result is valid only while the member has the same shares as when
+     * it started the survey.
+     */
     static List<KeyShare> kept(ShareSurvey survey) {
         List<KeyShare> own = survey.own();
         KeyShare newest = own.get(0);

@@ -13,7 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Notices a share file that was deleted or replaced under the running member, and writes a deleted one back. */
+/** Detects a share file that was deleted or replaced while the member is running, and restores a deleted file. */
 final class ShareFileWatch {
     private static final Logger LOG = LoggerFactory.getLogger(ShareFileWatch.class);
 
@@ -29,7 +29,7 @@ final class ShareFileWatch {
         this.audit = audit;
     }
 
-    /** Reads the disk. */
+    /** Checks one share file. Performs disk I/O. */
     void check(ShareKeyFile file) {
         boolean left = hasLeft(file.publicKey());
         shredded.put(file.publicKey(), left && Files.notExists(file.path()));
@@ -47,14 +47,14 @@ final class ShareFileWatch {
         }
     }
 
-    /** The operator shreds the shares of a key that has moved to another signer. */
+    /** Returns whether the key has moved to another signer. The operator shreds the shares of such a key on purpose. */
     private boolean hasLeft(ConsensusPublicKey key) {
         return keys.byId().keySet().stream()
                 .filter(id -> id.publicKey().equals(key))
                 .allMatch(id -> member.ledger().key(id).filter(KeyState::sealed).isPresent());
     }
 
-    /** Why a restart would lose this member's share, as of the last check. */
+    /** Returns the reason why a restart would lose this member's share, as of the last check. */
     Optional<String> problem(ShareKeyFile file) {
         return Optional.ofNullable(problems.get(file.publicKey()));
     }

@@ -32,27 +32,30 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * This member's part in the signatures of other members: it offers commitments ahead, and later gives one signature share
- * for each.
+ * This member's part in signatures coordinated by other members. It offers commitments in advance, and later provides
+ * one signature share for each commitment.
  *
- * <p>The nonces behind a commitment are in memory only, belong to one caller and one key, and are taken out before
- * anything else is checked. They expire by the wall clock, because a machine that is resumed from a snapshot has its old
- * nonces again.
+ * <p>The nonces of a commitment are kept only in memory and belong to one caller and one key. They are removed from the
+ * store before anything else is checked. They expire according to the wall clock, because a machine resumed from a
+ * snapshot has its old nonces again.
  */
 final class ShareGiving {
     static final Duration NONCE_LIFE = Duration.ofSeconds(10);
     static final int MOST_AT_ONCE = 32;
 
-    /** For one caller and key; the oldest are dropped. */
+    /** The limit per caller and key. The oldest nonces are discarded first. */
     private static final int MOST_OFFERED = 256;
-    /** A leader that waits longer has asked another member. */
+    /** After this time, the leader will already have called another member. */
     private static final Duration APPLY_LIMIT = Duration.ofSeconds(2);
-    /** An early call is sent together with its entry. If the entry takes longer, the leader needs the time for a second try. */
+    /**
+     * An early call is sent together with its enattempt. If the entry takes longer, the leader needs the time for a
+     * second try.
+     */
     private static final Duration APPEND_LIMIT = Duration.ofSeconds(1);
 
     private record Caller(MemberId member, ConsensusPublicKey key) {}
 
-    /** Nonces, and when they were drawn by the wall clock. */
+    /** Nonces and the wall-clock time at which they were generated. */
     record Drawn(FrostNonces nonces, long millis) {
         /** @param ofCaller the commitment of the member that asks for the nonces; empty if there is none */
         static Drawn now(KeyShare own, SecureRandom random, Clock clock, ByteString ofCaller) {
@@ -65,7 +68,7 @@ final class ShareGiving {
         }
     }
 
-    /** @param ofCaller the commitment that the caller means to use with these nonces, checked */
+    /** @param ofCaller the validated commitment that the caller intends to use with these nonces */
     private record Offered(Drawn drawn, Optional<FrostCommitment> ofCaller) {}
 
     private final ShareRule rule;
@@ -86,7 +89,9 @@ final class ShareGiving {
         this.signing = around.signing();
     }
 
-    /** Draws nonces and returns their commitments. That takes a while, so a caller gets one offer at a time. */
+    /**
+     * Generates nonces and returns their commitments. This is slow, so each caller may have only one offer in progress.
+     */
     CompletableFuture<List<ByteString>> offer(MemberId caller, KeyShare own, Offer asked, Executor ahead) {
         Caller asking = new Caller(caller, own.publicKey());
         ShareRefusal.unless(drawingFor.add(asking), "it is still generating nonces for an earlier request");
@@ -122,10 +127,10 @@ final class ShareGiving {
     }
 
     /**
-     * The signature share, as soon as this member has applied as much as the caller or, for an early call, has the entry in
-     * its log. Fails with {@link ShareRefusal}.
+     * Returns the signature share as soon as this member has applied the log as far as the caller. For an early call,
+     * the entry only has to be in this member's log. Fails with {@link ShareRefusal}.
      *
-     * @param callerSigns whether the signature needs a share that the caller has proved to have
+     * @param callerSigns whether the signature needs a share that the caller has proved that it holds
      * @param low whether the threshold is {@link ProvenHolders low} for this signature
      */
     CompletableFuture<ByteString> sign(MemberId caller, KeyShare own, Sign asked, boolean callerSigns, boolean low) {
@@ -138,7 +143,7 @@ final class ShareGiving {
                         ? drawn.nonces.commitment()
                         : checked(one.getKey(), one.getValue(), taken.ofCaller))
                 .toList();
-        // The slow part needs no secret, and is done while the entry is on its way.
+        // The slow part needs no secret, and is done while the entry is being replicated.
         ByteString expected = asked.getSubject().hasReserved()
                 ? asked.getExpected()
                 : asked.getSubject().getText();
@@ -179,7 +184,7 @@ final class ShareGiving {
         if (logged.isDone()) {
             return;
         }
-        // In this order, so that no entry is missed.
+        // Obtain the futures before reading the ledger, so that no entry is missed.
         CompletableFuture<Void> appended = member.nextAppend();
         CompletableFuture<Void> advanced = applied.nextAdvance();
         Early early = terms.get();

@@ -32,32 +32,35 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Decides whether this member gives its signature share. It asks only its own log, its own record and its own
- * configuration, whatever the caller says.
+ * Decides whether this member provides its signature share. The decision is based only on this member's own log, record
+ * and configuration, regardless of what the caller claims.
  *
  * <table>
- * <caption>When a share is given</caption>
- * <tr><td>vote or proposal<td>the ledger has these bytes at this position, and not as a guess; and {@link GivenShares}
- *     has no others. The bytes come from the ledger, not from the caller
- * <tr><td>the same, {@link Early early}<td>the caller leads, and the ledger will have these bytes if this member's log is
- *     committed. {@link GivenShares} has no others, and records them unless the threshold is {@link ProvenHolders low}
- * <tr><td>a guess, early<td>the same, if the guess is the caller's, the threshold is low, and the key is not paused
- * <tr><td>vote extension<td>a share is given for a precommit for a block at its height and round; the key is neither sealed
- *     nor paused at that height; {@link ExtensionLimit} allows it
- * <tr><td>raw bytes<td>the chain's network here has them on its allow-list; the key is neither sealed nor paused; they
- *     do not belong to a height far above the mark
- * <tr><td>the text of the self-test<td>always
- * <tr><td>anything else<td>never
+ *   <caption>When a signature share is provided</caption>
+ *   <tr><td>vote or proposal<td>The ledger contains these bytes at this position, they are not a guess, and
+ *       {@link GivenShares} has not recorded different bytes. The bytes are taken from the ledger, not from the caller.
+ *   <tr><td>vote or proposal, {@link Early early}<td>The caller is the leader, and the ledger will contain these bytes
+ *       if this member's log is committed. {@link GivenShares} has not recorded different bytes. It records these bytes
+ *       unless the threshold is {@link ProvenHolders low}.
+ *   <tr><td>guess, early<td>As in the previous row. In addition, the guess belongs to the caller, the threshold is low,
+ *       and the key is not paused.
+ *   <tr><td>vote extension<td>A share may be provided for a precommit for a block at the same height and round. The key
+ *       is neither sealed nor paused at that height, and {@link ExtensionLimit} allows the extension.
+ *   <tr><td>raw bytes<td>The bytes are on the allow-list of the network that this member has configured for the chain.
+ *       The key is neither sealed nor paused, and the bytes do not belong to a height far above the mark.
+ *   <tr><td>the self-test text<td>Always.
+ *   <tr><td>anything else<td>Never.
  * </table>
  *
- * <p>An early share waits for the entry so that a recorded hash rarely costs a vote: a leader that overwrites the entry was
- * elected by a majority without it, and these members have recorded nothing.
+ * <p>An early share is provided only after the entry has arrived, so that a recorded hash rarely causes a missed vote.
+ * A leader that overwrites the entry was elected by a majority that lacks the entry, and those members have recorded
+ * nothing.
  */
 final class ShareRule {
-    /** Each chain whose record a newcomer takes over keeps a file open. */
+    /** Limits open files: a newcomer keeps one file open for each chain whose record it copies. */
     private static final int MOST_CHAINS = 500;
 
-    /** A holder that reported a far higher position could keep a newcomer from ever signing. */
+    /** Without this limit, a holder could report a far higher position and prevent a newcomer from ever signing. */
     private static final int MOST_HEIGHTS_AHEAD = 100;
 
     private final ClusterMember member;
@@ -66,9 +69,9 @@ final class ShareRule {
     private final ExtensionLimit extensions;
 
     /**
-     * The terms of a share for an entry that may be uncommitted, or a guess.
+     * The context of a signature share for an entry that may be uncommitted or a guess.
      *
-     * @param ledger the ledger that has the entry
+     * @param ledger the ledger that contains the entry
      * @param low whether the threshold is {@link ProvenHolders low} for this signature
      */
     record Early(MemberId caller, LedgerState ledger, boolean low) {}
@@ -81,7 +84,7 @@ final class ShareRule {
                     .filter(state -> state.guessAt(at).isEmpty()
                             || state.guessAt(at).map(Guess::member).equals(guesser.map(MemberId::toString)))
                     .flatMap(state -> state.recent().at(at))
-                    // A forged snapshot could put the bytes of an old position under a new one.
+                    // A forged snapshot could put the bytes of an old position at a new position.
                     .filter(one -> DoubleSignRule.wellFormed(key, one))
                     .map(Reservation::signBytes)
                     .filter(fits);
@@ -99,7 +102,7 @@ final class ShareRule {
         this.given = given;
     }
 
-    /** How the member that signs names these bytes to the others. */
+    /** Returns the subject that identifies these bytes in calls to other members. */
     static Subject subjectOf(ByteString bytes) {
         Optional<CanonicalMessage> message = CanonicalMessage.parse(bytes);
         Optional<HeightRoundStep> at = message.flatMap(CanonicalMessage::at);
@@ -154,7 +157,7 @@ final class ShareRule {
                 .isPresent();
     }
 
-    /** Whether the entry that the subject needs is missing, and can still come. */
+    /** Whether the entry that the subject needs is missing but can still arrive. */
     static boolean awaitsEntry(ConsensusPublicKey key, Subject subject, Early early) {
         return needed(key, subject)
                 .filter(one -> one.in(early.ledger, Optional.of(early.caller)).isEmpty())
@@ -164,10 +167,10 @@ final class ShareRule {
     }
 
     /**
-     * The bytes for which a share may be given now.
+     * Returns the bytes for which a signature share may be provided now.
      *
      * @param early empty if only applied reservations count
-     * @throws ShareRefusal otherwise
+     * @throws ShareRefusal if no signature share may be provided
      */
     ByteString admit(ConsensusPublicKey key, Subject subject, Optional<Early> early) {
         if (isSelfTest(subject)) {
@@ -182,10 +185,10 @@ final class ShareRule {
     }
 
     /**
-     * For a signature that does not need the caller's own share. Call it after {@link #admit}, whose record bars other bytes
-     * from then on.
+     * An additional check for a signature that does not need the caller's own key share. Call it after {@link #admit},
+     * whose record rules out different bytes from then on.
      *
-     * @throws ShareRefusal if this member may have given its share for other bytes before
+     * @throws ShareRefusal if this member may already have provided a signature share for different bytes
      */
     void requireCompleteRecord(ConsensusPublicKey key, Subject subject) {
         ShareRefusal.unless(
@@ -234,7 +237,7 @@ final class ShareRule {
     }
 
     private ByteString reserved(Needed needed, Optional<Early> early) {
-        // In this order, so that the state has what was found.
+        // Read the state second, so that it includes the reservation that was found.
         Optional<ByteString> applied = needed.in(member.ledger(), Optional.empty());
         KeyState state = state(needed.key.publicKey(), needed.key.chainId());
         ByteString bytes = applied.or(() -> early.flatMap(terms -> expected(needed, terms)))
@@ -278,7 +281,7 @@ final class ShareRule {
     }
 
     /**
-     * Brings the record of each chain of a key up to the ledger.
+     * Updates the record of each of the key's chains from the ledger.
      *
      * @throws ShareRefusal if the record cannot be written
      */
@@ -294,7 +297,10 @@ final class ShareRule {
         }
     }
 
-    /** This member's record of each chain of a key, for a newcomer; also if the leader has emptied the ledger. */
+    /**
+     * Returns this member's record of each of the key's chains, for a newcomer. This works even if the leader has
+     * emptied the ledger.
+     */
     List<Reserved> positions(ConsensusPublicKey key) {
         keepUp(key);
         List<Reserved> all = new ArrayList<>();
@@ -314,7 +320,10 @@ final class ShareRule {
         return all;
     }
 
-    /** A newcomer refuses what this holder would refuse, whatever its own ledger says, and also on chains that it gets later. */
+    /**
+     * Copies a holder's record to this newcomer. The newcomer then refuses everything that the holder would refuse,
+     * regardless of its own ledger. This includes chains that are configured on the newcomer later.
+     */
     void takeOver(ConsensusPublicKey key, MemberId holder, List<Reserved> positions) {
         for (Reserved one : positions) {
             Optional<KeyState> state = member.ledger().key(new KeyId(one.getChainId(), key));
@@ -350,7 +359,9 @@ final class ShareRule {
         return new ShareRefusal("it cannot record its position in data/given-shares: " + e.getMessage());
     }
 
-    /** A member does not do what it was asked. The message says why, speaks of the member as "it", and has no secret. */
+    /**
+     * A member refuses a request. The message states the reason, refers to the member as "it", and contains no secret.
+     */
     static final class ShareRefusal extends RuntimeException {
         private static final long serialVersionUID = 1L;
 

@@ -19,7 +19,9 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What a member tells its operator about its threshold keys, from the last replies of the other members. */
+/**
+ * Reports the status of a member's threshold keys to the operator, based on the latest replies from the other members.
+ */
 public final class ShareStatus {
     private static final Logger LOG = LoggerFactory.getLogger(ShareStatus.class);
 
@@ -27,13 +29,13 @@ public final class ShareStatus {
      * A threshold key as this member sees it.
      *
      * @param publicKey lower-case hex
-     * @param index of this member's share; 0 if it has none
-     * @param fitting names of the members that answer and sign with this one, itself included
+     * @param index the index of this member's share; 0 if it has none
+     * @param fitting names of the reachable members that can sign with this member, including this member
      * @param unfinished whether this member still has shares of more than one generation
-     * @param formerHolders names of removed members whose shares still fit one of this member's
+     * @param formerHolders names of removed members whose shares still match one of this member's shares
      * @param unsaved whether a restart would lose this member's share, because its file is missing or was replaced
-     * @param verifiedThreshold the threshold that the members' public shares show; 0 if they do not give the key with this
-     *     member's share; null if the member has no share, or is too old to check
+     * @param verifiedThreshold the threshold derived from the members' public shares; 0 if they and this member's share
+     *     do not combine to form the key; null if the member has no share, or runs a release without this check
      */
     public record ShareFacts(
             String publicKey,
@@ -45,7 +47,7 @@ public final class ShareStatus {
             List<String> formerHolders,
             boolean unsaved,
             Integer verifiedThreshold) {
-        /** Without a verified threshold. */
+        /** Creates facts without a verified threshold. */
         public ShareFacts(
                 String publicKey,
                 int threshold,
@@ -86,7 +88,7 @@ public final class ShareStatus {
         this.partnersOf = partnersOf;
     }
 
-    /** One for each threshold key of this member. */
+    /** Returns one entry for each threshold key of this member. */
     public List<ShareFacts> facts() {
         return keys.shareFiles().stream().map(this::facts).toList();
     }
@@ -122,7 +124,7 @@ public final class ShareStatus {
                 + " other members, run: raftkms cluster shares repair " + self.name() + " -c FILE";
     }
 
-    /** What operators should mend, one sentence each. */
+    /** Returns one warning for each problem that the operator should fix. */
     public List<String> warnings() {
         List<String> warnings = new ArrayList<>();
         for (ShareKeyFile file : keys.shareFiles()) {
@@ -161,7 +163,8 @@ public final class ShareStatus {
                             + " a restart would lose this member's share of " + key + ": " + why));
         }
         for (KeyState state : lowered()) {
-            // No position here: the operator must bring their own, since the leader may have written this one.
+            // Do not print the position. A compromised leader may have chosen it, so the operator must supply it
+            // independently.
             warnings.add(
                     MessageCode.SHARE_LOWERING + " the mark of chain "
                             + state.key().chainId()
@@ -175,7 +178,7 @@ public final class ShareStatus {
         return warnings;
     }
 
-    /** Such a member needs no repair: the next refresh includes it. */
+    /** A member whose share matches a different generation needs no repair, because the next refresh includes it. */
     private boolean fitsAnotherGeneration(ShareKeyFile file, ShareFacts facts, MemberId other) {
         return partnersOf.apply(file).circles(file.shares()).stream()
                 .anyMatch(circle -> circle.own().generation() != facts.generation

@@ -19,11 +19,11 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * What the members held of one key when this member asked them itself. Every decision of a resharing rests on such a
- * survey, and never on what one member says about another. A share fits only if its member proves to have it. Not
- * thread-safe.
+ * The shares of one key that the members reported when this member queried them directly. Every resharing decision is
+ * based on such a survey, never on one member's claims about another. A share counts as matching only if its holder
+ * proves possession. Not thread-safe.
  *
- * <p>The terms that it gives are the same on every member that has got the same answers.
+ * <p>All members that receive the same replies derive the same terms.
  */
 final class ShareSurvey {
     private final MemberId self;
@@ -35,8 +35,8 @@ final class ShareSurvey {
     private final Map<KeyShare, Circle> circles = new HashMap<>();
 
     /**
-     * @param own this member's shares before it asked, the newest first
-     * @param answers of those of the others that answered
+     * @param own this member's shares before the survey, newest first
+     * @param answers the replies of the other members that responded
      */
     ShareSurvey(
             MemberId self,
@@ -57,7 +57,7 @@ final class ShareSurvey {
         return own;
     }
 
-    /** The other voters that are no witnesses, by name. */
+    /** Returns the other voters, excluding witnesses, sorted by name. */
     List<MemberId> others() {
         return others;
     }
@@ -80,14 +80,14 @@ final class ShareSurvey {
         return rosters.of(share).orElseThrow(() -> new ShareRefusal("its key shares have just changed"));
     }
 
-    /** Whether a member got this generation, or would have got it if it had answered. */
+    /** Returns whether a member received this generation, or would have received it if it had been reachable. */
     boolean isMeantToHold(MemberId other, KeyShare share) {
         Roster roster = roster(share);
         return roster.getReceiversList().contains(other.toString())
                 || roster.getAbsentList().contains(other.toString());
     }
 
-    /** The newest generation that can sign. New shares are made from it, which also resumes a failed attempt. */
+    /** The newest generation that can sign. New shares are derived from it, which also resumes a failed attempt. */
     Circle base() {
         ShareRefusal.unless(!own.isEmpty(), "this member has no key share; run the command on members that hold a"
                 + " share");
@@ -100,7 +100,10 @@ final class ShareSurvey {
                                 + " running members with matching shares, including this member"));
     }
 
-    /** The terms that need no consent: only who can prove to have a share gets a new one, and the threshold stays. */
+    /**
+     * Returns the terms of a refresh, which need no consent. Only members that prove possession of a share receive a
+     * new share, and the threshold does not change.
+     */
     Terms refresh() {
         for (MemberId other : others) {
             ShareRefusal.unless(
@@ -116,9 +119,9 @@ final class ShareSurvey {
         return terms(threshold, holders.keySet(), holders).build();
     }
 
-    /** The holders that answer, and one more member. */
+    /** Returns the terms of a repair, whose receivers are the reachable holders and one additional member. */
     Terms repair(MemberId newcomer) {
-        // Last, so that it is the one to get another index if its share is a copy.
+        // Sort the newcomer last, so that it receives a different index if its share is a copy.
         Map<MemberId, ByteString> holders = holders(everybody().sorted(Comparator.comparing(newcomer::equals)));
         Set<MemberId> receivers = new HashSet<>(holders.keySet());
         receivers.add(newcomer);
@@ -130,7 +133,7 @@ final class ShareSurvey {
                 .build();
     }
 
-    /** Exactly these members, with this threshold. */
+    /** Returns the terms for exactly these receivers and this threshold. */
     Terms reshare(int threshold, Set<MemberId> receivers) {
         return terms(threshold, receivers, holders(everybody().filter(receivers::contains)))
                 .build();
@@ -140,7 +143,10 @@ final class ShareSurvey {
         return Stream.concat(Stream.of(self), others.stream()).sorted(Comparator.comparing(MemberId::name));
     }
 
-    /** With the public share that each must prove to have. Of two members with one index, only the first counts. */
+    /**
+     * Returns the holders, each with the public share for which it must prove possession. If two members have the same
+     * index, only the first counts.
+     */
     private Map<MemberId, ByteString> holders(Stream<MemberId> candidates) {
         Map<MemberId, ByteString> holders = new HashMap<>();
         Set<Integer> indices = new HashSet<>();
@@ -158,7 +164,7 @@ final class ShareSurvey {
         return holders;
     }
 
-    /** An older share counts only for a member that has missed the base generation, not for one that was left out. */
+    /** An older share counts only if the member missed the base generation, not if it was deliberately excluded. */
     private Optional<ByteString> fittingShare(MemberId member) {
         KeyShare base = base().own();
         if (member.equals(self)) {
@@ -177,7 +183,10 @@ final class ShareSurvey {
                 .findFirst();
     }
 
-    /** A member that has joined later can judge this too, from the shares of the others. */
+    /**
+     * Checks a member's share of an older generation. If this member joined later, it uses the other members' public
+     * shares for the check.
+     */
     private boolean fits(MemberId member, long generation) {
         if (own.stream()
                 .anyMatch(share -> share.generation() == generation
@@ -192,7 +201,7 @@ final class ShareSurvey {
                         .isEmpty();
     }
 
-    /** The index that this member has, or that another member has answered with. */
+    /** Returns this member's share index, or the index that another member reported. */
     int index(MemberId member) {
         return member.equals(self) ? own.get(0).index() : answers.get(member).getIndex();
     }

@@ -13,22 +13,26 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * The signatures of votes, proposals and extensions that one threshold key has begun. Every signature differs, so the first
- * one is kept and returned again. One that was begun ahead waits here until the key is asked for it. If it is dropped
- * instead, this member's nonces go with it, and nobody can complete it. Safe for several threads.
+ * Tracks the signatures of votes, proposals and extensions that one threshold key has started. Threshold signatures are
+ * not deterministic, so the first signature is cached and returned for repeated requests. A signature started in
+ * advance waits here until it is requested. If it is discarded instead, this member's nonces are discarded too, so no
+ * one can complete it. Thread-safe.
  */
 final class Signatures {
-    /** More than the ledger's reservations and their extensions, on a few chains. */
+    /** Large enough for all of the ledger's reservations and their extensions on a few chains. */
     private static final int REMEMBERED = 256;
 
     private record Ahead(CanonicalMessage message, JointSignature signing) {}
 
-    /** By the hash of the bytes, like {@link #ahead}. */
+    /** Indexed by the hash of the bytes, like {@link #ahead}. */
     private final Map<ByteString, CompletableFuture<ByteString>> remembered = new LinkedHashMap<>();
 
     private final Map<ByteString, Ahead> ahead = new HashMap<>();
 
-    /** Begins a signature ahead, unless it is under way, or the ledger will answer with a vote that is under way. */
+    /**
+     * Starts a signature in advance, unless it is already in progress, or the ledger will reuse a vote whose signature
+     * is in progress.
+     */
     synchronized void beginAhead(ByteString bytes, Supplier<JointSignature> fresh) {
         CanonicalMessage message = CanonicalMessage.parse(bytes).orElseThrow();
         ByteString hash = GivenShares.sha256(bytes);
@@ -43,7 +47,10 @@ final class Signatures {
         }
     }
 
-    /** The signature. Drops what was begun for other bytes at the same position, such as a guess that was returned. */
+    /**
+     * Completes the signature. Discards signatures started for different bytes at the same position, such as a returned
+     * guess.
+     */
     CompletableFuture<ByteString> finish(
             ByteString bytes, Supplier<JointSignature> fresh, Duration deadline, Predicate<ByteString> verifies) {
         Optional<CanonicalMessage> message = CanonicalMessage.parse(bytes);

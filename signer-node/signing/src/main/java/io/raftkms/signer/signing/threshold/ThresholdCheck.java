@@ -17,30 +17,33 @@ import java.util.WeakHashMap;
 import java.util.stream.IntStream;
 
 /**
- * Finds the true threshold of a key from the members' public shares. A shard of Horcrux does not contain its threshold, so
- * the number in an imported share file is only a claim. Safe for several threads.
+ * Determines the actual threshold of a key from the members' public shares. A Horcrux shard does not contain its
+ * threshold, so the number in an imported share file is unverified. Thread-safe.
  *
- * <p>The true threshold is the lowest one with which the largest fitting set of shares gives the public key. The largest set
- * counts because a lying member can invent a point that gives the key together with any one share. It cannot change the
- * result once as many honest members as the threshold have answered.
+ * <p>The actual threshold is the lowest threshold at which the largest matching set of shares interpolates to the
+ * public key. The largest set is used because a dishonest member can forge a point that yields the key together with
+ * any single share. That member cannot affect the result once the number of honest replies reaches the threshold.
  */
 final class ThresholdCheck {
-    /** The result if the shares do not give the key: they are too few, or of different splits. */
+    /** The result if the shares do not form the key, because there are too few or they come from different splits. */
     static final int UNKNOWN = 0;
 
     record PublicShare(int index, ByteString point) {}
 
     private record Result(List<PublicShare> shares, int threshold) {}
 
-    /** The last result for each of this member's shares; a share that was deleted takes its entry along. */
+    /** The last result for each of this member's shares. The entry of a deleted share is garbage-collected. */
     private final Map<KeyShare, Result> last = Collections.synchronizedMap(new WeakHashMap<>());
 
-    /** The true threshold of this share's generation, or {@link #UNKNOWN}. */
+    /** The actual threshold of this share's generation, or {@link #UNKNOWN}. */
     int verified(KeyShare own, Partners partners) {
         return check(own, partners).threshold();
     }
 
-    /** Present if the public shares contradict the file. The members have dealt every generation but the first themselves. */
+    /**
+     * Returns a warning if the public shares contradict the file. Only the first generation is checked, because the
+     * members dealt all later generations themselves.
+     */
     Optional<String> warning(ShareKeyFile file, Partners partners) {
         return file.shares().stream()
                 .findFirst()
@@ -92,7 +95,7 @@ final class ThresholdCheck {
                         : new Result(shares, thresholdOf(own.publicKey(), shares)));
     }
 
-    /** @param shares of one generation; only sets that include the first one count */
+    /** @param shares public shares of one generation; only sets that include the first share are considered */
     static int thresholdOf(ConsensusPublicKey key, List<PublicShare> shares) {
         PublicShare own = shares.get(0);
         for (int size = shares.size(); size >= 2; size--) {
@@ -107,7 +110,10 @@ final class ThresholdCheck {
         return UNKNOWN;
     }
 
-    /** Adds to the chosen shares until {@code size} of them give the key; false if no choice does. */
+    /**
+     * Adds to the chosen shares until {@code size} of them interpolate to the key. Returns false if no combination
+     * does.
+     */
     private static boolean complete(
             ConsensusPublicKey key, Map<Integer, ByteString> chosen, List<PublicShare> remaining, int size) {
         if (chosen.size() == size) {

@@ -48,16 +48,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The threshold keys of a running member: it signs with them, answers the other members' calls about them, and renews
- * their shares. Every member has this, because one with a whole key must answer too.
+ * Manages the threshold keys of a running member: signs with them, answers calls from other members, and renews the key
+ * shares. Every member has an instance, because a member with a whole key must also answer these calls.
  */
 public final class ThresholdKeys implements Cosigning, PeerService<Call, Reply>, AutoCloseable {
     public static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
-    /** Begins calls and replies. A member of an older version answers with its facts instead. */
+    /** The prefix of calls and replies. A member that runs an older version replies with its status facts instead. */
     private static final Marker MARKER = Marker.beforeOptionalBody("threshold\n");
 
-    /** Everything that members ask each other about threshold keys. */
+    /** The peer call for all communication about threshold keys. */
     public static final PeerCall<Call, Reply> CALL = new PeerCall<>(
             "shares",
             MARKER,
@@ -67,22 +67,22 @@ public final class ThresholdKeys implements Cosigning, PeerService<Call, Reply>,
             refusal("it cannot decode the request"));
 
     private static final Logger LOG = LoggerFactory.getLogger(ThresholdKeys.class);
-    /** The record of shares is fsynced, and the share files are read, with every so many checks. */
+    /** The record of signature shares is fsynced, and the share files are read, once per this number of checks. */
     static final int FORCE_EVERY = 5;
 
-    /** So many keys are reshared at a time. Their threads mostly wait. */
+    /** The number of keys that are reshared concurrently. Their threads spend most of their time waiting. */
     private static final int KEYS_AT_ONCE = 4;
 
-    /** How long a member that stops waits for its disk. */
+    /** How long a member waits for its disk during shutdown. */
     private static final Duration LAST_WRITE = Duration.ofSeconds(2);
 
     /**
-     * What the parts of this package work with.
+     * The dependencies shared by the classes in this package.
      *
-     * @param signing runs what a signature waits for
-     * @param ahead draws nonces and checks commitments
-     * @param urgent does the same for keys that are signing now, which must not wait behind all other keys
-     * @param files changes share files, one after the other
+     * @param signing runs the tasks that a signature has to wait for
+     * @param ahead generates nonces and validates commitments
+     * @param urgent does the same for keys that are currently signing, so that they do not queue behind all other keys
+     * @param files changes share files, one at a time
      */
     record Surroundings(
             ClusterMember member,
@@ -133,7 +133,7 @@ public final class ThresholdKeys implements Cosigning, PeerService<Call, Reply>,
             Clock clock,
             LongSupplier nanoTime,
             SecureRandom random) {
-        // Two, for a precommit and its extension.
+        // Two threads: one for a precommit and one for its extension.
         ScheduledThreadPoolExecutor signing = new ScheduledThreadPoolExecutor(2, DaemonThreads.named("shares-sign"));
         signing.setRemoveOnCancelPolicy(true);
         this.member = member;
@@ -322,7 +322,7 @@ public final class ThresholdKeys implements Cosigning, PeerService<Call, Reply>,
         CompletableFuture<?> unused = checked();
     }
 
-    /** Ends when all work of this check has ended, and never fails. */
+    /** Runs one check. The future completes when all of its work is done, and never fails. */
     CompletableFuture<Void> checked() {
         giving.dropExpired();
         keys.byId().values().forEach(wholeKeys::review);
@@ -346,7 +346,7 @@ public final class ThresholdKeys implements Cosigning, PeerService<Call, Reply>,
                                     .thenCompose(refresh -> refresh)
                             : ask.get());
         }
-        // The next check tries again, and a signature or the status says what is wrong.
+        // The next check retries. A failed signature or the status reports the problem.
         return CompletableFuture.allOf(work.toArray(CompletableFuture<?>[]::new))
                 .exceptionally(failure -> {
                     LOG.debug("checking the key shares failed: {}", ShareRefusal.reason(failure));
@@ -380,24 +380,27 @@ public final class ThresholdKeys implements Cosigning, PeerService<Call, Reply>,
         return explained(of(file).coordinator.refresh(file));
     }
 
-    /** Consents that a member gets a share of a key. Fails with {@link CommandException}. */
+    /** Consents to giving a member a share of a key. Fails with {@link CommandException}. */
     public CompletableFuture<Reshared> repair(KeyId key, String name) {
         ShareKeyFile file = fileOf(key);
         return explained(of(file).coordinator.repair(file, name));
     }
 
-    /** Consents that exactly these members hold a key, with this threshold. Fails with {@link CommandException}. */
+    /**
+     * Consents to resharing a key among exactly these members, with this threshold. Fails with
+     * {@link CommandException}.
+     */
     public CompletableFuture<Reshared> reshare(KeyId key, int threshold, List<String> holders) {
         ShareKeyFile file = fileOf(key);
         return explained(of(file).coordinator.reshare(file, threshold, holders));
     }
 
     /**
-     * Lets this member sign again above a lowered mark. Fails with {@link CommandException}, also if its ledger has no such
-     * lowering.
+     * Lets this member sign again above a lowered mark. Fails with {@link CommandException}, for example if its ledger
+     * has no such lowering.
      *
-     * @param to where the operator has lowered it to
-     * @return the threshold keys of the chain whose last lowering is this one
+     * @param to the position to which the operator lowered the mark
+     * @return the threshold keys of the chain whose last lowering was to this position
      */
     public CompletableFuture<List<KeyId>> acceptLowering(String chainId, HeightRoundStep to) {
         return CompletableFuture.supplyAsync(() -> accept(chainId, to), around.files);
@@ -431,7 +434,7 @@ public final class ThresholdKeys implements Cosigning, PeerService<Call, Reply>,
         return lowered.stream().map(KeyState::key).toList();
     }
 
-    /** The keys of which this member has a share file, on each of their chains. */
+    /** The keys for which this member has a share file, on each of their chains. */
     public List<KeyId> ids() {
         return keys.byId().entrySet().stream()
                 .filter(entry -> entry.getValue()

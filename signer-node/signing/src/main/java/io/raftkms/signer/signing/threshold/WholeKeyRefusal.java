@@ -15,24 +15,24 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 
 /**
- * A whole key beside shares defeats their purpose. This member refuses to use one, but only once the shares can sign
- * without it, so that one wrong file does not stop the validator.
+ * Keeping a whole key while other members hold shares of it defeats the purpose of the shares. This member refuses to
+ * use such a key, but only once the shares can sign without it, so that one wrong file does not stop the validator.
  */
 final class WholeKeyRefusal {
-    /** A whole key stays refused for so long after other members have shown their shares. */
+    /** How long a whole key remains refused after other members last reported their shares. */
     private static final Duration REFUSAL = Duration.ofSeconds(5);
 
     private record Heard(Holding holding, long nanos) {}
 
     private final LongSupplier nanoTime;
-    /** For each whole key of this member, what the others have said about their shares of it. */
+    /** For each whole key of this member, the shares that the other members have reported. */
     private final Map<ConsensusPublicKey, Map<MemberId, Heard>> sharesElsewhere = new ConcurrentHashMap<>();
 
     WholeKeyRefusal(LongSupplier nanoTime) {
         this.nanoTime = nanoTime;
     }
 
-    /** Another member has said what it holds of a key that this member has whole. */
+    /** Records another member's report about a key for which this member holds the whole key. */
     void heard(VerifiedKey whole, MemberId from, Holding holding) {
         Map<MemberId, Heard> heard =
                 sharesElsewhere.computeIfAbsent(whole.publicKey(), any -> new ConcurrentHashMap<>());
@@ -44,14 +44,16 @@ final class WholeKeyRefusal {
                 + " member a key share instead; see docs/operate/shares/create.md"));
     }
 
-    /** Lets a key sign again if no shares of it have been shown for a while. */
+    /** Lets a key sign again if no shares of it have been reported for a while. */
     void review(VerifiedKey key) {
         if (!signsWithShares(key.publicKey())) {
             key.refuse(Optional.empty());
         }
     }
 
-    /** Whether enough other members have lately shown shares that fit. The word of one is not enough. */
+    /**
+     * Returns whether enough other members have recently reported matching shares. One member's claim is not enough.
+     */
     private boolean signsWithShares(ConsensusPublicKey key) {
         List<Holding> holdings = sharesElsewhere.getOrDefault(key, Map.of()).values().stream()
                 .filter(one -> nanoTime.getAsLong() - one.nanos < REFUSAL.toNanos())

@@ -1,7 +1,7 @@
 /**
- * Keys of which every member has only a share. {@code ThresholdKeys} is what the rest of a member sees. The leader signs
- * with {@code JointSigning}, the others answer with {@code ShareGiving}, and each asks {@code ShareRule} whether it may.
- * {@code CommitmentStock} prepares the next signatures, {@code Resharing} makes new shares, and {@code
- * ShareStatus} reports on them.
+ * Threshold keys, of which each member holds only a share. {@code ThresholdKeys} is the entry point for the rest of the
+ * member. The leader signs with {@code JointSigning}, the other members respond with {@code ShareGiving}, and each
+ * member checks {@code ShareRule} first. {@code CommitmentStock} prepares future signatures, {@code Resharing} creates
+ * new key shares, and {@code ShareStatus} reports on them.
  */
 package io.raftkms.signer.signing.threshold;
