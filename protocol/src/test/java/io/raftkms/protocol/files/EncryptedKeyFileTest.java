@@ -93,7 +93,7 @@ class EncryptedKeyFileTest {
                 .satisfies(e -> assertThat(e.problem()).isEqualTo(FileProblem.WRONG_PASSPHRASE));
         assertThatExceptionOfType(FileFormatException.class)
                 .isThrownBy(() -> underAnotherKey.open(lock))
-                .withMessageContaining("does not belong to the public key");
+                .withMessageContaining("match the public key");
     }
 
     @Test

@@ -75,7 +75,7 @@ class HorcruxStateFileTest {
         assertThat(file.whyForeign("c_priv_validator_state.json", other, true))
                 .get()
                 .asString()
-                .contains("another validator");
+                .contains("different validator");
         assertThat(file.whyForeign("c_share_sign_state.json.bak", other, false)).isEmpty();
         assertThat(file.whyForeign("renamed.json", other, true)).isEmpty();
         assertThat(file.whyForeign("renamed.json", other, false))

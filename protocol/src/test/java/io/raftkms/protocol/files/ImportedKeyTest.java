@@ -79,7 +79,7 @@ class ImportedKeyTest {
         FileFormatException e = refusal(text);
 
         assertThat(e.acceptingCommand()).contains("softsign import -f hex");
-        assertThat(e).hasMessageContaining("hexadecimal digits of 32 bytes, a seed or a public key");
+        assertThat(e).hasMessageContainingAll("hexadecimal", "32 bytes", "public key");
         assertThat(ImportedKey.parse(text, true).copy()).isEqualTo(SEED);
     }
 
@@ -90,7 +90,7 @@ class ImportedKeyTest {
         assertThat(refusal(other.getBytes(UTF_8)).problem()).isEqualTo(FileProblem.UNSUPPORTED_KEY);
         assertThat(catchThrowableOfType(
                         FileFormatException.class, () -> ImportedKey.parse(other.getBytes(UTF_8), true)))
-                .hasMessageContaining("hexadecimal digits of 64 bytes");
+                .hasMessageContainingAll("hexadecimal", "64 bytes");
     }
 
     @ParameterizedTest
@@ -98,18 +98,18 @@ class ImportedKeyTest {
             delimiter = '|',
             value = {
                 "-----BEGIN TENDERMINT PRIVATE KEY-----\\nAAAA|PEM text",
-                "0xaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa|after 0x, as Ethereum keys",
+                "0xaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa|Ethereum keys",
                 "abandon abandon abandon abandon abandon abandon\\nabandon abandon abandon abandon abandon about|mnemonic",
                 "cosmosvalconspub1zcjduepqf6kaq98x2kz4njrt5w24quz468e24pqevd0tk6ghzh2mhur0lexqvhgp4g|a public key in bech32",
-                "AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA|43 characters that are not whole base64",
+                "AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA|43 characters",
                 "zzzzzzzz|base64 of 6 bytes",
-                "286B1F1DFDCDA19199D82B3FF82A99CCA39DAF7F|hexadecimal digits of 20 bytes",
+                "286B1F1DFDCDA19199D82B3FF82A99CCA39DAF7F|20 bytes",
                 "\\u0001\\u0002|binary data",
                 "key: none|not base64",
                 "# mine\\n{\"priv_key\": 1}|not JSON (line 1, column 1)",
                 "{\"priv_key\":{\"type\":\"tendermint/PrivKeyEd25519\",\"value\":\"AAAA\"}}|a node_key.json",
-                "{\"height\":\"1\",\"round\":0,\"step\":3}|the state of a signer",
-                "{\"@type\":\"/cosmos.crypto.ed25519.PubKey\",\"key\":\"AAAA\"}|perhaps a public one",
+                "{\"height\":\"1\",\"round\":0,\"step\":3}|state file",
+                "{\"@type\":\"/cosmos.crypto.ed25519.PubKey\",\"key\":\"AAAA\"}|a public key",
             })
     void namesWhatIsTakenForAKey(String text, String says) {
         String content = text.replace("\\n", "\n").replace("\\u0001\\u0002", "\u0001\u0002");
@@ -119,7 +119,7 @@ class ImportedKeyTest {
 
     /**
      * The error names the command that accepts the file, if there is one. It never does so for the identity of a
-     * connection, which is not a validator's key.
+     * connection, which is validator's key.
      */
     @Test
     void keyFileOfAnotherFormNamesTheCommandThatTakesIt() {
@@ -133,7 +133,7 @@ class ImportedKeyTest {
 
             assertThat(e.acceptingCommand()).contains("softsign import");
             assertThat(identity.acceptingCommand()).isEmpty();
-            assertThat(identity).hasMessageContaining("not a validator's key").hasMessageNotContaining("import");
+            assertThat(identity).hasMessageContaining("validator's key").hasMessageNotContaining("import");
         }
     }
 

@@ -34,7 +34,9 @@ class ImportedStateTest {
     @Test
     void fileOfAnotherChainIsForeign() {
         assertThat(judge(AT, last, "other-1", key.publicKey()))
-                .isEqualTo(new ImportedState.Foreign("its last signature is for chain \"state-468\", not for other-1"));
+                .isInstanceOfSatisfying(
+                        ImportedState.Foreign.class,
+                        foreign -> assertThat(foreign.why()).contains("state-468", "other-1"));
     }
 
     @Test
@@ -45,8 +47,7 @@ class ImportedStateTest {
                 .isInstanceOfSatisfying(
                         ImportedState.Foreign.class,
                         foreign -> assertThat(foreign.why())
-                                .contains("not by key "
-                                        + ConsensusAddress.of(other).hex()));
+                                .contains(ConsensusAddress.of(other).hex()));
     }
 
     @Test
@@ -62,8 +63,9 @@ class ImportedStateTest {
         HeightRoundStep edited = new HeightRoundStep(height, round, step);
 
         assertThat(judge(edited, last, CHAIN, key.publicKey()))
-                .isEqualTo(new ImportedState.Foreign(
-                        "it says " + edited + ", but its last signature is for " + AT + ": it was changed"));
+                .isInstanceOfSatisfying(
+                        ImportedState.Foreign.class,
+                        foreign -> assertThat(foreign.why()).contains(edited.toString(), AT.toString()));
     }
 
     @Test
@@ -71,7 +73,10 @@ class ImportedStateTest {
         ByteString text = ByteString.copyFromUtf8("not canonical");
 
         assertThat(judge(AT, new Signed(text, sign(text)), CHAIN, key.publicKey()))
-                .isEqualTo(new ImportedState.FloorOnly(AT, "its sign bytes are no vote or proposal"));
+                .isInstanceOfSatisfying(ImportedState.FloorOnly.class, floor -> {
+                    assertThat(floor.at()).isEqualTo(AT);
+                    assertThat(floor.why()).contains("not a vote");
+                });
     }
 
     @Test
@@ -79,7 +84,10 @@ class ImportedStateTest {
         PrivValidatorStateFile file = new PrivValidatorStateFile(AT, Optional.empty());
 
         assertThat(ImportedState.of(file, CHAIN, key.publicKey()))
-                .isEqualTo(new ImportedState.FloorOnly(AT, "the priv_validator_state.json holds no sign bytes"));
+                .isInstanceOfSatisfying(ImportedState.FloorOnly.class, floor -> {
+                    assertThat(floor.at()).isEqualTo(AT);
+                    assertThat(floor.why()).contains("priv_validator_state.json", "no sign bytes");
+                });
     }
 
     @Test

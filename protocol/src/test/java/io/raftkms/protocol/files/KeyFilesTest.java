@@ -41,7 +41,7 @@ class KeyFilesTest {
             value = {
                 "/priv_key|value|AAAA|BAD_VALUE|3 bytes",
                 "/priv_key|value|?|BAD_VALUE|not base64",
-                "/pub_key|value|AAAA|CONTRADICTION|another key",
+                "/pub_key|value|AAAA|CONTRADICTION|different key",
                 "/pub_key|type|tendermint/PubKeySecp256k1|CONTRADICTION|another type",
                 "|address|286B1F1DFDCDA19199D82B3FF82A99CCA39DAF7E|CONTRADICTION|286B1F1DFDCDA19199D82B3FF82A99CCA39DAF7F",
                 "/priv_key|type|cometbft/PrivKeyBn254|UNSUPPORTED_KEY|cometbft/PrivKeyBn254",
@@ -215,7 +215,7 @@ class KeyFilesTest {
         FileFormatException e = refused(file.toString());
 
         assertThat(e.problem()).isEqualTo(FileProblem.BAD_VALUE);
-        assertThat(e).hasMessageContaining("bytes that are no such key");
+        assertThat(e).hasMessageContaining("invalid private key");
         assertThat(e.getMessage()).doesNotContain(value.substring(4, 16));
     }
 

@@ -62,7 +62,7 @@ class PrivValidatorStateFileTest {
                 "signature|BAD_VALUE|the text \"AAA\"|'{\"height\":\"1\",\"round\":0,\"step\":1,\"signature\":\"AAA\",\"signbytes\":\"AB\"}'",
                 "signature|BAD_VALUE|the text \"AB==\"|'{\"height\":\"1\",\"round\":0,\"step\":1,\"signature\":\"AB==\",\"signbytes\":\"AB\"}'",
                 "signature|BAD_VALUE|null|'{\"height\":\"1\",\"round\":0,\"step\":1,\"signature\":null,\"signbytes\":\"AB\"}'",
-                "height|CONTRADICTION|0 beside a signature|'{\"height\":\"0\",\"round\":0,\"step\":1,\"signature\":\"AAAA\",\"signbytes\":\"AB\"}'",
+                "height|CONTRADICTION|with a signature|'{\"height\":\"0\",\"round\":0,\"step\":1,\"signature\":\"AAAA\",\"signbytes\":\"AB\"}'",
                 "priv_key|UNKNOWN_FIELD|a private key|'{\"address\":\"\",\"priv_key\":{}}'",
             })
     void namesMistakesOfManualEditing(String field, FileProblem problem, String found, String text) {

@@ -67,13 +67,13 @@ class PublicKeyTextTest {
             delimiter = '|',
             value = {
                 "{type:c2VjcmV0}|single quotes",
-                "{\"priv_key\":{\"value\":\"c2VjcmV0\"}}|holds a private key",
-                "{\"type\":\"tendermint/PrivKeyEd25519\",\"value\":\"c2VjcmV0\"}|names no type",
+                "{\"priv_key\":{\"value\":\"c2VjcmV0\"}}|private key",
+                "{\"type\":\"tendermint/PrivKeyEd25519\",\"value\":\"c2VjcmV0\"}|public key type",
                 "{\"type\":\"ed25519\",\"value\":\"c2VjcmV0\"}|32 bytes, not 6",
                 "{\"other\":\"c2VjcmV0\"}|no usable public key",
-                "c2VjcmV0|no public key has 6 bytes",
+                "c2VjcmV0|6 bytes",
                 "c2VjcmV0!|neither hexadecimal nor base64",
-                "c2VjcmV0:00|names no key type",
+                "c2VjcmV0:00|before the colon",
                 "c2VjcmV0c2VjcmV0c2VjcmV0c2VjcmV0c2VjcmV0c2VjcmV0c2VjcmV0c2VjcmV0|compressed BLS12-381",
                 "g1cra3gu38lpcqgdw4fwpemrnr0ty4a9kmu83amx|an address is not enough"
             })

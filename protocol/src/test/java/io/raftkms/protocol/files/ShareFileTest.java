@@ -57,7 +57,7 @@ class ShareFileTest {
     void noticesEveryChange(String from, String to) throws FileFormatException {
         ShareFile changed = parse(text(Optional.empty()).replace(from, to));
 
-        assertThatThrownBy(() -> changed.shares(Optional.empty())).hasMessageContaining("changed or cut");
+        assertThatThrownBy(() -> changed.shares(Optional.empty())).hasMessageContaining("modified");
     }
 
     @ParameterizedTest

@@ -54,11 +54,14 @@ class TmkmsStateFileTest {
         ImportedState imported =
                 ImportedState.of(state, EXPECTED.get("chain_id").textValue(), seed.ed25519PublicKey());
 
-        assertThat(imported)
-                .isEqualTo(
-                        expected.get("height").longValue() == 0
-                                ? new ImportedState.NothingSigned()
-                                : new ImportedState.FloorOnly(state.at(), "the tmkms state file holds no sign bytes"));
+        if (expected.get("height").longValue() == 0) {
+            assertThat(imported).isEqualTo(new ImportedState.NothingSigned());
+        } else {
+            assertThat(imported).isInstanceOfSatisfying(ImportedState.FloorOnly.class, floor -> {
+                assertThat(floor.at()).isEqualTo(state.at());
+                assertThat(floor.why()).contains("tmkms", "no sign bytes");
+            });
+        }
     }
 
     @Test

@@ -107,7 +107,7 @@ class NoiseConnectionTest {
         NoiseConnection connection = new NoiseConnection(signer, node(), new SecureRandom());
         connection.open();
 
-        assertThatThrownBy(() -> connection.receive(bytes("second"))).hasMessageContaining("does not authenticate");
+        assertThatThrownBy(() -> connection.receive(bytes("second"))).hasMessageContaining("failed authentication");
     }
 
     @Test
@@ -115,7 +115,7 @@ class NoiseConnectionTest {
         NoiseConnection connection = opened(node());
         connection.receive(bytes("second", "request"));
 
-        assertThatThrownBy(() -> connection.receive(bytes("request"))).hasMessageContaining("does not authenticate");
+        assertThatThrownBy(() -> connection.receive(bytes("request"))).hasMessageContaining("failed authentication");
         assertThatThrownBy(() -> connection.receive(bytes("request.again"))).hasMessageContaining("closed");
     }
 
@@ -145,9 +145,9 @@ class NoiseConnectionTest {
 
         assertThat(NoiseConnection.verify(credentials, signed)).isEqualTo(PeerId.of(signer));
         assertThatThrownBy(() -> NoiseConnection.verify(credentials, new byte[32]))
-                .hasMessageContaining("does not verify");
+                .hasMessageContaining("signature is invalid");
         assertThatThrownBy(() -> NoiseConnection.verify(Arrays.copyOf(credentials, 38), signed))
-                .hasMessageContaining("does not verify");
+                .hasMessageContaining("signature is invalid");
     }
 
     @ParameterizedTest

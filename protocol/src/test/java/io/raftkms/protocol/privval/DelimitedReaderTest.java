@@ -91,11 +91,11 @@ class DelimitedReaderTest {
 
     @ParameterizedTest(name = "{0}")
     @CsvSource({
-        "c1843d, message of 1000001 bytes",
-        "ffffffff07, message of 2147483647 bytes",
-        "ffffffff0f, message of 4294967295 bytes",
-        "ffffffffffffffff7f, message of 9223372036854775807 bytes",
-        "ffffffffffffffffff01, message of 18446744073709551615 bytes",
+        "c1843d, 1000001 bytes",
+        "ffffffff07, 2147483647 bytes",
+        "ffffffff0f, 4294967295 bytes",
+        "ffffffffffffffff7f, 9223372036854775807 bytes",
+        "ffffffffffffffffff01, 18446744073709551615 bytes",
         "ffffffffffffffffff02, more than 64 bits",
         "ffffffffffffffffffff, more than 64 bits",
         "80808080808080808080, more than 64 bits"

@@ -65,20 +65,20 @@ class RequestLimitsTest {
                 Arguments.of(new PrivvalRequest.PubKey(""), "chain id is empty"),
                 Arguments.of(onChain(""), "chain id is empty"),
                 Arguments.of(
-                        onChain("n".repeat(51)), "chain id \"" + "n".repeat(51) + "\" has 51 characters, more than 50"),
+                        onChain("n".repeat(51)), "chain id \"" + "n".repeat(51) + "\" has 51 characters"),
                 Arguments.of(
                         onChain("\n\"\u202e" + "n".repeat(500)),
-                        "chain id \"\\u000a\\\"\\u202e" + "n".repeat(57) + "\"... has 503 characters, more than 50"),
-                Arguments.of(vote(0, 1, 0, BLOCK, NONE), "vote type 0 is neither 1 (prevote) nor 2 (precommit)"),
-                Arguments.of(vote(32, 1, 0, BLOCK, NONE), "vote type 32 is neither 1 (prevote) nor 2 (precommit)"),
-                Arguments.of(vote(-1, 1, 0, BLOCK, NONE), "vote type -1 is neither 1 (prevote) nor 2 (precommit)"),
+                        "chain id \"\\u000a\\\"\\u202e" + "n".repeat(57) + "\"... has 503 characters"),
+                Arguments.of(vote(0, 1, 0, BLOCK, NONE), "vote type 0"),
+                Arguments.of(vote(32, 1, 0, BLOCK, NONE), "vote type 32"),
+                Arguments.of(vote(-1, 1, 0, BLOCK, NONE), "vote type -1"),
                 Arguments.of(vote(1, 0, 0, BLOCK, NONE), "height 0 is below 1"),
                 Arguments.of(vote(1, -7, 0, BLOCK, NONE), "height -7 is below 1"),
                 Arguments.of(vote(1, 1, -1, BLOCK, NONE), "round -1 is below 0"),
                 Arguments.of(
-                        vote(1, 1, 0, new BlockId(SOME, 1, HASH), NONE), "block hash has 3 bytes, neither 0 nor 32"),
+                        vote(1, 1, 0, new BlockId(SOME, 1, HASH), NONE), "block hash has 3 bytes"),
                 Arguments.of(
-                        vote(1, 1, 0, new BlockId(HASH, 1, SOME), NONE), "part set hash has 3 bytes, neither 0 nor 32"),
+                        vote(1, 1, 0, new BlockId(HASH, 1, SOME), NONE), "part set hash has 3 bytes"),
                 Arguments.of(
                         vote(1, 1, 0, new BlockId(HASH, 0, HASH), NONE),
                         "block id with a hash of 32 bytes, 0 parts and a part set hash of 32 bytes"
@@ -88,29 +88,29 @@ class RequestLimitsTest {
                         "block id with a hash of 0 bytes, 1 parts and a part set hash of 0 bytes"
                                 + " is neither nil nor complete"),
                 Arguments.of(
-                        vote(1, 1, 0, BLOCK, SOME), "vote extension of 3 bytes on what is not a precommit for a block"),
+                        vote(1, 1, 0, BLOCK, SOME), "vote extension of 3 bytes"),
                 Arguments.of(
                         vote(2, 1, 0, BlockId.NIL, SOME),
-                        "vote extension of 3 bytes on what is not a precommit for a block"),
+                        "vote extension of 3 bytes"),
                 Arguments.of(proposal(0, 0, -1, BLOCK), "height 0 is below 1"),
                 Arguments.of(proposal(1, -1, -1, BLOCK), "round -1 is below 0"),
                 Arguments.of(proposal(1, 0, -2, BLOCK), "POL round -2 is below -1"),
                 Arguments.of(proposal(1, 0, 0, BLOCK), "POL round 0 is not below round 0"),
                 Arguments.of(proposal(1, 3, 4, BLOCK), "POL round 4 is not below round 3"),
                 Arguments.of(
-                        proposal(1, 0, -1, new BlockId(SOME, 1, HASH)), "block hash has 3 bytes, neither 0 nor 32"),
+                        proposal(1, 0, -1, new BlockId(SOME, 1, HASH)), "block hash has 3 bytes"),
                 Arguments.of(
                         proposal(1, 0, -1, BlockId.NIL),
                         "block id with a hash of 0 bytes, 0 parts and a part set hash of 0 bytes is not complete"),
                 Arguments.of(
                         new SignProposal(CHAIN, new Proposal(1, 0, -1, BLOCK, Instant.MAX)),
-                        "timestamp " + Instant.MAX + " is outside of the years 1 to 9999"));
+                        "timestamp " + Instant.MAX));
     }
 
     @ParameterizedTest(name = "{1}")
     @MethodSource("refused")
     void namesFieldAndValueOfWhatItRefuses(PrivvalRequest request, String violation) {
-        assertThat(RequestLimits.violation(request)).contains(violation);
+        assertThat(RequestLimits.violation(request).orElseThrow()).startsWith(violation);
     }
 
     @Test

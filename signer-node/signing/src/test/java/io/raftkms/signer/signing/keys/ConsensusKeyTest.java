@@ -132,7 +132,7 @@ public class ConsensusKeyTest {
         try (VerifiedKey key = new VerifiedKey(faulty, faulty.publicKey())) {
             assertThat(failure(key.sign(BYTES, LONG)))
                     .isInstanceOf(BadSignatureException.class)
-                    .hasMessageContaining("did not verify");
+                    .hasMessageContaining("failed verification");
         }
     }
 

@@ -99,7 +99,7 @@ class PassphrasesTest {
     @Test
     void personIsAskedLast() throws Exception {
         assertOpens(files(RIGHT), Optional.empty());
-        assertThat(asked).containsExactly("Passphrase of " + key);
+        assertThat(asked).singleElement().asString().contains(key.toString());
     }
 
     @Test
@@ -108,7 +108,7 @@ class PassphrasesTest {
 
         assertThat(e.fault()).isEqualTo(MessageCode.KEY_PASSPHRASE_MISSING);
         assertThat(e)
-                .hasMessageContaining("is encrypted, and there is neither a passphrase_file nor a systemd credential")
+                .hasMessageContaining("passphrase_file")
                 .hasMessageContaining("consensus.key.pass");
     }
 

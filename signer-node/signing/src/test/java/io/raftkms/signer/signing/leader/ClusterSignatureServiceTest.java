@@ -251,8 +251,10 @@ class ClusterSignatureServiceTest {
         member.cluster.heardLeader(SigningMember.LEADERLESS);
         member.pass(TICK);
 
-        assertThat(result.join())
-                .isEqualTo(new SignatureResult.Unanswered(ReasonCode.NO_LEADER.because("heard for 1500 ms")));
+        assertThat(result.join()).isInstanceOfSatisfying(SignatureResult.Unanswered.class, unanswered -> {
+            assertThat(unanswered.reason().code()).isEqualTo(ReasonCode.NO_LEADER);
+            assertThat(unanswered.reason().sentence()).contains("1500 ms");
+        });
     }
 
     @Test

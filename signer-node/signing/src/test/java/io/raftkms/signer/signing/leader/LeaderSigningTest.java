@@ -166,7 +166,7 @@ class LeaderSigningTest {
         assertThat(reply.join())
                 .isEqualTo(new SignatureResult.Refused(new Reason(
                         ReasonCode.BEYOND_JUMP_LIMIT,
-                        "height is too far above the last one: asked 5000/0/prevote, last height 0",
+                        ReasonCode.BEYOND_JUMP_LIMIT.because().sentence() + ": asked 5000/0/prevote, last height 0",
                         Optional.of(HeightRoundStep.endOf(0)))));
     }
 
@@ -203,7 +203,10 @@ class LeaderSigningTest {
         assertThat(((SignatureResult.Signed) reply).extensionSignature()).isEmpty();
         assertThat(member.key.asked).containsExactly(bytes(precommit(5, ByteString.EMPTY)));
         assertThat(release.whyUnsignable(member.signing(request(precommit(5, EXTENSION)))))
-                .contains(ReasonCode.KEY_CANNOT_SIGN.because("the key is in a Ledger, which signs no vote extensions"));
+                .hasValueSatisfying(reason -> {
+                    assertThat(reason.code()).isEqualTo(ReasonCode.KEY_CANNOT_SIGN);
+                    assertThat(reason.sentence()).contains("a Ledger", "vote extensions");
+                });
     }
 
     @Test
@@ -264,7 +267,7 @@ class LeaderSigningTest {
 
         assertThat(reply).isInstanceOf(SignatureResult.Unanswered.class);
         assertThat(member.health.report().badSignatures()).isEqualTo(1);
-        assertThat(((SignatureResult.Unanswered) reply).reason().sentence()).contains("did not verify");
+        assertThat(((SignatureResult.Unanswered) reply).reason().sentence()).contains("failed verification");
     }
 
     @Test

@@ -112,7 +112,7 @@ class NetworkSigningTest {
         Leader leader = new Leader(BERACHAIN, 4);
 
         assertThat(leader.refusal(request(prevote(10).withTimestamp(GoTime.ZERO)), ReasonCode.WRONG_NETWORK))
-                .contains("the member or relay that it asks lacks");
+                .contains("member or relay");
     }
 
     @Test

@@ -49,8 +49,8 @@ class DecisionLogTest {
         assertThat(texts())
                 .containsExactly(
                         "[chain@validator] signed prevote:ABABABABAB at h/r/s 12/0/2 (3 ms)",
-                        "[chain@validator] refused proposal:ABABABABAB at h/r/s 12/0/1 (3 ms): conflicting data: other bytes"
-                                + " were signed at this height, round and step [conflict]",
+                        "[chain@validator] refused proposal:ABABABABAB at h/r/s 12/0/1 (3 ms): "
+                                + ReasonCode.CONFLICT.because().sentence() + " [conflict]",
                         "[chain@validator] left unanswered prevote:ABABABABAB at h/r/s 12/0/2 (3 ms): no quorum"
                                 + " [not_committed]");
     }

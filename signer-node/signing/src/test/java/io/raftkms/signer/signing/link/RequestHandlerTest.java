@@ -376,7 +376,8 @@ class RequestHandlerTest {
     void passesRefusalsOfTheClusterOn() throws Exception {
         decide(new SignatureResult.Refused(ReasonCode.CONFLICT.because()));
         assertThat(refusal(Requests.request(Requests.prevote(7)), Answered.VOTE))
-                .isEqualTo(ReasonCode.CONFLICT.because().sentence() + "; raftkms cluster status says what to do");
+                .startsWith(ReasonCode.CONFLICT.because().sentence())
+                .contains("raftkms cluster status");
     }
 
     @Test

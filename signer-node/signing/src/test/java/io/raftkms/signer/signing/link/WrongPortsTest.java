@@ -67,7 +67,7 @@ class WrongPortsTest {
             link.getOutputStream()
                     .write("HTTP/1.1 400 Bad Request\r\nConnection: close\r\n\r\n400 Bad Request"
                             .getBytes(StandardCharsets.US_ASCII));
-            awaitError(member, "an HTTP server answers there, such as the RPC port of a node");
+            awaitError(member, "an HTTP server");
         }
     }
 

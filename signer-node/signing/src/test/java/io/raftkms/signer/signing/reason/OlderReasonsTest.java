@@ -8,6 +8,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** The sentences here are those of the last release without codes. */
 class OlderReasonsTest {
@@ -46,6 +47,18 @@ class OlderReasonsTest {
         assertThat(reason.code()).isEqualTo(code);
         assertThat(sentence).startsWith(reason.sentence());
         assertThat(reason.sentence()).doesNotContain("raftkms");
+    }
+
+    /** An older member forwards the sentences of this release without their codes. */
+    @ParameterizedTest
+    @EnumSource(
+            mode = EnumSource.Mode.EXCLUDE,
+            names = {"RELAY_PORT_IN_USE", "NOT_AWAITED"}) // these begin with a value
+    void recognizesTheSentencesOfThisRelease(ReasonCode code) {
+        String sentence = code.because(1, 2, 3, 4).sentence();
+        boolean hasFixedText = !sentence.equals("1");
+
+        assertThat(OlderReasons.read(sentence).code()).isEqualTo(hasFixedText ? code : ReasonCode.UNKNOWN);
     }
 
     @Test

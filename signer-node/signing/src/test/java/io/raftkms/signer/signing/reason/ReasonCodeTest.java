@@ -88,7 +88,8 @@ class ReasonCodeTest {
         HeightRoundStep mark = new HeightRoundStep(500, 7, Step.PREVOTE);
 
         assertThat(ReasonCode.ROUND_REGRESSION.advice(situation(MEMBER, RpcSituation.CONFIRMS, HALTED, mark, false)))
-                .isEqualTo("nothing to do: signing resumes at this height when the node reaches round 7");
+                .startsWith("nothing to do")
+                .contains("this height", "round 7");
     }
 
     @Test

@@ -9,9 +9,20 @@ import java.util.EnumSet;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 class ReasonsPageTest {
+    private static final String CONFIGURATION = "/var/lib/raftkms/raftkms.toml";
+
+    /** Advice puts a complete command last, after a colon. */
+    private static final Pattern COMMAND = Pattern.compile("(?<=: |^)raftkms .*$");
+
+    private static final Pattern NAME = Pattern.compile(
+            "raftkms (state \\w+|cluster relay \\w+|chain set --relay)|\\[\\[\\w+]]|[\\w/]+\\.toml|\\baddr\\b"
+                    + "|\\w+_\\w+( = [\\w\"]+)?|(?<=set )network|(?<=member )a\\b|validator-1|cosmoshub-4");
+
     private static final Set<ReasonCode> OF_RELAYS = EnumSet.of(
             ReasonCode.RELAY_REVOKED,
             ReasonCode.RELAY_LACKS_CHAIN,
@@ -24,66 +35,82 @@ class ReasonsPageTest {
     @Test
     void pageIsWhatTheTableSays() throws IOException {
         StringBuilder page = new StringBuilder("""
-                # Why a request got no signature
+                # Reason codes
 
-                <!-- Generated from ReasonCode; ReasonsPageTest compares. -->
+                <!-- Generated from ReasonCode by ReasonsPageTest. Do not edit. -->
 
-                Every refusal, every request without an answer and every error of a link has a code. Codes stay the same from
-                release to release; sentences can change.
+                A reason code tells you why a request was not signed, or why the connection to a validator node failed.
+                Use the codes in scripts and alerts: they are stable across releases, while the message text can change.
+                For codes of the form `RK-nnnn`, see [messages](messages.md).
 
-                | where | the code is |
+                | Source | Where to find the code |
                 |---|---|
-                | log, and `/readyz` of a relay | in brackets after the sentence: `height regression: asked 7/0/prevote, last height 9 [height_regression]` |
-                | JSON log | also the key `code` in `kvpList` |
-                | `cluster status --json` | `reason` of a chain, and under `reasons` of a link |
-                | [metrics](metrics.md) | the label `code` |
-                | [audit](audit.md) | the field `code` of an `answer` line |
+                | Log, and `/readyz` of a relay | In brackets after the message, for example `[height_regression]` |
+                | JSON log | In the message, and as `code` in `kvpList` |
+                | `raftkms cluster status --json` | In `reason` for a chain, and under `reasons` for a link |
+                | [Metrics](metrics.md) | In the `code` label |
+                | [Audit log](audit-log.md) | In the `code` field of an `answer` line |
 
-                `raftkms cluster status` prints the advice that fits your situation, with your paths and heights. The advice below
-                is for an example: chain `mychain-1` runs, has no `rpc`, and its node asks member `a` or relay `node`.
-                Never raise the mark to the height that the node asks for: the chain may be waiting for this validator at that height.
+                Run `raftkms cluster status` to get advice for your situation, with your own paths and heights.
+                The advice on this page assumes that chain `cosmoshub-4` is producing blocks and has no `rpc` setting.
+                Its validator node is connected to member `a` or to relay `validator-1`.
+
+                **Never raise the high-water mark to the height that the node requests.** The validator could then no
+                longer sign at that height, and the chain may be waiting for its vote.
                 """);
         section(
                 page,
                 "Refused by the double-sign rule",
-                "The node does not ask again.",
+                "The node receives an error and does not retry the request.",
                 ReasonCode.NOT_ENROLLED,
                 ReasonCode.GUESSED);
         section(
                 page,
                 "Refused by a link or a member",
-                "The node does not ask again.",
+                "The node receives an error and does not retry the request.",
                 ReasonCode.WRONG_CHAIN,
                 ReasonCode.SEVERAL_KEYS);
         section(
                 page,
-                "No answer",
-                "The connection is closed, and the node asks again.",
+                "No response",
+                "raftkms closes the connection, and the node retries the request.",
                 ReasonCode.NO_LEADER,
                 ReasonCode.NOT_AWAITED);
-        section(page, "No connection", "The link dials again.", ReasonCode.NODE_NOT_LISTENING, ReasonCode.STOPPED);
-        section(page, "Other", "These can occur anywhere.", ReasonCode.DEFECT, ReasonCode.UNKNOWN);
+        section(page, "No connection", "raftkms keeps reconnecting.", ReasonCode.NODE_NOT_LISTENING, ReasonCode.STOPPED);
+        section(page, "Other", "These codes apply to both requests and connections.", ReasonCode.DEFECT, ReasonCode.UNKNOWN);
 
-        GeneratedPage.assertUpToDate("reasons.md", page.toString(), getClass());
+        GeneratedPage.assertUpToDate("reference/reasons.md", page.toString(), getClass());
     }
 
     private static void section(StringBuilder page, String title, String effect, ReasonCode first, ReasonCode last) {
-        page.append("\n## %s\n\n%s\n\n| code | meaning | advice |\n|---|---|---|\n".formatted(title, effect));
+        page.append("\n## %s\n\n%s\n\n| Code | Meaning | What to do |\n|---|---|---|\n".formatted(title, effect));
         for (ReasonCode code : EnumSet.range(first, last)) {
-            page.append("| `%s` | %s | %s |\n".formatted(code.word(), code.summary(), code.advice(example(code))));
+            page.append("| `%s` | %s | %s |\n"
+                    .formatted(code.word(), markdown(code.summary()), markdown(code.advice(example(code)))));
         }
+    }
+
+    /** Turns terminal text into a sentence with code spans and links. */
+    private static String markdown(String text) {
+        Matcher command = COMMAND.matcher(text);
+        boolean hasCommand = command.find();
+        String prose = NAME.matcher(hasCommand ? text.substring(0, command.start()) : text)
+                .replaceAll("`$0`")
+                .replaceAll("docs/([\\w/-]+)\\.md", "[$1](../$1.md)");
+        String sentence = hasCommand ? prose + "`" + command.group() + "`" : prose + ".";
+        return Character.toUpperCase(sentence.charAt(0)) + sentence.substring(1);
     }
 
     private static Situation example(ReasonCode code) {
         Holder holder = OF_RELAYS.contains(code)
-                ? new Holder(HolderKind.RELAY, "node")
+                ? new Holder(HolderKind.RELAY, "validator-1")
                 : new Holder(HolderKind.THIS_MEMBER, "a");
         HeightRoundStep asked = switch (code) {
             case ROUND_REGRESSION -> new HeightRoundStep(500, 0, Step.PREVOTE);
             case STEP_REGRESSION -> new HeightRoundStep(500, 3, Step.PREVOTE);
             default -> new HeightRoundStep(400, 0, Step.PREVOTE);
         };
-        return new Situation("mychain-1", "raftkms.toml", holder, RpcSituation.NONE, OptionalLong.empty())
+        return new Situation("cosmoshub-4", CONFIGURATION, holder, RpcSituation.NONE, OptionalLong.empty())
                 .about(new Situation.Request(
                         Optional.of(asked),
                         Optional.of(new HeightRoundStep(500, 3, Step.PRECOMMIT)),

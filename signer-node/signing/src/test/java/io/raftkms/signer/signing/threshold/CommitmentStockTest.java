@@ -123,7 +123,7 @@ class CommitmentStockTest {
         broken.reply.completeExceptionally(new IOException("connection reset"));
         List<ByteString> offered = answer(calls.take());
 
-        assertThatThrownBy(first::join).hasMessageContaining("b: it does not answer");
+        assertThatThrownBy(first::join).hasMessageContaining("b: it is unreachable");
         assertThat(later.join().theirs().bytes()).isIn(offered);
     }
 

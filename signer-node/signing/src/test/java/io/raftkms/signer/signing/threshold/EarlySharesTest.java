@@ -150,7 +150,7 @@ class EarlySharesTest {
         members.append(members.reserve(BLOCK));
         collectAhead(bytes(BLOCK));
 
-        assertThatThrownBy(a.sign(bytes(BLOCK))::join).hasMessageContaining("this member gives no share");
+        assertThatThrownBy(a.sign(bytes(BLOCK))::join).hasMessageContaining("this member refuses");
     }
 
     @Test
@@ -164,7 +164,7 @@ class EarlySharesTest {
         assertThat(refusal.join()).isEmpty();
         assertThat(refusalOfB(NIL, 1).join()).contains("has not reserved");
         members.elect("c");
-        assertThat(refusalOfB(BLOCK, 1).join()).contains("does not follow");
+        assertThat(refusalOfB(BLOCK, 1).join()).contains("as the leader");
     }
 
     @Test
@@ -188,9 +188,9 @@ class EarlySharesTest {
 
         b.restart();
         b.append(members.reserve(NIL));
-        assertThat(refusalOfB(NIL, 1, 4).join()).contains("has known other bytes");
+        assertThat(refusalOfB(NIL, 1, 4).join()).contains("recorded different bytes");
         members.commit(members.reserve(NIL));
-        assertThat(refusalOfB(NIL, 1, 4).join()).contains("has known other bytes");
+        assertThat(refusalOfB(NIL, 1, 4).join()).contains("recorded different bytes");
 
         assertSigns(a, bytes(NIL));
         assertSigns(b, members.reserved(3));
@@ -204,7 +204,7 @@ class EarlySharesTest {
 
         b.append(members.reserve(NIL));
 
-        assertThat(refusalOfB(NIL, 3).join()).contains("has known other bytes");
+        assertThat(refusalOfB(NIL, 3).join()).contains("recorded different bytes");
     }
 
     @Test
@@ -215,7 +215,7 @@ class EarlySharesTest {
 
         b.append(members.reserve(BLOCK));
 
-        assertThat(refusalOfB(BLOCK, 1).join()).contains("has known other bytes");
+        assertThat(refusalOfB(BLOCK, 1).join()).contains("recorded different bytes");
     }
 
     @ParameterizedTest
@@ -260,7 +260,7 @@ class EarlySharesTest {
         });
 
         CompletableFuture<ByteString> signature = a.sign(bytes(BLOCK));
-        assertThat(refusal.join()).contains("no share for a guess");
+        assertThat(refusal.join()).contains("for guesses");
         members.commit(members.reserve(BLOCK));
 
         assertThat(members.verifies(bytes(BLOCK), signature)).isTrue();
@@ -282,7 +282,7 @@ class EarlySharesTest {
                         : reply);
         members.introduce();
 
-        assertThat(refusalOfB(BLOCK, 1, 3).join()).contains("no share for a guess");
+        assertThat(refusalOfB(BLOCK, 1, 3).join()).contains("for guesses");
     }
 
     @Test
@@ -333,7 +333,7 @@ class EarlySharesTest {
         start(2, 3);
         assertSigns(a, VerifiedKey.SELF_TEST);
 
-        assertThatThrownBy(a.sign(EXTENSION)::join).hasMessageContaining("no precommit");
+        assertThatThrownBy(a.sign(EXTENSION)::join).hasMessageContaining("needs a precommit");
 
         assertThat(a.own.report().condition()).isEqualTo(KeyCondition.USABLE);
     }
@@ -366,7 +366,7 @@ class EarlySharesTest {
 
         members.commit(members.reserve(NIL));
 
-        assertThat(refusalOfB(NIL, 3).join()).contains("the caller's own share");
+        assertThat(refusalOfB(NIL, 3).join()).contains("own share");
         assertThat(refusalOfB(NIL, 1).join()).isEmpty();
         members.reserved(3);
         assertThat(refusalOfB(Requests.prevote(3), 3).join()).isEmpty();

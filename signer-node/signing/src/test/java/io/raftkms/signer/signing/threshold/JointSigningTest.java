@@ -186,9 +186,9 @@ class JointSigningTest {
         members.get("c").restartWith(List.of());
 
         assertThatThrownBy(members.get("a").sign(members.reserved(1))::join)
-                .hasMessageContaining("a signature needs 2 members with shares that fit")
-                .hasMessageContaining("b: it does not answer")
-                .hasMessageContaining("c: it has no share");
+                .hasMessageContaining("needs 2 members")
+                .hasMessageContaining("b: it is unreachable")
+                .hasMessageContaining("c: it has no key share");
     }
 
     @Test
@@ -221,7 +221,7 @@ class JointSigningTest {
         Awaitility.await().atMost(ShareHolders.LIMIT).untilAsserted(() -> {
             members.get("a").keys.check();
             members.get("b").keys.check();
-            assertThatThrownBy(whole.sign(vote)::join).hasMessageContaining("has the whole key");
+            assertThatThrownBy(whole.sign(vote)::join).hasMessageContaining("whole key");
         });
 
         assertThat(members.get("a").keys.status().warnings())

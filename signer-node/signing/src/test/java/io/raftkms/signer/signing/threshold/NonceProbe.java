@@ -61,7 +61,7 @@ public final class NonceProbe implements Function<Path, List<String>> {
                             .setValue(ByteString.copyFrom(new byte[32]))
                             .build());
         };
-        assertThatThrownBy(members.get("a").sign(vote)::join).hasMessageContaining("wrong share");
+        assertThatThrownBy(members.get("a").sign(vote)::join).hasMessageContaining("invalid signature share");
         assertThat(ofLeader).hasSizeGreaterThan(1);
         if (Set.copyOf(ofLeader).size() < ofLeader.size()) {
             found.add("leader tries twice with one pair");

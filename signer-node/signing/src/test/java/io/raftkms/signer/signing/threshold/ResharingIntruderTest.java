@@ -122,7 +122,7 @@ class ResharingIntruderTest {
     void dealerGivesPartsOnlyForThePlanThatItHasPrepared() {
         ask("a", Reshare.Step.PREPARE, plan(refresh(), 2));
 
-        assertThat(ask("a", Reshare.Step.PART, plan(refresh(), 3)).getRefusal()).contains("another resharing");
+        assertThat(ask("a", Reshare.Step.PART, plan(refresh(), 3)).getRefusal()).contains("different resharing");
     }
 
     @ParameterizedTest
@@ -132,7 +132,7 @@ class ResharingIntruderTest {
         Plan plan =
                 plan(repair(), 2).toBuilder().putNewcomerIndices(id("d"), index).build();
 
-        assertThat(ask("a", Reshare.Step.PREPARE, plan).getRefusal()).contains("not valid");
+        assertThat(ask("a", Reshare.Step.PREPARE, plan).getRefusal()).contains("plan is invalid");
     }
 
     @Test
@@ -152,7 +152,7 @@ class ResharingIntruderTest {
                                         .build()
                                 : reply);
 
-        assertThatThrownBy(() -> operator.refresh("c")).hasMessageContaining("b: dealer c sent a wrong part");
+        assertThatThrownBy(() -> operator.refresh("c")).hasMessageContaining("b: dealer c sent an invalid part");
 
         assertThat(operator.generations("a")).containsExactly(1L);
     }
@@ -261,7 +261,7 @@ class ResharingIntruderTest {
                 (to.equals("c") && call.hasOffer()) || (from.equals("c") && call.hasReshare())
                         ? CompletableFuture.failedFuture(new IOException("no answer"))
                         : deliver.get();
-        assertThatThrownBy(() -> operator.repair("d", "c")).hasMessageContaining("does not answer");
+        assertThatThrownBy(() -> operator.repair("d", "c")).hasMessageContaining("is unreachable");
 
         LongStream.rangeClosed(2, Resharing.MOST_GENERATIONS)
                 .forEach(generation -> storeOnlyOnA(plan(terms, generation)));

@@ -114,7 +114,7 @@ class ResharingTest {
     @Test
     void memberThatMissedTheLastStepDeletesItsOldShareByItself() throws Exception {
         cut(Reshare.Step.FINISH, "d");
-        assertThatThrownBy(() -> operator.refresh("a")).hasMessageContaining("not every member has deleted");
+        assertThatThrownBy(() -> operator.refresh("a")).hasMessageContaining("not deleted");
         assertThat(warnings("d")).singleElement().asString().startsWith("RK-1223");
 
         operator.check(List.of("d"));
@@ -182,7 +182,7 @@ class ResharingTest {
         List<String> all = members.names();
         cut(Reshare.Step.STORE, "d", "e");
         assertThatThrownBy(() -> operator.untilDone(ABC, on -> operator.reshare(4, all, on)))
-                .hasMessageContaining("does not answer");
+                .hasMessageContaining("is unreachable");
         members.get("a").restart();
         assertThat(members.get("a").stored()).extracting(KeyShare::threshold).containsExactly(4, 3);
         NAMES.forEach(this::assertSigns);
@@ -227,7 +227,7 @@ class ResharingTest {
     void failedAttemptsDoNotPileUp() throws Exception {
         cut(Reshare.Step.STORE, "d");
         for (int i = 0; i < 5; i++) {
-            assertThatThrownBy(() -> operator.refresh("a")).hasMessageContaining("d: it does not answer");
+            assertThatThrownBy(() -> operator.refresh("a")).hasMessageContaining("d: it is unreachable");
         }
         assertThat(operator.generations("b")).containsExactly(6L, 1L);
 
@@ -280,7 +280,7 @@ class ResharingTest {
     void newcomerDealsForHoldersThatHaveOnlyAGenerationFromBeforeItsTime() throws Exception {
         members.add("e");
         cut(Reshare.Step.STORE, "b", "d");
-        assertThatThrownBy(() -> repair("e")).hasMessageContaining("does not answer");
+        assertThatThrownBy(() -> repair("e")).hasMessageContaining("is unreachable");
 
         members.network = ShareHolders.SOUND;
         operator.waitAWhile(members.names());
@@ -295,7 +295,7 @@ class ResharingTest {
                 to.equals("d") || (to.equals("b") && call.getReshare().getStep() == Reshare.Step.STORE)
                         ? CompletableFuture.failedFuture(new IOException("cut"))
                         : deliver.get();
-        assertThatThrownBy(() -> repair("e")).hasMessageContaining("b: it does not answer");
+        assertThatThrownBy(() -> repair("e")).hasMessageContaining("b: it is unreachable");
         members.kill("d");
 
         assertThatThrownBy(() -> repair("e")).hasMessageEndingWith("shares repair b");
@@ -310,7 +310,7 @@ class ResharingTest {
     void periodicChecksDoNotDisturbARunningRepair() throws Exception {
         members.add("e");
         cut(Reshare.Step.STORE, "b", "c", "d");
-        assertThatThrownBy(() -> operator.refresh("a")).hasMessageContaining("does not answer");
+        assertThatThrownBy(() -> operator.refresh("a")).hasMessageContaining("is unreachable");
         members.network = (from, to, call, deliver) -> {
             boolean midway = to.equals("e")
                     && Set.of(Reshare.Step.COLLECT, Reshare.Step.STORE)
@@ -382,7 +382,7 @@ class ResharingTest {
                                 .build()
                         : reply);
 
-        assertThatThrownBy(() -> operator.refresh("a")).hasMessageContaining("c runs an older raftkms");
+        assertThatThrownBy(() -> operator.refresh("a")).hasMessageContaining("c runs an older release");
     }
 
     @Test
@@ -402,7 +402,7 @@ class ResharingTest {
         d.apply(after);
         for (Command.Reserve hidden : List.of(before, after)) {
             assertThatThrownBy(d.sign(hidden.reservation().signBytes())::join)
-                    .hasMessageContaining("has known other bytes");
+                    .hasMessageContaining("recorded different bytes");
         }
     }
 }

@@ -97,8 +97,8 @@ class ShareRuleTest {
     void takesNoVoteFromTheCall() {
         Subject smuggled = Subject.newBuilder().setText(members.reserved(1)).build();
 
-        assertRefused(members.askB(smuggled, members.commitmentOfB()), "no vote extension and no raw bytes");
-        assertRefused(ask(ByteString.copyFromUtf8("anything else")), "no vote extension and no raw bytes");
+        assertRefused(members.askB(smuggled, members.commitmentOfB()), "neither a vote extension");
+        assertRefused(ask(ByteString.copyFromUtf8("anything else")), "neither a vote extension");
     }
 
     @Test
@@ -121,14 +121,14 @@ class ShareRuleTest {
     @Test
     void givesAShareForAnExtensionOnlyBesideAPrecommitForABlock() {
         members.reserved(1);
-        assertRefused(ask(extension(1)), "no precommit for a block");
+        assertRefused(ask(extension(1)), "needs a precommit");
         members.commit(members.reserve(nil(1, Step.PRECOMMIT)));
-        assertRefused(ask(extension(1)), "no precommit for a block");
+        assertRefused(ask(extension(1)), "needs a precommit");
 
         members.commit(members.reserve(Requests.precommit(2, EXTENSION)));
 
         assertGiven(extension(2));
-        assertRefused(ask(extension(3)), "no precommit for a block");
+        assertRefused(ask(extension(3)), "needs a precommit");
         members.commit(new Command.Seal(members.key));
         assertRefused(ask(extension(2)), "sealed");
     }
@@ -168,12 +168,12 @@ class ShareRuleTest {
     @Test
     void givesAShareForRawBytesOnlyWhileItsOwnSettingsAndLedgerAllowThem() {
         assertGiven(RAW);
-        assertRefused(ask(RAW.concat(EXTENSION)), "no vote extension and no raw bytes");
+        assertRefused(ask(RAW.concat(EXTENSION)), "neither a vote extension");
         assertRefused(
                 ask(SignBytes.celestiaRawBytes("other", Requests.compactBlock().rawBytes(), "compactBlock")),
-                "no vote extension and no raw bytes");
+                "neither a vote extension");
         assertRefused(
-                ask(SignBytes.celestiaRawBytes(Requests.CHAIN, EXTENSION, "id")), "no vote extension and no raw bytes");
+                ask(SignBytes.celestiaRawBytes(Requests.CHAIN, EXTENSION, "id")), "neither a vote extension");
 
         members.get("b").setting = Network.stock();
         assertRefused(ask(RAW), "raw_bytes");
@@ -202,7 +202,7 @@ class ShareRuleTest {
         ByteString vote = members.reserved(1);
         members.get("b").member.startWith(members.key);
 
-        assertRefused(ask(vote), "has not applied its log again");
+        assertRefused(ask(vote), "replaying its log");
     }
 
     @ParameterizedTest(name = "after {0} more heights")
@@ -214,18 +214,18 @@ class ShareRuleTest {
         }
         ByteString other = members.reservedAgain(5);
 
-        assertRefused(ask(other), "has known other bytes");
+        assertRefused(ask(other), "recorded different bytes");
         b.restart();
-        assertRefused(ask(other), "has known other bytes");
+        assertRefused(ask(other), "recorded different bytes");
         assertThat(b.keys.status().warnings())
                 .singleElement()
                 .asString()
-                .contains("RK-1225", "Only if you lowered it yourself");
+                .contains("RK-1225", "only if you lowered");
 
         assertThatThrownBy(() -> b.keys.acceptLowering(members.key.chainId(), HeightRoundStep.endOf(5))
                         .join())
-                .hasMessageContaining("is not one to");
-        assertRefused(ask(other), "has known other bytes");
+                .hasMessageContaining("most recent lowering");
+        assertRefused(ask(other), "recorded different bytes");
         assertThat(b.keys.acceptLowering(members.key.chainId(), HeightRoundStep.endOf(4))
                         .join())
                 .containsExactly(members.key);
@@ -257,7 +257,7 @@ class ShareRuleTest {
         members.reserved(5);
         assertGiven(members.reserved(6));
 
-        assertRefused(ask(members.reservedAgain(5)), "has known other bytes");
+        assertRefused(ask(members.reservedAgain(5)), "recorded different bytes");
     }
 
     @Test
@@ -275,7 +275,7 @@ class ShareRuleTest {
         Files.write(record, new byte[100], StandardOpenOption.WRITE);
         b.restart();
 
-        assertRefused(ask(members.reservedAgain(5)), "has known other bytes");
+        assertRefused(ask(members.reservedAgain(5)), "recorded different bytes");
         assertGiven(members.reserved(6));
     }
 }

@@ -164,7 +164,7 @@ class ShareYearsTest {
         try {
             command(runningBut(name), on -> operator.repair(name, on));
         } catch (CompletionException e) {
-            assertThat(e).hasMessageContaining("has missed that generation");
+            assertThat(e).hasMessageContaining("missed that generation");
             String behind = e.getMessage().substring(e.getMessage().lastIndexOf(' ') + 1);
             operator.untilDone(runningBut(behind), on -> operator.repair(behind, on));
         }
