@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The rules of docs/architecture.md that Maven's modules do not already enforce. */
+/** The rules of docs/internals/architecture.md that Maven's modules do not already enforce. */
 class ArchitectureTest {
     /** Depth 3 compares the modules, depth 4 the packages of protocol and consensus, and so on. */
     @ParameterizedTest
@@ -67,7 +67,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void everyPackageSaysWhatBelongsIntoIt() {
+    void everyPackageDescribesItsPurpose() {
         for (String module : Project.MODULES) {
             for (Path source : Project.javaFiles(module + "/src/main/java")) {
                 assertThat(source.resolveSibling("package-info.java")).exists();
@@ -82,7 +82,7 @@ class ArchitectureTest {
         Stream.concat(Project.MODULES.stream(), Stream.of("chaos-tests"))
                 .flatMap(module -> Project.javaFiles(module + "/src/test/java").stream())
                 .forEach(test -> types.add(test.getFileName().toString().replace(".java", "")));
-        String page = Files.readString(Project.root().resolve("docs/architecture.md"));
+        String page = Files.readString(Project.root().resolve("docs/internals/architecture.md"));
 
         Matcher named =
                 Pattern.compile("`(?:[a-z]+\\.)*([A-Z][a-z]\\w*)(?:\\.\\w+)?`").matcher(page);

@@ -13,10 +13,11 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** The files and directories that docs/what-to-audit.md lists exist, and have about the sizes that it states. */
+/** The code that docs/internals/what-to-audit.md lists exists, and has roughly the stated size. */
 class AuditPageTest {
-    private static final Path PAGE = Project.root().resolve("docs/what-to-audit.md");
-    private static final Pattern ROW = Pattern.compile("(?m)^(\\| \\[[^]]+]\\(\\.\\./([^)]+)\\) \\| )([0-9,]+) ");
+    private static final Path PAGE = Project.root().resolve("docs/internals/what-to-audit.md");
+    private static final Pattern ROW =
+            Pattern.compile("(?m)^(\\| \\[[^]]+]\\(\\.\\./\\.\\./([^)]+)\\) \\| )([0-9,]+) ");
 
     @Test
     void statesEverySizeWithinATenth() throws IOException {

@@ -14,7 +14,7 @@ public final class ProductClasses {
 
     private ProductClasses() {}
 
-    /** The type whose file has this one. */
+    /** Returns the top-level type that contains this type. */
     public static JavaClass outermost(JavaClass type) {
         return type.getEnclosingClass().map(ProductClasses::outermost).orElse(type);
     }

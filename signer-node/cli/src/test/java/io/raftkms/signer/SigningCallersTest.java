@@ -13,8 +13,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Names everything that can make a consensus key sign. A new caller can break the promise of no double signature, so
- * have it reviewed, and explain it in docs/what-to-audit.md.
+ * Lists every class that can make a consensus key sign. A new caller could cause a double signature, so
+ * have it reviewed, and explain it in docs/internals/what-to-audit.md.
  */
 class SigningCallersTest {
     @Test
@@ -39,7 +39,7 @@ class SigningCallersTest {
         assertThat(callersOf(FrostSession.class, "sign")).containsExactly("JointSignature", "ShareGiving");
     }
 
-    /** The files that call this method or refer to it, on the type or on a subtype. Calls within a subtype do not count. */
+    /** Returns the top-level classes that use this method of the type or a subtype, except the subtypes themselves. */
     private static Set<String> callersOf(Class<?> type, String method) {
         Set<String> callers = new TreeSet<>();
         ProductClasses.ALL.stream()
