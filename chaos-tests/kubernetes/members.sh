@@ -1,4 +1,4 @@
-# Sourced by chaos-tests/suites/kubernetes: the life of three members, with the commands of docs/kubernetes.md.
+# Sourced by chaos-tests/suites/kubernetes: the life of three members, with the commands of docs/operate/deploy/kubernetes*.md.
 # shellcheck shell=bash disable=SC2016,SC2154 # jq has variables of its own; the suite sets the others
 
 make_homes 3

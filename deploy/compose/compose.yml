@@ -1,5 +1,5 @@
 # A trial on one machine: a CometBFT node whose validator key three members hold, with Prometheus and Grafana.
-#   docker compose -f deploy/compose/compose.yml up -d          docs/docker.md says what to look at
+#   docker compose -f deploy/compose/compose.yml up -d          see docs/start/try-monitoring.md
 # Never for a real key: the homes of all members are in one volume, and nothing asks for a login.
 name: raftkms-trial
 
@@ -89,7 +89,7 @@ services:
         condition: service_completed_successfully
     command: ["node", "--proxy_app=kvstore", "--priv_validator_laddr=tcp://0.0.0.0:26658"]
     ports: ["127.0.0.1:26657:26657"]
-    # It ends if no signer comes within 3 s.
+    # The node exits if no signer connects within 3 s.
     restart: unless-stopped
 
   # ---- monitoring ----

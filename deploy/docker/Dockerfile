@@ -1,4 +1,4 @@
-# One member of raftkms. docs/docker.md goes through running it. The context is the unpacked distribution:
+# One member of raftkms. See docs/operate/deploy/docker.md. The context is the unpacked distribution:
 #   mvn -Pdist package        or, by hand, docker build -f deploy/docker/Dockerfile signer-node/target/dist/raftkms-VERSION
 # deploy/build/image/archive makes the same image without an engine, and reads its settings from the end of this file.
 ARG BASE=debian:bookworm-slim
@@ -19,7 +19,7 @@ COPY native /opt/raftkms/native
 COPY bin /opt/raftkms/bin
 COPY program /opt/raftkms/program
 
-# Nothing outside the home is written: run it with --read-only. No VOLUME: a member without its home must end at once, and not
+# Nothing outside the home is written: run it with --read-only. No VOLUME: a member without its home must exit at once, and not
 # begin on an empty volume that nobody knows.
 USER 26670:26670
 WORKDIR /var/lib/raftkms

@@ -34,7 +34,7 @@ spec:
     - expression: >-
         request.resource.resource == 'namespaces' || !has(namespaceObject.metadata.deletionTimestamp)
         || namespaceObject.metadata.?annotations[?'raftkms-may-delete'].orValue('') == 'true'
-      message: This namespace was deleted while it held volumes of raftkms members. See docs/kubernetes.md, "Argo CD and Flux".
+      message: This namespace was deleted while it held volumes of raftkms members. See docs/operate/deploy/kubernetes-maintenance.md, "Argo CD and Flux".
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding

@@ -1,4 +1,4 @@
-# Three members; docs/kubernetes.md goes through it. Set the image here, and the storage class in members.yaml.
+# Three members; see docs/operate/deploy/kubernetes.md. Set the image here, and the storage class in members.yaml.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: raftkms

@@ -32,7 +32,7 @@ await_home() {
   trap 'exit 143' TERM
   [ ! -d "$home" ] || return 0
   echo "The volume of $POD has no home. If this member has never started: first-start $POD."
-  echo "If it has, its volume was lost: replace the member (docs/kubernetes.md). It must never start from its original home again."
+  echo "If it has, its volume was lost: replace the member (docs/operate/deploy/kubernetes-maintenance.md). It must never start from its original home again."
   while [ ! -d "$home" ]; do sleep 1; done
   sync -f "$volume"
   # The end of this container would kill the call that made the home, and first-start would have to be run again.
@@ -41,8 +41,8 @@ await_home() {
 
 # Prints NAME.NONCE of the home in the Secret.
 identity() {
-  [ -f "$original" ] || fail "the Secret raftkms-homes had no $POD.tar when this pod was made: add it, and delete the pod"
-  text=$(tar -xOf "$original" ./data/identity.json) || fail "$POD.tar is not a member's home; make it with: tar -C HOME -cf $POD.tar ."
+  [ -f "$original" ] || fail "the Secret raftkms-homes had no $POD.tar when this pod was created: add it, and delete the pod"
+  text=$(tar -xOf "$original" ./data/identity.json) || fail "$POD.tar is not a member's home; create it with: tar -C HOME -cf $POD.tar ."
   echo "$(echo "$text" | field member).$(echo "$text" | field nonce)"
 }
 
@@ -69,7 +69,7 @@ place() { # NAME.NONCE
   [ ! -d "$home" ] || return 0
   if [ ! -d "$staged" ] || [ "$(field nonce <"$staged/data/identity.json")" != "${1#*.}" ]; then
     fail "Refused: member ${1%.*} has started before, and this volume does not have its data." \
-      "If the wrong volume is mounted, mount the right one. Otherwise replace the member under a new name: docs/kubernetes.md."
+      "If the wrong volume is mounted, mount the right one. Otherwise replace the member under a new name: docs/operate/deploy/kubernetes-maintenance.md."
   fi
   mv -T "$staged" "$home"
   sync -f "$volume"
@@ -89,7 +89,7 @@ run() {
   done
   # Kubernetes restarts every container that ends. That would hide a failed disk, or repeat a refused start. So this one stays,
   # not ready, with its log, and open to `kubectl exec`.
-  echo "The member refused for safety (exit code $(cat "$refused")), and is not started again in this pod. Look up its RK code in docs/messages.md." >&2
+  echo "The member refused for safety (exit code $(cat "$refused")), and is not started again in this pod. Look up its RK code in docs/reference/messages.md." >&2
   trap 'exit 0' TERM
   while :; do sleep 1; done
 }
