@@ -143,9 +143,9 @@ class HostTrustTest {
                         root.resolve("missing"),
                         "no such file",
                         write("empty", ""),
-                        "has no certificate",
+                        "no PEM certificate",
                         write("damaged", own.certificatePem() + DAMAGED),
-                        "has a damaged certificate",
+                        "damaged certificate",
                         write("many", many),
                         "keep only the CA")
                 .forEach((file, reason) -> assertThatIllegalArgumentException()

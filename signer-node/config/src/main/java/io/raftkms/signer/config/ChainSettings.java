@@ -91,7 +91,7 @@ public record ChainSettings(
             "commits are not read",
             "RPC address of a node of the chain, or a list of up to 8 addresses. The leader reads every new"
                     + " commit. It reports missing votes, a halted chain, a validator outside the validator set,"
-                    + " and [signatures from another signer](../operate/audit.md). With a list, the leader polls"
+                    + " and [signatures from another signer](../concepts/commit-watch.md). With a list, the leader polls"
                     + " each address once a second and reads from the node with the newest block.");
     static final Key<Path> RPC_CA = Key.unset(
             "rpc_ca",

@@ -129,7 +129,7 @@ public sealed interface KeySettings {
                         + " device is unreachable.");
         static final Key<KeyType> ALGORITHM = algorithm(
                 type -> type == KeyType.ED25519 || type.onSecp256k1(),
-                "The [key type](../operate/keys/README.md). A device reports only the curve, and three key types"
+                "The [key type](key-types.md). A device reports only the curve, and three key types"
                         + " use the same curve.");
         static final Key<KeyType> ONLY_ED25519 =
                 algorithm(type -> type == KeyType.ED25519, "The key type. This provider supports only one type.");

@@ -16,7 +16,7 @@ public record PushedKeySettings(Optional<Path> passphraseFile) {
             "passphrase_file",
             ValueTypes.path(),
             "the systemd credential `pushed-keys.pass`, or no encryption",
-            "File containing the passphrase that [encrypts pushed keys](../operate/keys/encrypt.md). It needs the"
+            "File containing the passphrase that [encrypts pushed keys](../operate/keys/encrypt.md#encrypt-pushed-keys). It needs the"
                     + " same permissions as a key file.");
 
     static final Table TABLE = new Table(

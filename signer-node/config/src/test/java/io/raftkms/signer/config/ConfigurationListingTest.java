@@ -46,7 +46,7 @@ class ConfigurationListingTest {
 
         assertThat(listing.lines().map(line -> line.replaceAll(" +", " ")))
                 .contains(
-                        "# No [cluster]: a cluster of one",
+                        "# No [cluster]",
                         "level = \"warn\" # raftkms.toml:2",
                         "format = \"text\" # default",
                         "ca = \"/home/kms/tls/ca.pem\" # default",
@@ -60,7 +60,7 @@ class ConfigurationListingTest {
         String listing = listing("[cluster]\nid = \"c\"\nself = \"a\"\nprofile = \"region\"\n" + MEMBERS);
 
         assertThat(listing.lines().map(line -> line.replaceAll(" +", " ")))
-                .contains("# timeout_min_ms = 300 # default: by profile")
+                .contains("# timeout_min_ms = 300 # default: depends on profile")
                 .anyMatch(line -> line.startsWith("# bind = \"10.0.0.11\" # default: "));
     }
 

@@ -36,7 +36,7 @@ class ConfigurationProblemsTest {
                         "[[chain]]\nid = \u201Cc-1\u201D\n",
                         "2:6",
                         MessageCode.CONFIGURATION_SYNTAX,
-                        "a curly quote (U+201C), as web pages and word processors write it: type \""),
+                        "a curly quote (U+201C)"),
                 mistake(
                         "curly quote only at the end",
                         "[[chain]]\nid = \"c-1\u201D\n",
@@ -72,25 +72,25 @@ class ConfigurationProblemsTest {
                         CHAIN + KEY + VALIDATOR.replace("h:1", "10.0.0.256:26658"),
                         "8:1",
                         MessageCode.CONFIGURATION_BAD_VALUE,
-                        "10.0.0.256 is no IP address"),
+                        "10.0.0.256 is not a valid IP"),
                 mistake(
                         "address that lacks a part",
                         "[http]\nlisten = \"10.0.1:26680\"\n",
                         "2:1",
                         MessageCode.CONFIGURATION_BAD_VALUE,
-                        "10.0.1 is no IP address"),
+                        "10.0.1 is not a valid IP"),
                 mistake(
                         "address to bind to that is none",
                         CLUSTER + "bind = \"10.0.0.256\"\n" + member("a", 1, ""),
                         "4:1",
                         MessageCode.CONFIGURATION_BAD_VALUE,
-                        "is no IP address"),
+                        "is not a valid IP"),
                 mistake(
                         "space in an address",
                         CHAIN + KEY + VALIDATOR.replace("tcp://", "tcp: //"),
                         "8:1",
                         MessageCode.CONFIGURATION_BAD_VALUE,
-                        "it has a space in it"),
+                        "contains a space"),
                 mistake(
                         "space in the address of a server",
                         CHAIN + "rpc = \"http: //127.0.0.1:26657\"\n",
@@ -109,7 +109,8 @@ class ConfigurationProblemsTest {
                         "3:1",
                         MessageCode.CONFIGURATION_UNKNOWN_KEY,
                         "mean \"key_format\"?"),
-                mistake("stray key", "foo = 1\n", "1:1", MessageCode.CONFIGURATION_UNKNOWN_KEY, "known are cluster"),
+                mistake("stray key", "foo = 1\n", "1:1", MessageCode.CONFIGURATION_UNKNOWN_KEY,
+                        "valid keys are cluster"),
                 mistake(
                         "dashes",
                         "[http]\nListen = \"127.0.0.1:1\"\n",
@@ -146,7 +147,7 @@ class ConfigurationProblemsTest {
                         CHAIN + "rpc = \"http://me:word@127.0.0.1:26657\"\n",
                         "3:1",
                         MessageCode.CONFIGURATION_BAD_VALUE,
-                        "user names and queries are not"),
+                        "user name or query"),
                 mistake(
                         "stop without RPC",
                         CHAIN + "stop_on_foreign_signature = true\n",
@@ -180,7 +181,7 @@ class ConfigurationProblemsTest {
                                 + member("c", 3, ""),
                         "11:1",
                         MessageCode.CONFIGURATION_BAD_VALUE,
-                        "no host name with an underscore. Give the host a second name without one, such as signer-b"),
+                        "such as signer-b"),
                 mistake(
                         "own Raft port for HTTP",
                         CLUSTER + member("a", 1, "") + "[http]\nlisten = \"10.0.0.1:26670\"\n",
@@ -246,7 +247,7 @@ class ConfigurationProblemsTest {
                                 + "key = \"k\"\ntoken_file = \"t\"\nclient_cert = \"c\"\n",
                         "8:1",
                         MessageCode.CONFIGURATION_MISSING_KEY,
-                        "client_cert and client_key need each other"),
+                        "client_cert and client_key"),
                 mistake(
                         "name twice",
                         CHAIN + KEY + "name = \"a\"\n" + KEY + "name = \"a\"\n",
@@ -284,7 +285,7 @@ class ConfigurationProblemsTest {
                         CHAIN + KEY + VALIDATOR + "max_height = \"5k\"\n",
                         "9:1",
                         MessageCode.CONFIGURATION_BAD_VALUE,
-                        "whole number"),
+                        "integer"),
                 mistake(
                         "height bound",
                         CHAIN + KEY + VALIDATOR + "max_height = \"9999999999999999999\"\n",
@@ -395,7 +396,7 @@ class ConfigurationProblemsTest {
                         CLUSTER + "timeout_min_ms = 200\ntimeout_max_ms = 100\n" + member("a", 1, ""),
                         "5:1",
                         MessageCode.CONFIGURATION_OUT_OF_RANGE,
-                        "not above"));
+                        "greater than timeout_min_ms"));
     }
 
     private static Arguments mistake(String name, String toml, String spot, MessageCode fault, String text) {

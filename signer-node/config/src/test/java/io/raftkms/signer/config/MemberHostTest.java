@@ -53,7 +53,7 @@ class MemberHostTest {
     @ValueSource(strings = {"0.0.0.0", "::"})
     void refusesWhereOneCanOnlyListen(String host) {
         assertThat(MemberHost.fault(host))
-                .hasValueSatisfying(why -> assertThat(why).contains("every address of a host"));
+                .hasValueSatisfying(why -> assertThat(why).contains("wildcard"));
     }
 
     private static boolean takenByBoth(String host) {

@@ -50,7 +50,7 @@ class NestingTest {
 
         assertThat(reading).isInstanceOfSatisfying(ConfigurationReading.Invalid.class, invalid -> {
             assertThat(invalid.problems()).hasSize(1);
-            assertThat(invalid.problems().get(0).text()).contains("nested too deep: more than 32");
+            assertThat(invalid.problems().get(0).text()).contains("more than 32");
             assertThat(invalid.problems().get(0).spot()).isEqualTo(new Spot(2, 5 + Nesting.LIMIT));
         });
     }

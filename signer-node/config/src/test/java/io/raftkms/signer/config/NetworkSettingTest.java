@@ -69,7 +69,7 @@ class NetworkSettingTest {
         assertThat(read.configuration().chains().get(0).network()).isEqualTo(Network.ofRawBytes());
         assertThat(read.notices())
                 .extracting(Notice::text)
-                .containsExactly("mocha-4 is a chain of Celestia, so it has network = \"celestia\"");
+                .containsExactly("mocha-4 belongs to Celestia, so raftkms uses network = \"celestia\"");
         assertThat(ConfigurationListing.text(Toml.parse(text("mocha-4", "")), read.configuration()))
                 .contains("\nnetwork = \"celestia\" ")
                 .doesNotContain("\nraw_bytes");

@@ -48,7 +48,7 @@ class ProvidersTest {
         assertThat(read.notices())
                 .extracting(Notice::text)
                 .anySatisfy(text -> assertThat(text)
-                        .contains("HTTP interface of yubihsm-connector")
+                        .contains("start yubihsm-connector")
                         .contains("adapter = { type = \"http\", addr = \"tcp://127.0.0.1:12345\" }"));
     }
 

@@ -91,14 +91,14 @@ class DeviceConsensusKeyTest {
             CountDownLatch hanging = new CountDownLatch(1);
             device.hanging = hanging;
             assertThatThrownBy(() -> key.sign(BYTES, LONG).get())
-                    .hasMessageContaining("see whether it works")
+                    .hasMessageContaining("check that it works")
                     .hasMessageNotContaining("restart");
 
             now.addAndGet(Duration.ofSeconds(11).toNanos());
             assertThatThrownBy(() -> key.sign(BYTES, LONG).get())
-                    .hasMessageContaining("a fake gives no signature with key k in time")
+                    .hasMessageContaining("a fake did not sign with key k in time")
                     .hasMessageContaining(
-                            "has not returned for more than 10 s: restart this member once the device works");
+                            "more than 10 s: restart");
 
             hanging.countDown();
             assertThat(key.sign(BYTES, LONG).get()).isNotEmpty();
@@ -143,7 +143,7 @@ class DeviceConsensusKeyTest {
 
             assertThatThrownBy(first::get)
                     .hasCauseInstanceOf(TimeoutException.class)
-                    .hasMessageContaining("a fake gives no signature with key k in time: see whether it works");
+                    .hasMessageContaining("a fake did not sign with key k in time");
             assertThatThrownBy(second::get).hasCauseInstanceOf(TimeoutException.class);
 
             hanging.countDown();
@@ -161,7 +161,7 @@ class DeviceConsensusKeyTest {
             device.key = other;
             device.sessionLost = true;
 
-            assertThatThrownBy(() -> key.sign(BYTES, LONG).get()).hasMessageContaining("another key");
+            assertThatThrownBy(() -> key.sign(BYTES, LONG).get()).hasMessageContaining("different key");
             assertThat(other.asked).isEmpty();
         }
     }

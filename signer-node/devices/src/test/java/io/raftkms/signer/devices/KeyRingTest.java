@@ -140,8 +140,8 @@ class KeyRingTest {
 
         assertThat(e.fault()).isEqualTo(MessageCode.KEY_DAMAGED);
         assertThat(e)
-                .hasMessageContaining("a.key has the key of address")
-                .hasMessageContaining("not that of public_key");
+                .hasMessageContaining("a.key contains the key")
+                .hasMessageContaining("public_key has address");
         assertThat(e.toDo()).hasValue("Copy the right key file again, or correct public_key.");
         SoftsignSettings right = new SoftsignSettings(
                 "a",

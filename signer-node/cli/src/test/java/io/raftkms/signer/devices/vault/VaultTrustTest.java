@@ -91,7 +91,7 @@ class VaultTrustTest {
 
             assertThatThrownBy(() -> device(URI.create("https://127.0.0.1:" + plain.getLocalPort()), Optional.empty())
                             .open())
-                    .hasMessageContaining("does it speak https on this port?");
+                    .hasMessageContaining("serves https");
             answered.join();
         }
     }
@@ -102,7 +102,7 @@ class VaultTrustTest {
             assertThat(List.of(store("empty.pem", ""), store("text.pem", "hello")))
                     .allSatisfy(file -> assertThatThrownBy(() ->
                                     device(vault.address(), Optional.of(file)).open())
-                            .hasMessageContaining(file + " has no certificate in PEM"));
+                            .hasMessageContaining(file + " contains no PEM"));
             Path missing = directory.resolve("missing.pem");
             assertThatThrownBy(
                             () -> device(vault.address(), Optional.of(missing)).open())

@@ -46,8 +46,8 @@ class WrongMemberTest {
             assertThat(err.toString())
                     .startsWith("RK-1502 ")
                     .contains(
-                            "member b is the leader; this is ",
-                            "To do: on b: raftkms state init -c ",
+                            "member b is the leader",
+                            "on b: raftkms state init -c ",
                             "homes/b/raftkms.toml")
                     .contains(" --chain-id chain-1 --new-chain");
             assertThat(admin.member.submitted).isEmpty();

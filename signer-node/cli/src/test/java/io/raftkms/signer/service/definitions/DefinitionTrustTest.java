@@ -69,7 +69,7 @@ class DefinitionTrustTest {
         assertThat(refusal(signed(authority, VOTER, CLUSTER, 9, 2, IN_USE), known))
                 .get()
                 .asString()
-                .contains("did not have number 5");
+                .contains("not seen number 5");
     }
 
     @Test
@@ -95,11 +95,11 @@ class DefinitionTrustTest {
         assertThat(refusal(signed(authority, REMOVED, CLUSTER, 9, 5, GONE), known))
                 .contains("its signer is not a voter with keys");
         assertThat(refusal(signed(authority, VOTER, "another", 9, 5, GONE), known))
-                .contains("it is of another cluster");
+                .contains("different cluster");
         assertThat(refusal(signed(authority(), VOTER, CLUSTER, 9, 5, GONE), known))
                 .get()
                 .asString()
-                .contains("not from this cluster's CA");
+                .contains("this cluster's CA");
         assertThat(trust(Set.of(serial)).distrust(genuine)).contains("the certificate of its signer is revoked");
     }
 

@@ -66,17 +66,17 @@ class AdmittedRelayTest {
     void relayWithItsOwnKeyFollowsTheClusterFromItsAdmissionToItsRevocation() throws Exception {
         start("");
         String init = printed(scene.works("cluster relay invite host" + on("b")), "relay init") + " --out r";
-        refused(init.replaceFirst("fingerprint \\S+", "fingerprint " + "00".repeat(32)), 13, "another fingerprint");
+        refused(init.replaceFirst("fingerprint \\S+", "fingerprint " + "00".repeat(32)), 13, "different fingerprint");
         scene.works(init + " --dry-run");
         assertThat(directory.resolve("r")).doesNotExist();
         String admit = printed(scene.works(init), "cluster relay admit");
         assertThat(scene.works(init)).contains("keeps its key", admit);
-        refused(init.replace("init host", "init other"), 11, "is the home of relay:host");
+        refused(init.replace("init host", "init other"), 11, "of relay:host");
         Files.copy(
                 directory.resolve("r/tls/relay.pem"),
                 directory.resolve("r/tls/ca.pem"),
                 StandardCopyOption.REPLACE_EXISTING);
-        assertThat(scene.works(init)).contains("other CA certificates now", admit);
+        assertThat(scene.works(init)).contains("CA certificates have changed", admit);
 
         startRelay("r");
         assertThat(scene.works(admit + on("b") + " --dry-run")).contains("would be admitted");
@@ -87,7 +87,7 @@ class AdmittedRelayTest {
         scene.works(admit + on("b"));
         awaitAdmission();
         assertThat(scene.works(admit + on("c"))).contains("was already admitted");
-        refused(admit.replace("admit host", "admit other") + on("b"), 22, "the key of relay host");
+        refused(admit.replace("admit host", "admit other") + on("b"), 22, "belongs to relay host");
         soon().untilAsserted(() ->
                 assertThat(scene.works("doctor -c " + configuration.file())).contains("ready, with 0 links"));
 
@@ -162,7 +162,7 @@ class AdmittedRelayTest {
         defineFor("node");
         enrol(DEFINED);
 
-        soon().until(() -> scene.status("").out().contains("names this relay, but its key is not admitted"));
+        soon().until(() -> scene.status("").out().contains("its key is not admitted"));
         assertThat(state().links()).hasSize(1);
         assertThat(scene.report("a").relays())
                 .flatExtracting(RelayReport::chains)
@@ -182,7 +182,7 @@ class AdmittedRelayTest {
         assertThat(scene.works("reload -c " + configuration.file()).lines())
                 .singleElement()
                 .asString()
-                .matches("in use: link chain-1@\\S+ changed");
+                .matches("applied: link chain-1@\\S+ changed");
         assertThat(state().links()).anyMatch(link -> link.startsWith(DEFINED) && link.endsWith("admitted"));
         assertSigns();
 
@@ -212,7 +212,7 @@ class AdmittedRelayTest {
 
         assertThat(scene.works(set + " --relay node --no-relay-rpc"))
                 .contains("node" + node.substring(node.lastIndexOf(':')))
-                .doesNotContain("does not name it");
+                .doesNotContain("does not list the relay");
         assertThat(scene.works(set + " --no-relay")).contains("Relay node has a link for this chain");
 
         String socket = "unix://" + directory.resolve("node.sock");

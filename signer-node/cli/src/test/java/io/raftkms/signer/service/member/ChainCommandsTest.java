@@ -59,7 +59,7 @@ class ChainCommandsTest {
         assertThat(works(add + " --dry-run")).contains("two would be added", "nothing was changed");
         assertThat(works("chain list")).doesNotContain("two");
         assertThat(works(add))
-                .contains("two is added", "priv_validator_laddr = \"tcp://127.0.0.1:27101\"")
+                .contains("two was added", "priv_validator_laddr = \"tcp://127.0.0.1:27101\"")
                 .contains("raftkms chain take-over two -c " + scene.file("a"), "raftkms relay init host --member ");
         soon().untilAsserted(() -> assertThat(works("chain list"))
                 .containsPattern("(?m)^two +prepared +cluster +a,b +host:27101$")
@@ -68,19 +68,20 @@ class ChainCommandsTest {
         assertThat(scene.report("a").keys()).isEmpty();
 
         scene.start();
-        assertThat(works(add)).contains("two is defined already", "27101");
+        assertThat(works(add)).contains("two is already defined", "27101");
         soon().untilAsserted(() -> assertThat(works("chain show two")).containsPattern("key on +a, b, c\n"));
         assertThat(works("chain add two --key two.key --yes --json")).contains("\"already\" : true");
 
         String other = refused(add + " --guess-votes --max-height 9", 22);
-        assertThat(other).contains("two exists with other settings");
+        assertThat(other).contains("two already exists");
         scene.follow(other.lines()
                 .filter(line -> line.contains("chain set"))
                 .findFirst()
                 .orElseThrow());
         assertThat(works("chain show two")).contains("guess_votes = true", "max_height = \"9\"");
         onlyTheSelectedChainsAreReported();
-        assertThat(refused("chain add two --public-key " + KEY_1, 22)).contains("RK-2520", "cannot be changed");
+        assertThat(refused("chain add two --public-key " + KEY_1, 22)).contains("RK-2520",
+                "cannot change a chain's key");
 
         giveBothKeys();
         String three = "chain add three --public-key " + KEY_1;
@@ -128,7 +129,7 @@ class ChainCommandsTest {
         works("chain set two --no-validator --relay r:1 --no-max-height");
         assertThat(works("chain export")).doesNotContain("network", "rpc", "validators", "max_height", "s:1");
         assertThat(refused("chain apply chains.toml", 22))
-                .contains("RK-2540", "there is no terminal to ask on, and --yes was not given", "- guess_votes = true");
+                .contains("RK-2540", "--yes was not given", "- guess_votes = true");
         assertThat(works("chain apply chains.toml --dry-run")).contains("+ max_height = \"7\"");
         // The first chain of the file needs the port that the second one frees.
         assertThat(apply(exported).out()).contains("Changed 2 chains.");
@@ -158,14 +159,14 @@ class ChainCommandsTest {
         scene = new StatusScene(directory, 3, "").signing();
         String ofB = Files.readString(scene.file("b"));
         Files.writeString(scene.file("b"), ofB.replace("[[validator]]\n", "[[validator]]\nmax_height = \"99\"\n"));
-        assertThat(refused("chain adopt", 22)).contains("member b has other settings", "+ max_height = \"99\"");
+        assertThat(refused("chain adopt", 22)).contains("member b has different settings", "+ max_height = \"99\"");
         Files.writeString(scene.file("b"), "broken");
         assertThat(refused("chain adopt", 22)).contains("The settings of b cannot be compared", "RK-2540");
         Files.writeString(scene.file("b"), ofB);
 
-        assertThat(works("chain adopt")).contains(CHAIN + " is in the cluster now", "You can delete its [[chain]]");
+        assertThat(works("chain adopt")).contains(CHAIN + " is now in the cluster", "You can delete its [[chain]]");
         scene.signsAgain(4, 5);
-        assertThat(works("chain adopt")).contains("is in the cluster already", "Keep the table of its key");
+        assertThat(works("chain adopt")).contains("already in the cluster", "Keep the table of its key");
 
         scene.edit(text ->
                 text.replaceAll("(?s)\\[\\[chain]].*(?=\\[\\[providers)", "").replaceAll("chain_ids = .*\n", ""));
@@ -190,7 +191,7 @@ class ChainCommandsTest {
         assertThat(works(add)).contains("Its key is enrolled").doesNotContain("take-over");
 
         works("chain remove " + CHAIN + " --yes");
-        assertThat(works(add)).contains(CHAIN + " is added", "Its key stays sealed");
+        assertThat(works(add)).contains(CHAIN + " was added", "Its key stays sealed");
         assertThat(scene.key().sealed()).isTrue();
     }
 
@@ -226,7 +227,7 @@ class ChainCommandsTest {
                 chain_ids = ["hsm"]
                 """.formatted(state));
 
-        assertThat(refused("chain add --from tmkms.toml --dry-run", 22)).contains("cannot name a socket");
+        assertThat(refused("chain add --from tmkms.toml --dry-run", 22)).contains("Unix socket");
         assertThat(refused("chain add hsm --from tmkms.toml --threshold 2", 22)).contains("cannot be split");
         Files.writeString(
                 directory.resolve("wrong.toml"),
@@ -236,8 +237,8 @@ class ChainCommandsTest {
         Run run = run("chain add --from tmkms.toml --relay host --yes");
 
         assertThat(run.exitCode()).isEqualTo(22);
-        assertThat(run.err()).contains("hsm was left out", "--public-key");
-        assertThat(run.out()).contains("raftkms chain take-over hub --state " + state, "zone is added");
+        assertThat(run.err()).contains("hsm was skipped", "--public-key");
+        assertThat(run.out()).contains("raftkms chain take-over hub --state " + state, "zone was added");
         giveBothKeys();
         assertThat(works("chain add hsm --from tmkms.toml --relay host --public-key " + KEY_1))
                 .contains("Its key is in a device");
@@ -281,7 +282,7 @@ class ChainCommandsTest {
                     assertThat(works("chain show horcrux-1")).containsPattern("  key on +" + holders + "\n"));
             if (i == 1) {
                 soon().untilAsserted(() -> assertThat(works("chain show horcrux-1"))
-                        .contains("--from with its Horcrux home", "on member b: raftkms chain add horcrux-1"));
+                        .contains("Horcrux home", "on member b: raftkms chain add horcrux-1"));
             }
         }
 

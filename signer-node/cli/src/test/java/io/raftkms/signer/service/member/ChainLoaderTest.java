@@ -159,7 +159,7 @@ class ChainLoaderTest {
         LoadedChains loaded = change(loader.first(file, copy(), stores));
 
         assertThat(loaded.plan().settings()).extracting(LinkSettings::name).containsExactly(NODE);
-        assertThat(loaded.facts().get(0).fault()).contains("another key");
+        assertThat(loaded.facts().get(0).fault()).contains("different key");
         assertThat(loaded.facts().get(1).fault()).contains("shared_key");
     }
 

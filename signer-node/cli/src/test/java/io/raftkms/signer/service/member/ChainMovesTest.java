@@ -84,7 +84,7 @@ class ChainMovesTest {
     void takesOverWithoutAFileThenRemovesAndTakesOverAgain() throws Exception {
         start(3);
         String takeOver = "chain take-over " + CHAIN + " --rpc " + rpc.uri();
-        assertRefused(on(follower(), "chain take-over " + CHAIN + STOPPED), "RK-2545", "has no rpc");
+        assertRefused(on(follower(), "chain take-over " + CHAIN + STOPPED), "RK-2545", "no RPC address");
         assertRefused(on(follower(), takeOver + " --yes"), "RK-2206", "--old-signer-stopped");
         assertRefused(on(follower(), takeOver + " --old-signer-stopped"), "RK-2206", "--height or --yes");
         assertRefused(on(follower(), takeOver + STOPPED + " --height 9000"), "RK-2545", "RPC shows");
@@ -124,7 +124,7 @@ class ChainMovesTest {
         Files.writeString(directory.resolve("taken.json"), "mine");
         assertThat(on(follower(), "chain remove --yes --out taken.json " + CHAIN)
                         .err())
-                .contains("is not overwritten");
+                .contains("already exists");
         assertThat(scene.key().sealed()).isFalse();
         works(follower(), "chain remove --yes --out final.json " + CHAIN);
         assertThat(StateFile.parse(Files.readAllBytes(directory.resolve("final.json")))
@@ -251,14 +251,14 @@ class ChainMovesTest {
                 + members("x");
         assertRefused(scene.run(recover), "--old-ca");
         assertThat(scene.works(recover + " --old-ca m/a/tls/ca.pem"))
-                .contains("gone: removed", "chain-2: needs the key", "aged: a rotation is pending");
+                .contains("gone: removed", "chain-2: needs the key", "aged: a pending rotation");
         startSuccessors("x");
         String enrol = "state recover new/recovery.json -c new/x/raftkms.toml";
 
         Run lacking = scene.run(enrol);
         assertThat(lacking.exitCode()).isNotZero();
         assertThat(lacking.err())
-                .contains("prepared is defined, and needs only its key "
+                .contains("prepared is defined, but its key "
                         + definitions("new/x").chain("prepared").orElseThrow().publicKey());
         scene.works("chain add chain-2 --key key --yes -c new/x/raftkms.toml");
         successors.remove(0).close();

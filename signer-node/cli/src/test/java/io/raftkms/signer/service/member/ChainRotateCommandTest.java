@@ -74,7 +74,7 @@ class ChainRotateCommandTest {
         rpc.waitsForTransactions();
         works("a", "chain set " + CHAIN + " --rpc " + rpc.uri());
         refused("a", ROTATE, "--backup or --no-backup");
-        assertThat(on("a", ROTATE + " --backup key").err()).contains("is not overwritten");
+        assertThat(on("a", ROTATE + " --backup key").err()).contains("already exists");
         refused("a", ROTATE + " --key key --never-signed", "already has this key");
 
         scene.works("softsign keygen given.key");
@@ -110,7 +110,7 @@ class ChainRotateCommandTest {
                 .contains(address(next()));
         assertThat(transaction(works(down, ROTATE + " --backup new.json"))).isEqualTo(transaction);
         refused("a", ROTATE + " --backup another.json", "is not its backup");
-        refused("a", ROTATE + " --threshold 2", "already rotates");
+        refused("a", ROTATE + " --threshold 2", "already has a pending rotation");
         return definition();
     }
 
@@ -170,7 +170,7 @@ class ChainRotateCommandTest {
         });
         assertThat(works("a", ROTATE + " --cancel").out()).contains("No rotation");
         refused("a", "chain apply before.toml --yes", "If the key was rotated");
-        refused("a", ROTATE + " --whole --never-signed --public-key " + old, "is or was a key of " + CHAIN);
+        refused("a", ROTATE + " --whole --never-signed --public-key " + old, "former key of " + CHAIN);
         works("a", "pause --chain-id " + CHAIN);
         works("a", "state export --out rotated.json --chain-id " + CHAIN);
         works("a", "chain remove --yes --format tmkms " + CHAIN);

@@ -335,7 +335,7 @@ class ChainStatesTest {
 
         assertThat(scene.line(CHAIN, ChainState.NO_LEADER, chain -> chain.next().contains("b, c"))
                         .next())
-                .startsWith("start the members");
+                .startsWith("start the stopped members");
         assertThat(scene.http("/healthz/cluster")).startsWith("503 not healthy: no leader");
 
         scene.start().startNode();

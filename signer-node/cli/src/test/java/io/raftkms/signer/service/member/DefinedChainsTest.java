@@ -296,7 +296,7 @@ class DefinedChainsTest {
                     text -> text + "\n[[chain]]\nid = \"second-1\"\n[[validator]]\nchain_id = \"second-1\"\naddr = \""
                             + address(second).get(0) + "\"\n[[providers.threshold]]\nchain_ids = [\"second-1\"]\n"
                             + "path = \"second.share\"\n[[providers.threshold]]\npath = \"third.share\"\n");
-            assertThat(members.member(name).reload().changed()).contains("keys: 3 in all");
+            assertThat(members.member(name).reload().changed()).contains("keys: 3 in total");
         }
         enrol(key);
         enrol(defined);
@@ -317,8 +317,8 @@ class DefinedChainsTest {
         define(definition(key, null, List.of(NOISE), null));
 
         soon().untilAsserted(() -> assertThat(status().verdict().warnings())
-                .anyMatch(warning -> warning.contains("admits only one identity key, but a has 12D3"))
-                .anyMatch(warning -> warning.contains("on member b: " + NOISE + " is not dialled")));
+                .anyMatch(warning -> warning.contains("only one identity key, but a has 12D3"))
+                .anyMatch(warning -> warning.contains("on member b: not connecting to " + NOISE)));
         assertThat(missing).doesNotExist();
 
         Files.delete(original);
@@ -346,7 +346,7 @@ class DefinedChainsTest {
         define(definition(key, 2, List.of(), null));
 
         soon().untilAsserted(() -> assertThat(status().members().get(0).facts().warnings())
-                .filteredOn(warning -> warning.contains("does not belong"))
+                .filteredOn(warning -> warning.contains("must not be kept"))
                 .singleElement()
                 .asString()
                 .startsWith(forgotten + " holds the whole key"));

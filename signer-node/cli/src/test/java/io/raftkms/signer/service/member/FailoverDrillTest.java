@@ -128,8 +128,8 @@ class FailoverDrillTest {
 
         assertThat(code).isEqualTo(22);
         assertThat(err.toString())
-                .contains("Will 3 times hand leadership to another member", "RK-2783")
-                .contains("there is no terminal to ask on, and --yes was not given");
+                .contains("3 times", "transfer leadership", "RK-2783")
+                .contains("--yes was not given");
     }
 
     /**
@@ -140,7 +140,7 @@ class FailoverDrillTest {
     @Order(3)
     void killsOnlyAnotherProcess() throws Exception {
         assertThat(drill("--kind", "kill", "--yes")).isEqualTo(22);
-        assertThat(err.toString()).contains("RK-2782", "runs in this very process");
+        assertThat(err.toString()).contains("RK-2782", "same process");
     }
 
     @Test
@@ -149,7 +149,7 @@ class FailoverDrillTest {
 
         assertThat(drill("--yes", "--report", report.toString())).isEqualTo(11);
 
-        assertThat(err.toString()).contains("the report, " + report + ", already exists");
+        assertThat(err.toString()).contains(report + " already exists");
         assertThat(report).hasContent("kept");
     }
 

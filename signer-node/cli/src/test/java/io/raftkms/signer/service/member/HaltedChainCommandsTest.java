@@ -68,9 +68,9 @@ class HaltedChainCommandsTest {
         assertThat(signs(501, Step.PREVOTE, BlockId.NIL)).isFalse();
 
         assertThat(run(22, "state raise --chain-waits"))
-                .contains("RK-2517", "nothing shows that chain " + TestMembers.CHAIN + " is halted");
+                .contains("RK-2517", "no sign that chain " + TestMembers.CHAIN + " is halted");
         assertThat(run(22, "state raise --chain-waits --rpc " + node.uri()))
-                .contains("halted at height 501", "RK-2518", "there is no terminal to ask on, and --yes was not given");
+                .contains("halted at height 501", "RK-2518", "--yes was not given");
         assertThat(state().mark()).isEqualTo(HeightRoundStep.endOf(20));
         assertThat(run(0, "state raise --chain-waits --yes --rpc " + node.uri()))
                 .contains("at or below height 500", "Restart the validator node");
@@ -99,7 +99,7 @@ class HaltedChainCommandsTest {
         node.hasVote(address, 501, 0, Step.PREVOTE);
 
         assertThat(run(22, "state raise --height 500 --chain-waits --rpc " + node.uri()))
-                .contains("RK-2516", "has a vote of " + address);
+                .contains("RK-2516", "vote by " + address);
     }
 
     @Test
@@ -108,9 +108,9 @@ class HaltedChainCommandsTest {
         node.hasVote(address, 501, 0, Step.PREVOTE);
 
         assertThat(run(22, "state raise --height 400 --chain-waits --rpc " + node.uri()))
-                .contains("RK-2517", "does not wait at height 401: it has block 500");
+                .contains("RK-2517", "height 401", "block 500");
         assertThat(run(22, "state raise --height 501 --chain-waits --rpc " + node.uri()))
-                .contains("RK-2517", "it is halted at 501");
+                .contains("RK-2517", "but at 501");
         assertThat(run(22, "state raise --height 500 --chain-waits --rpc " + node.uri()))
                 .contains("RK-2516", "--height 501 --round 0 --step prevote --chain-waits");
         assertThat(state().mark()).isEqualTo(HeightRoundStep.endOf(20));
@@ -169,7 +169,7 @@ class HaltedChainCommandsTest {
     void confirmSaysWhatItWaitsForAndSucceedsOnceTheChainGoesOn() {
         run(0, "state init --height 20");
         assertThat(run(22, "state confirm")).contains("RK-2513", " has no rpc in the leader's configuration");
-        assertThat(run(2, "state confirm --rpc ftp://example")).contains("an RPC address is");
+        assertThat(run(2, "state confirm --rpc ftp://example")).contains("http://HOST:PORT");
         assertThat(run(22, "state confirm --wait 0 --rpc " + node.uri()))
                 .contains("RK-2514", " has not confirmed the high-water mark yet: ", "block 502 is needed");
 

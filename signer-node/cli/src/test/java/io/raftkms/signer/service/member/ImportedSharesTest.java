@@ -44,7 +44,7 @@ class ImportedSharesTest {
         }
         String outdated = works("chain export");
 
-        List<String> advice = soon().until(() -> warnings("any 2 shares are the key"), all -> all.size() == 3);
+        List<String> advice = soon().until(() -> warnings("any 2 shares"), all -> all.size() == 3);
         assertThat(works("chain show horcrux-1")).contains("NOT VERIFIED");
         assertThat(run(TAKE_OVER).err()).contains("RK-2545", "show threshold 2", "Keep the old signer running");
 
@@ -72,14 +72,14 @@ class ImportedSharesTest {
         assertThat(apply(exported.replace("threshold = 2", "threshold = 4")).err())
                 .contains("RK-2520", "have threshold 2");
         String add = "chain add horcrux-1 --yes --public-key " + ShareScene.HORCRUX_KEY + " --threshold ";
-        assertThat(works(add + 2)).contains("defined already");
+        assertThat(works(add + 2)).contains("already defined");
         assertThat(run(add + 3).err()).contains("as shares with threshold 2");
 
         // A member that has lost its share gets an empty file, and the advice has the present threshold.
         scene.stop("c");
         Files.delete(PushedKeys.directory(scene.configuration("c")).resolve(ShareScene.HORCRUX_ADDRESS + ".share"));
         scene.start();
-        assertThat(works("chain push --yes")).contains("c lacks shares", "Run 2 of these commands");
+        assertThat(works("chain push --yes")).contains("c is missing key shares", "Run 2 of these commands");
     }
 
     @Test

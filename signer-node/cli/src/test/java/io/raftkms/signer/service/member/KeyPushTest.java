@@ -100,11 +100,11 @@ class KeyPushTest {
         assertThat(push(b.id(), holders(key).asked().fingerprint(), KeyGift.whole(key)))
                 .singleElement()
                 .asString()
-                .contains("not the confirmed one");
+                .contains("other than the confirmed");
         assertThat(push("x#0000000000000001", b.fingerprint(), KeyGift.whole(key)))
                 .singleElement()
                 .asString()
-                .contains("is no voter with keys");
+                .contains("not a voter with keys");
         KeyGift another =
                 new KeyGift(key.publicKey().hex(), SecretSeed.random(random).copy(), null, 0, 0, null, null);
         assertThat(push(b.id(), b.fingerprint(), another))
@@ -174,7 +174,7 @@ class KeyPushTest {
         }
         secret("pass", "another\n");
         assertThatThrownBy(() -> give(false, GivenKey.whole(SecretSeed.random(random))))
-                .hasMessageContainingAll("b refuses", "a passphrase that does not open it");
+                .hasMessageContainingAll("b refuses", "wrong passphrase");
     }
 
     @Test

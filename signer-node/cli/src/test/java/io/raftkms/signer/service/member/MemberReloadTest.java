@@ -106,7 +106,7 @@ class MemberReloadTest {
 
         assertThat(reload().changed())
                 .containsExactly(
-                        "ended link test-chain@" + validators.addresses().get(0));
+                        "removed link test-chain@" + validators.addresses().get(0));
         assertThat(links()).isEmpty();
     }
 
@@ -185,7 +185,7 @@ class MemberReloadTest {
 
             assertThat(reload().changed())
                     .contains(
-                            "changed link test-chain@" + validators.addresses().get(0), "keys: 1 in all");
+                            "changed link test-chain@" + validators.addresses().get(0), "keys: 1 in total");
             assertThat(status().members().get(0).facts().keys())
                     .extracting(MemberFacts.Key::publicKey)
                     .containsExactly(other.ed25519PublicKey().hex());

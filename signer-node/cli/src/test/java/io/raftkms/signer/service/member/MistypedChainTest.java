@@ -45,7 +45,7 @@ class MistypedChainTest {
             assertThat(members.member("c").reload().changed())
                     .anySatisfy(change -> assertThat(change)
                             .startsWith("chain tset-chain, on which the key is not enrolled")
-                            .contains("asked for chain test-chain until now"));
+                            .contains("previously on chain test-chain"));
             validators.start();
 
             SimulatedValidator node = validators.nodes().get(0);
@@ -63,7 +63,7 @@ class MistypedChainTest {
                             .anyMatch(text -> text.startsWith("member c: no key is enrolled on chain tset-chain"));
                 });
             }
-            assertThat(status(members, "c").cause()).contains("but on chain test-chain it is");
+            assertThat(status(members, "c").cause()).contains("is enrolled on chain test-chain");
         }
     }
 

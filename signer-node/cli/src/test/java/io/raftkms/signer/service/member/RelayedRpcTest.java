@@ -52,18 +52,18 @@ class RelayedRpcTest {
         scene.define(new ChainDraft(CHAIN, key, null)
                 .relays(List.of(new RelayNode("node", port, RelayNode.NO_RPC)))
                 .definition());
-        awaitRefusal("has no rpc");
+        awaitRefusal("no RPC address");
 
         scene.works(onA("chain set " + CHAIN + " --relay-rpc " + rpcPort));
         assertThat(scene.works(onA("chain set " + CHAIN + " --relay node:" + port)))
-                .contains("these settings already");
+                .contains("already has these settings");
         String exported = scene.works(onA("chain export"));
         assertThat(exported).contains("relays = [\"node:%d,rpc=%d\"]".formatted(port, rpcPort));
         Path file = Files.writeString(directory.resolve("chains.toml"), exported);
         assertThat(scene.works(onA("chain apply " + file))).contains("nothing to change");
         awaitRefusal("the relay is not connected");
         scene.startRelay();
-        assertThat(awaitRefusal("a node of another chain"))
+        assertThat(awaitRefusal("different chain"))
                 .contains("--relay-rpc PORT")
                 .doesNotContain("other-1");
 

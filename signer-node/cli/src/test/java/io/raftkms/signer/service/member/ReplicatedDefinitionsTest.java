@@ -95,7 +95,7 @@ class ReplicatedDefinitionsTest {
             forge(members, ByteString.copyFromUtf8(older.toStringUtf8().replaceFirst("\"number\":", "\"number\":9")));
             awaitOnAll(
                     members,
-                    one -> assertThat(one.warnings()).singleElement().asString().contains("no valid signature"));
+                    one -> assertThat(one.warnings()).singleElement().asString().contains("signature is invalid"));
             members.stop(followers.get(1));
             members.start(List.of(followers.get(1)));
             awaitOnAll(members, one -> assertThat(one.accepted().chain("c-2")).contains(second));

@@ -96,7 +96,7 @@ class NoiseLinkTest {
         }
 
         assertThat(error(CloseReason.WRONG_NODE))
-                .contains("admits another peer id", "priv_validator_laddr = \"noise://" + own + "@127.0.0.1:");
+                .contains("different peer id", "priv_validator_laddr = \"noise://" + own + "@127.0.0.1:");
     }
 
     @Test
@@ -104,7 +104,7 @@ class NoiseLinkTest {
         try (Socket link = dialled("noise://" + PeerId.of(node) + "@")) {
             link.getOutputStream().write(new SecretConnection(node, EphemeralKey.generate(random)).open());
 
-            assertThat(error(CloseReason.VIOLATION)).contains("the node answers as on tcp://");
+            assertThat(error(CloseReason.VIOLATION)).contains("listens on tcp://");
         }
     }
 
@@ -113,7 +113,7 @@ class NoiseLinkTest {
         try (Socket link = dialled("noise://" + PeerId.of(node) + "@")) {
             link.getOutputStream().write("HTTP/1.1 400 Bad Request\r\n".getBytes(StandardCharsets.US_ASCII));
 
-            assertThat(error(CloseReason.VIOLATION)).contains("an HTTP server answers there");
+            assertThat(error(CloseReason.VIOLATION)).contains("HTTP server");
         }
     }
 

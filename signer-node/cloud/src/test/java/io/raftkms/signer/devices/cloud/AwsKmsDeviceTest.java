@@ -175,7 +175,7 @@ class AwsKmsDeviceTest {
             return new Answer(200, "");
         };
         try (AwsKmsDevice device = device(ARN, Optional.empty(), Duration.ofMillis(300))) {
-            assertThatThrownBy(device::open).hasMessageContaining("does not answer in time");
+            assertThatThrownBy(device::open).hasMessageContaining("not answer in time");
         } finally {
             never.countDown();
         }
@@ -188,7 +188,7 @@ class AwsKmsDeviceTest {
             URI gone = aws.uri();
             aws.close();
             assertThatThrownBy(() -> device.sign(BYTES))
-                    .hasMessageContainingAll("no connection to", gone.getAuthority());
+                    .hasMessageContainingAll("cannot connect to", gone.getAuthority());
             device.close();
             assertThatThrownBy(() -> device.sign(BYTES)).hasMessageContaining("not open");
         }

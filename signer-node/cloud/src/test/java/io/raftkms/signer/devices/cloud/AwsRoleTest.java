@@ -65,7 +65,7 @@ class AwsRoleTest {
                 AwsKmsDevice device = device(aws, directory)) {
             assertThatThrownBy(device::open)
                     .isInstanceOf(KeyUnusableException.class)
-                    .hasMessageContainingAll("gives no credentials", text, "aws sts get-caller-identity must work")
+                    .hasMessageContainingAll("returned no credentials", text, "aws sts get-caller-identity")
                     .hasMessageNotContainingAny("the-session-token", "web-token", "\n", "AWS_ACCESS_KEY_ID")
                     .hasNoCause();
         }

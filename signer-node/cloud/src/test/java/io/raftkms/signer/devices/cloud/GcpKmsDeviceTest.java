@@ -117,11 +117,11 @@ class GcpKmsDeviceTest {
     /** Each answer is right but for one field. */
     @ParameterizedTest
     @CsvSource({
-        "signatureCrc32c, 1, whose checksum is wrong",
-        "verifiedDataCrc32c, false, whose checksum is wrong",
-        "signature, '\"AAAA\"', whose checksum is wrong",
-        "signature, '\"=\"', whose checksum is wrong",
-        "name, '\"projects/p/locations/x\"', another key answered"
+        "signatureCrc32c, 1, checksum",
+        "verifiedDataCrc32c, false, checksum",
+        "signature, '\"AAAA\"', checksum",
+        "signature, '\"=\"', checksum",
+        "name, '\"projects/p/locations/x\"', different key"
     })
     void refusesADamagedAnswer(String field, String value, String cause) throws Exception {
         try (GcpKmsDevice device = device()) {
@@ -143,7 +143,7 @@ class GcpKmsDeviceTest {
     void refusesADamagedPublicKeyAndOtherAlgorithms() {
         try (GcpKmsDevice device = device()) {
             google.handler = request -> changed(request, "\"pem\":\"-----", "\"pem\":\" -----");
-            assertThatThrownBy(device::open).hasMessageContaining("public key whose checksum is wrong");
+            assertThatThrownBy(device::open).hasMessageContaining("public key with a wrong");
 
             google.handler = request -> changed(request, "EC_SIGN_ED25519", "EC_SIGN_P256_SHA256");
             assertThatThrownBy(device::open).hasMessageContaining("--default-algorithm ec-sign-ed25519");
@@ -157,8 +157,8 @@ class GcpKmsDeviceTest {
         "403, PERMISSION_DENIED, roles/cloudkms.signerVerifier",
         "404, NOT_FOUND, check the resource name",
         "429, RESOURCE_EXHAUSTED, is throttled",
-        "503, UNAVAILABLE, has a fault at Google",
-        "302, FOUND, refuses with status 302"
+        "503, UNAVAILABLE, server error",
+        "302, FOUND, status 302"
     })
     void saysWhyGoogleRefuses(int status, String code, String cause) throws Exception {
         try (GcpKmsDevice device = device()) {
@@ -217,7 +217,7 @@ class GcpKmsDeviceTest {
         google.handler = request -> new Answer(400, "{\"error\":\"invalid_grant\",\"error_description\":\"hidden\"}");
         try (GcpKmsDevice device = device()) {
             assertThatThrownBy(device::open)
-                    .hasMessageContaining("no access token for these credentials")
+                    .hasMessageContaining("cannot get an access token")
                     .hasMessageNotContaining("hidden")
                     .hasNoCause();
         }
@@ -228,7 +228,7 @@ class GcpKmsDeviceTest {
         Files.writeString(credentials, "{\"type\":\"service_account\",\"private_key\":\"hidden\"}");
         try (GcpKmsDevice device = device()) {
             assertThatThrownBy(device::open)
-                    .hasMessageContaining("account.json is no key file of a service account")
+                    .hasMessageContaining("account.json is not a service account")
                     .hasMessageNotContaining("hidden")
                     .hasNoCause();
         }
@@ -248,7 +248,7 @@ class GcpKmsDeviceTest {
                 never.await();
                 return new Answer(200, "");
             };
-            assertThatThrownBy(() -> device.sign(BYTES)).hasMessageContaining("does not answer in time");
+            assertThatThrownBy(() -> device.sign(BYTES)).hasMessageContaining("not answer in time");
         } finally {
             never.countDown();
         }
@@ -282,7 +282,7 @@ class GcpKmsDeviceTest {
         try (GcpKmsDevice device = device()) {
             device.open();
             google.handler = request -> new Answer(400, "{\"error\":{\"status\":\"INVALID_ARGUMENT\"}}");
-            assertThatThrownBy(() -> device.sign(BYTES)).hasMessageContaining("refuses with status 400");
+            assertThatThrownBy(() -> device.sign(BYTES)).hasMessageContaining("status 400");
             assertThat(device.traits().largestMessage())
                     .as("a vote is never too long")
                     .isEqualTo(65536);

@@ -137,7 +137,7 @@ final class Pkcs11Module {
                     there.isEmpty()
                             ? "no token was found: plug it in, then check that the module can find its"
                                     + " configuration and that the systemd unit allows access to the device (see"
-                                    + " docs/operate/keys/pkcs11.md)"
+                                    + " docs/operate/keys/device-access.md)"
                             : "there is no such token, only " + there + ": correct `token`, or plug it in");
         }
 

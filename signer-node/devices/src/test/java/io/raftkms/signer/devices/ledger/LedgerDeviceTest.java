@@ -46,7 +46,7 @@ class LedgerDeviceTest {
         ByteString signed = device.sign(next);
         assertThat(device.sign(next)).as("for a node that asks again").isEqualTo(signed);
         assertThat(ledger.key.asked).containsExactly(first, next);
-        assertThatThrownBy(() -> device.sign(vote(8, 0, "c-2"))).hasMessageContaining("signs nothing twice");
+        assertThatThrownBy(() -> device.sign(vote(8, 0, "c-2"))).hasMessageContaining("already signed");
     }
 
     @Test

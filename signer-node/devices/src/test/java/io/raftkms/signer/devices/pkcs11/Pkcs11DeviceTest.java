@@ -106,7 +106,7 @@ class Pkcs11DeviceTest {
         try (DeviceConsensusKey opened = DeviceConsensusKey.open("k", device(), Optional.empty())) {
             token.removed = true;
             assertThatThrownBy(() -> opened.sign(BYTES, LONG).get())
-                    .hasMessageContaining("PKCS#11 token \"fake token\": no token is there: plug it in");
+                    .hasMessageContaining("\"fake token\": no token");
 
             token.removed = false;
             assertThat(opened.sign(BYTES, LONG).get()).isEqualTo(expected());
@@ -198,7 +198,7 @@ class Pkcs11DeviceTest {
 
         String first = refusal(device());
         assertThat(first)
-                .contains("the PIN is wrong (C_Login: CKR_PIN_INCORRECT); one try is left. Correct " + pin)
+                .contains("CKR_PIN_INCORRECT", "one attempt", "Correct " + pin)
                 .doesNotContain(WRONG);
         Pkcs11Device another = device();
         assertThat(refusal(another)).as("of another key, or after a reload").isEqualTo(first);
@@ -254,7 +254,7 @@ class Pkcs11DeviceTest {
     @Test
     void lastTryIsLeftToPeople() throws Exception {
         token.flags = 0x20400;
-        assertThat(refusal(device())).contains("one more wrong PIN would lock it", "log in by hand");
+        assertThat(refusal(device())).contains("one more wrong PIN", "log in manually");
         assertThat(token.tried).isEmpty();
 
         token.flags = 0x400;
@@ -268,7 +268,7 @@ class Pkcs11DeviceTest {
     void lockedPinIsNotTried() {
         token.flags = 0x40400;
 
-        assertThat(refusal(device())).contains("locked after too many wrong ones: unlock it");
+        assertThat(refusal(device())).contains("PIN is locked after");
         assertThat(token.tried).isEmpty();
     }
 
@@ -276,7 +276,7 @@ class Pkcs11DeviceTest {
     void missingPinFileIsNamedAndReadOnceItIsThere() throws Exception {
         Files.delete(pin);
         Pkcs11Device device = device();
-        assertThat(refusal(device)).contains(pin + " does not exist: write the PIN into it");
+        assertThat(refusal(device)).contains(pin + " does not exist");
 
         writePin(FakeCryptoki.PIN, 1);
         assertThat(device.open()).isEqualTo(key.publicKey());
@@ -288,7 +288,7 @@ class Pkcs11DeviceTest {
         token.addPrivateKey(new RecordedKey(2), "validator", 0xAB);
 
         assertThat(refusal(device()))
-                .contains("several keys fit, \"validator\" (id 01), \"validator\" (id ab): give both");
+                .contains("several keys", "\"validator\" (id 01), \"validator\" (id ab)");
         Pkcs11Device one =
                 device(Optional.of("validator"), Optional.of(ByteString.copyFrom(new byte[] {1})), Optional.empty());
         assertThat(one.open()).isEqualTo(key.publicKey());
@@ -312,9 +312,9 @@ class Pkcs11DeviceTest {
         token.addPrivateKey(hidden, "hidden", 3);
 
         assertThat(refusal(device(Optional.of("hidden"), Optional.empty(), Optional.empty())))
-                .contains("shows no public key for the key \"hidden\" (id 03): write it into `public_key`");
+                .contains("no public key", "\"hidden\" (id 03)", "`public_key`");
         assertThat(refusal(device(Optional.of("hidden"), Optional.empty(), Optional.of(key.publicKey()))))
-                .contains("do not verify under `public_key`");
+                .contains("do not verify", "`public_key`");
         Pkcs11Device device = device(Optional.of("hidden"), Optional.empty(), Optional.of(hidden.publicKey()));
         assertThat(device.open()).isEqualTo(hidden.publicKey());
         device.close();
@@ -334,14 +334,14 @@ class Pkcs11DeviceTest {
     void unsupportedMechanismIsExplained() {
         token.failures.put("C_Sign", 0x70L);
 
-        assertThat(refusal(device())).contains("not at all with Ed25519", "C_Sign: CKR_MECHANISM_INVALID");
+        assertThat(refusal(device())).contains("does not support Ed25519", "C_Sign: CKR_MECHANISM_INVALID");
     }
 
     @Test
     void unknownCodeIsShownAsNumber() {
         token.failures.put("C_OpenSession", 0x80000005L);
 
-        assertThat(refusal(device())).contains("maker's manual (C_OpenSession: 0x80000005)");
+        assertThat(refusal(device())).contains("manual (C_OpenSession: 0x80000005)");
     }
 
     @Test

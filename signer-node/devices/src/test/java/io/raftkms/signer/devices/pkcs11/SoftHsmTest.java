@@ -121,7 +121,7 @@ class SoftHsmTest {
 
     @Test
     void keyOfAnotherTypeIsRefused() {
-        assertThat(refusal(device("another type"))).contains("\"another type\" (id 03) gives no Ed25519 signature");
+        assertThat(refusal(device("another type"))).contains("\"another type\" (id 03) cannot create Ed25519");
     }
 
     /** The nonces are random: half of the token's signatures have the larger s, and half need each recovery byte. */
@@ -148,10 +148,10 @@ class SoftHsmTest {
     @Test
     void curveThatDoesNotFitTheAlgorithmIsNamed() {
         assertThat(refusal(device("secp256k1")))
-                .contains("it is on the curve secp256k1", "set `algorithm`", "\"secp256k1eth\"");
+                .contains("curve secp256k1", "set `algorithm`", "\"secp256k1eth\"");
         assertThat(refusal(device("generated", KeyType.SECP256K1_ETH)))
-                .contains("gives no secp256k1 signature: it is on the curve Ed25519", "remove `algorithm`");
-        assertThat(refusal(device("another type", KeyType.SECP256K1))).contains("it is on the curve P-256");
+                .contains("cannot create secp256k1", "curve Ed25519", "remove `algorithm`");
+        assertThat(refusal(device("another type", KeyType.SECP256K1))).contains("curve P-256");
     }
 
     @Test
@@ -168,7 +168,7 @@ class SoftHsmTest {
                         },
                         Objects::nonNull);
         assertThat(refused.getMessage())
-                .contains("the PIN is wrong (C_Login: CKR_PIN_INCORRECT); few tries are left. Correct " + wrong)
+                .contains("CKR_PIN_INCORRECT", "few attempts", "Correct " + wrong)
                 .doesNotContain("999999");
         Pkcs11Device right = device("generated");
         right.open();
@@ -186,7 +186,7 @@ class SoftHsmTest {
         hsm.generate("EC:edwards25519", "half", 4);
         hsm.deletePublicKey("half");
 
-        assertThat(refusal(device("half"))).contains("write it into `public_key`");
+        assertThat(refusal(device("half"))).contains("set `public_key`");
     }
 
     @Test

@@ -138,7 +138,7 @@ class VaultDeviceTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"true, true, is sealed", "false, true, is not initialised", "true, false, status 503"})
+    @CsvSource({"true, true, is sealed", "false, true, is not initialized", "true, false, status 503"})
     void saysWhetherTheServerIsSealed(boolean initialized, boolean sealed, String message) {
         vault.answers.put(FakeVault.LOOK_UP, new Answer(503, "{\"errors\":[\"Vault is sealed\"]}"));
         vault.answers.put(
@@ -175,7 +175,7 @@ class VaultDeviceTest {
         device.open();
         vault.waiting.put(FakeVault.SIGN, new CountDownLatch(1));
 
-        assertThatThrownBy(() -> device.sign(BYTES)).hasMessageContaining("does not answer in time");
+        assertThatThrownBy(() -> device.sign(BYTES)).hasMessageContaining("not answer in time");
     }
 
     @Test
@@ -219,7 +219,7 @@ class VaultDeviceTest {
     void fileMustHaveAPlainToken() throws Exception {
         storeToken(TOKEN + " ");
         assertThat(shownBy(catchThrowable(device::open)))
-                .contains("a space or another character that no token has")
+                .contains("invalid character")
                 .doesNotContain(TOKEN);
 
         storeToken(TOKEN);
@@ -346,7 +346,7 @@ class VaultDeviceTest {
         pass(4);
         device.sign(BYTES);
 
-        await().until(() -> said().stream().anyMatch(line -> line.contains("cannot be renewed: write a new one")));
+        await().until(() -> said().stream().anyMatch(line -> line.contains("cannot be renewed")));
     }
 
     @Test

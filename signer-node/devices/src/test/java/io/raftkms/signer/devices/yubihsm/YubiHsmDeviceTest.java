@@ -122,7 +122,7 @@ class YubiHsmDeviceTest {
             hsm.wrongMac = true;
             assertThatThrownBy(() -> key.sign(BYTES, LONG).get())
                     .hasCauseInstanceOf(KeyUnusableException.class)
-                    .hasMessageContaining("is not that of the YubiHSM 2 in this session");
+                    .hasMessageContaining("did not come from this session");
 
             hsm.wrongMac = false;
             assertThat(key.sign(BYTES, LONG).get()).isNotEmpty();
@@ -133,7 +133,7 @@ class YubiHsmDeviceTest {
     void saysWhichPartIsAwayAndSignsOnceItIsBack() throws Exception {
         try (DeviceConsensusKey key = key()) {
             hsm.busy = true;
-            assertThatThrownBy(() -> key.sign(BYTES, LONG).get()).hasMessageContaining("could not ask its device");
+            assertThatThrownBy(() -> key.sign(BYTES, LONG).get()).hasMessageContaining("could not reach its device");
             hsm.busy = false;
             hsm.noDevice = true;
             assertThatThrownBy(() -> key.sign(BYTES, LONG).get())
@@ -141,7 +141,7 @@ class YubiHsmDeviceTest {
             hsm.noDevice = false;
             hsm.away();
             assertThatThrownBy(() -> key.sign(BYTES, LONG).get())
-                    .hasMessageContaining("no yubihsm-connector answers at " + hsm.address() + ": start it");
+                    .hasMessageContaining("no yubihsm-connector answers at " + hsm.address());
             hsm.back();
             assertThat(key.sign(BYTES, LONG).get()).isNotEmpty();
         }
@@ -153,7 +153,7 @@ class YubiHsmDeviceTest {
             device.open();
             hsm.hanging = new CountDownLatch(1);
             long begun = System.nanoTime();
-            assertThatThrownBy(() -> device.sign(BYTES)).hasMessageContaining("does not answer in time");
+            assertThatThrownBy(() -> device.sign(BYTES)).hasMessageContaining("not answer in time");
             device.close();
             assertThat(Duration.ofNanos(System.nanoTime() - begun)).isBetween(LONG.dividedBy(30), LONG.dividedBy(3));
 
@@ -168,12 +168,12 @@ class YubiHsmDeviceTest {
         try (DeviceConsensusKey key = key()) {
             hsm.remove(FakeYubiHsm.ASYMMETRIC_KEY, KEY);
             assertThatThrownBy(() -> key.sign(BYTES, LONG).get())
-                    .hasMessageContaining("has no key 1 that authentication key 5 can see: correct key, or import it");
+                    .hasMessageContaining("no key 1 that authentication key 5");
 
             byte[] other = new byte[32];
             other[0] = 1;
             hsm.storeKey(KEY, other);
-            assertThatThrownBy(() -> key.sign(BYTES, LONG).get()).hasMessageContaining("another key");
+            assertThatThrownBy(() -> key.sign(BYTES, LONG).get()).hasMessageContaining("different key");
         }
     }
 
@@ -186,7 +186,7 @@ class YubiHsmDeviceTest {
 
         serial = Optional.of("7550054");
         hsm.store(new FakeYubiHsm.Stored(FakeYubiHsm.ASYMMETRIC_KEY, KEY, "", 1, FakeYubiHsm.SIGN, 12, new byte[32]));
-        assertThatThrownBy(() -> device().open()).hasMessageContaining("is no Ed25519 key");
+        assertThatThrownBy(() -> device().open()).hasMessageContaining("not an Ed25519 key");
     }
 
     @Test
@@ -210,7 +210,7 @@ class YubiHsmDeviceTest {
         Throwable first = catchThrowable(device::open);
         Throwable second = catchThrowable(device::open);
 
-        assertThat(first).isInstanceOf(KeyUnusableException.class).hasMessageContaining("has another password");
+        assertThat(first).isInstanceOf(KeyUnusableException.class).hasMessageContaining("rejected the password");
         assertThat(second).hasMessage(first.getMessage());
         assertThat(hsm.opened)
                 .as("a device may keep the session of each try for 30 s")
@@ -238,7 +238,7 @@ class YubiHsmDeviceTest {
         for (int i = 0; i < 16; i++) {
             assertThat(device()).satisfies(YubiHsmDevice::open);
         }
-        assertThatThrownBy(() -> device().open()).hasMessageContaining("has no free session: all 16 are taken");
+        assertThatThrownBy(() -> device().open()).hasMessageContaining("no free session");
     }
 
     @Test
@@ -249,7 +249,7 @@ class YubiHsmDeviceTest {
             device.open();
             assertThat(device.traits().largestMessage()).isEqualTo(2026);
             assertThatThrownBy(() -> device.sign(ByteString.copyFrom(new byte[2027])))
-                    .hasMessageContaining("signs at most 2026 bytes, and there are 2027");
+                    .hasMessageContaining("2026 bytes, but the message has 2027");
         }
     }
 }

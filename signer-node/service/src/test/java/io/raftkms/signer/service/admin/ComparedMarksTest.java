@@ -79,9 +79,9 @@ class ComparedMarksTest {
         assertThat(commands.enrol(new EnrolRequest(CHAIN, null, null, 50L, null, null))
                         .join()
                         .note())
-                .contains("not compared with the signatures of ", "on chain \"chain-2\"");
+                .contains("could not check for signatures from ", "on chain \"chain-2\"");
         assertThat(commands.resume(new ResumeRequest(CHAIN, null)).join().note())
-                .contains("not compared");
+                .contains("could not check");
         node.network(CHAIN);
 
         assertRefused(commands.resume(new ResumeRequest(null, null)));

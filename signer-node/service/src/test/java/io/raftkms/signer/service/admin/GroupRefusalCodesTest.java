@@ -64,7 +64,7 @@ class GroupRefusalCodesTest {
         assertThat(asked.whyUnfit().apply(knows(0)))
                 .get()
                 .asString()
-                .contains("version 1", "d#", "knows only up to version 0");
+                .contains("version 1", "d#", "supports only versions up to 0");
         assertThat(asked.whyUnfit().apply(new byte[] {'?'})).isPresent();
         assertThat(asked.whyUnfit().apply(knows(1))).isEmpty();
         assertThat(asked.whyUnfit().apply(knows(2))).isEmpty();

@@ -65,8 +65,7 @@ class GuessCommandsTest {
     void aGuessThatMayHaveBeenSignedStays() {
         guessed(FakeMember.SELF.toString(), DEAD);
 
-        assertRefused("the vote at 5/0/precommit was guessed by member " + FakeMember.SELF
-                + ", which signed it, or has lost the record that would prove the opposite");
+        assertRefused("5/0/precommit was guessed by member " + FakeMember.SELF + ", which either signed");
     }
 
     @Test
@@ -89,7 +88,7 @@ class GuessCommandsTest {
     void guessesOfThePresentRunAreLeftAlone() {
         guessed(FakeMember.SELF.toString(), RUN);
 
-        assertRefused("which returns it by itself within seconds");
+        assertRefused("returns the guess");
     }
 
     private Guess guessed(String by, long run) {

@@ -157,7 +157,7 @@ class LedgerCommandsTest {
         EnrolmentReport report = commands(ML_DSA).enrol(newChain()).join();
 
         assertThat(report.done()).isTrue();
-        assertThat(report.note()).contains("cannot return to an older release");
+        assertThat(report.note()).contains("cannot be downgraded");
         assertThat(member.submitted)
                 .extracting(FakeMember.Submitted::command)
                 .containsExactly(new Command.FinalizeUpgrade(2), new Command.Enrol(ML_DSA, new Enrolment.NewChain(1)));
@@ -169,7 +169,7 @@ class LedgerCommandsTest {
 
         assertThatThrownBy(commands(ML_DSA).enrol(newChain())::join)
                 .satisfies(failed -> assertCode(failed.getCause(), MessageCode.UPGRADE_REFUSED))
-                .hasMessageContaining("member c knows only up to version 1");
+                .hasMessageContaining("member c supports only versions up to 1");
         assertThat(member.submitted).isEmpty();
     }
 
@@ -285,7 +285,7 @@ class LedgerCommandsTest {
 
         assertThatThrownBy(() -> commands.importState(new ImportRequest("chain-1", null, foreign, false, false, false)))
                 .satisfies(failed -> assertCode(failed, MessageCode.IMPORT_FOREIGN))
-                .hasMessageContaining("its last signature is not by key");
+                .hasMessageContaining("not created by key");
         assertThat(member.submitted).isEmpty();
     }
 

@@ -61,7 +61,7 @@ class LifeCycleCommandsTest {
     void pauseOfNothingIsRefused() {
         assertThatThrownBy(ledger.pause(new PauseRequest("chain-9", null, null))::join)
                 .satisfies(failed -> assertCode(failed, MessageCode.PAUSE_REFUSED))
-                .hasMessageContaining("no such key is enrolled: see raftkms state show");
+                .hasMessageContaining("no such key is enrolled");
         assertThatThrownBy(() -> ledger.pause(new PauseRequest(null, "00", null)))
                 .satisfies(failed -> assertCode(failed, MessageCode.USAGE));
         assertThatThrownBy(() -> ledger.pause(new PauseRequest(null, null, 0L)))
@@ -114,7 +114,7 @@ class LifeCycleCommandsTest {
         assertThatThrownBy(ledger.importState(file(12, false))::join)
                 .satisfies(failed -> assertCode(failed, MessageCode.IMPORT_REFUSED))
                 .hasMessageContaining("the key is sealed at ")
-                .hasMessageContaining(": another signer may have it. ")
+                .hasMessageContaining("another signer may be using it")
                 .hasMessageContaining("newest state file");
         assertThat(ledger.importState(file(13, false)).join().mark().height()).isEqualTo(13);
     }

@@ -106,7 +106,7 @@ class RecoveryCommandsTest {
                 .join();
 
         assertThat(report.keys().get(0).leftOut())
-                .contains("knows only up to version 1", "cluster finalize-upgrade, then this command again");
+                .contains("supports only versions up to 1", "cluster finalize-upgrade");
         assertThat(report.keys().get(1).state()).isEqualTo("paused");
         assertThat(member.ledger().key(bls)).isEmpty();
     }

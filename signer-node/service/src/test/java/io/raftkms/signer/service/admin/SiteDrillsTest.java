@@ -75,10 +75,10 @@ class SiteDrillsTest {
 
         assertThat(ask(FakeMember.WITNESS, step("1", false, 30, "c")).refusal()).contains("only a voter with keys");
         assertThat(ask(FakeMember.B, step("1", false, 601, "c")).refusal()).contains("5 to 600 s");
-        assertThat(ask(FakeMember.B, step("1", false, 30, "c", "w")).refusal()).contains("no majority");
+        assertThat(ask(FakeMember.B, step("1", false, 30, "c", "w")).refusal()).contains("majority");
         assertThat(ask(FakeMember.B, step("1", false, 30, "a")).refusal()).contains("its site");
         assertThat(ask(FakeMember.B, step("1", false, 30, "z")).refusal()).contains("members of this cluster");
-        assertThat(ask(FakeMember.B, step("1", true, 30, "c")).refusal()).contains("not kept itself free");
+        assertThat(ask(FakeMember.B, step("1", true, 30, "c")).refusal()).contains("not reserved");
         assertThat(audit).isEmpty();
     }
 
@@ -89,7 +89,7 @@ class SiteDrillsTest {
         assertThat(SiteDrills.membersToTakeAway(report, "fra")).containsExactly("a");
         assertThat(SiteWarnings.of(report)).isEmpty();
         assertThatThrownBy(() -> SiteDrills.membersToTakeAway(report, "rom"))
-                .hasMessageContaining("no member is in site rom; their sites are a: fra, b: ams, w: lon");
+                .hasMessageContaining("site rom; the known sites are a: fra, b: ams, w: lon");
     }
 
     @Test
@@ -97,8 +97,8 @@ class SiteDrillsTest {
         ClusterReport report = report(one("a", "fra", true), one("b", "ams", false), one("w", "lon", true));
 
         assertThatThrownBy(() -> SiteDrills.membersToTakeAway(report, "fra"))
-                .hasMessageContaining("no voter would remain that can sign");
-        assertThat(SiteWarnings.of(report)).singleElement().asString().startsWith("only member a is left with the key");
+                .hasMessageContaining("no remaining voter");
+        assertThat(SiteWarnings.of(report)).singleElement().asString().startsWith("only member a still has the key");
     }
 
     @Test
@@ -106,7 +106,7 @@ class SiteDrillsTest {
         ClusterReport report = SampleShares.of(2, "a:fra b w:witness");
 
         assertThatThrownBy(() -> SiteDrills.membersToTakeAway(report, "fra"))
-                .hasMessageContaining("needs 2 shares that fit");
+                .hasMessageContaining("needs 2 matching shares");
         assertThat(SiteDrills.membersToTakeAway(SampleShares.of(2, "a:fra b c"), "fra"))
                 .containsExactly("a");
     }

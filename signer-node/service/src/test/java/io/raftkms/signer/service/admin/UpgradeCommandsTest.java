@@ -39,8 +39,8 @@ class UpgradeCommandsTest {
 
         assertThatThrownBy(commands(NEW).finalizeUpgrade(new UpgradeRequest())::join)
                 .satisfies(failed -> assertRefused(failed))
-                .hasMessageContaining("log entry version 2: member c knows only up to version 1")
-                .hasMessageContaining("member c knows only up to version 1");
+                .hasMessageContaining("log entry version 2: member c supports only versions up to 1")
+                .hasMessageContaining("member c supports only versions up to 1");
         assertThat(asked).isEmpty();
     }
 
@@ -51,7 +51,7 @@ class UpgradeCommandsTest {
 
         assertThatThrownBy(commands(NEW).finalizeUpgrade(new UpgradeRequest())::join)
                 .satisfies(failed -> assertRefused(failed))
-                .hasMessageContaining("member b knows only up to version 0")
+                .hasMessageContaining("member b supports only versions up to 0")
                 .hasMessageContaining("member c does not report");
         assertThat(asked).isEmpty();
     }

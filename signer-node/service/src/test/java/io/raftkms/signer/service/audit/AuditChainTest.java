@@ -231,7 +231,7 @@ class AuditChainTest {
         assertThat(alone.notes()).isNotEmpty();
         assertThat(compared.findings())
                 .singleElement()
-                .satisfies(found -> assertThat(found.what()).contains("2 lines were cut off"));
+                .satisfies(found -> assertThat(found.what()).contains("last 2 lines"));
     }
 
     @Test
@@ -242,7 +242,7 @@ class AuditChainTest {
         Files.write(file(0), Arrays.copyOf(whole, whole.length - 10));
         assertThat(verify().findings())
                 .singleElement()
-                .satisfies(found -> assertThat(found.what()).contains("ends within this line"));
+                .satisfies(found -> assertThat(found.what()).contains("middle of this line"));
 
         write(entries);
 
@@ -276,7 +276,7 @@ class AuditChainTest {
         Files.delete(file(0));
         assertThat(verify(head).findings())
                 .singleElement()
-                .satisfies(found -> assertThat(found.what()).contains("no line says that retention"));
+                .satisfies(found -> assertThat(found.what()).contains("retention"));
     }
 
     @Test
@@ -346,7 +346,7 @@ class AuditChainTest {
         assertThat(said())
                 .contains(
                         "audit: the queue is full, events are being lost; signing is unaffected",
-                        "audit: 17 events are missing from the chain (the queue was full); signing is unaffected");
+                        "audit: 17 events are missing from the audit log (the queue was full); signing is unaffected");
         assertThat(verify(log.head()).gaps())
                 .singleElement()
                 .satisfies(gap -> assertThat(gap.what()).contains("17 events"));

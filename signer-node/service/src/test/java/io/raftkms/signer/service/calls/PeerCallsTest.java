@@ -153,12 +153,12 @@ class PeerCallsTest {
                 .isEqualTo(notTaken);
         assertThat(refusal(PeerCalls.COMMAND, VOTER, "command null")).isEqualTo(notTaken);
         assertThat(refusal(PeerCalls.DRILL, WITNESS, "drill {}"))
-                .isEqualTo(drillRefusal("only a voter with keys may begin a drill, and w is none"));
+                .isEqualTo(drillRefusal("w cannot start a drill, because it is not a voter with keys"));
         assertThat(refusal(PeerCalls.DRILL, VOTER, "drill {")).isEqualTo(drillRefusal("it cannot read the request"));
         assertThat(refusal(PeerCalls.SHARES, LISTENER, "threshold\n"))
-                .isEqualTo(shareRefusal("it does not know c as a member that signs"));
+                .isEqualTo(shareRefusal("it does not recognize c as a signing member"));
         assertThat(refusal(PeerCalls.SHARES, VOTER, "threshold\n\n"))
-                .isEqualTo(shareRefusal("it cannot read the call"));
+                .isEqualTo(shareRefusal("it cannot decode the request"));
         assertThat(refusal(PeerCalls.REVOKED_RELAYS, VOTER, "revoked-relays\nNo Name"))
                 .isEmpty();
         assertThat(refusal(PeerCalls.RETURN_GUESS, VOTER, "return nonsense")).isEmpty();

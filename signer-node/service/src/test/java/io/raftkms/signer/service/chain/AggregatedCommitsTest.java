@@ -99,7 +99,7 @@ class AggregatedCommitsTest {
 
         assertThat(state().paused()).isTrue();
         assertThat(confirmation.progress().kind()).isEqualTo(Kind.ALARM);
-        assertThat(confirmation.progress().sentence()).contains("in an aggregate, as the RPC node says");
+        assertThat(confirmation.progress().sentence()).contains("aggregate signature");
     }
 
     @Test

@@ -344,7 +344,7 @@ class ChainObservationTest {
 
         assertThat(seen().halted()).isNull();
         assertThat(own().inValidatorSet()).isNull();
-        assertThat(watch.warnings()).singleElement().asString().contains("shows no block after 100");
+        assertThat(watch.warnings()).singleElement().asString().contains("no block after 100");
     }
 
     @Test

@@ -136,8 +136,8 @@ class CommitWatchTest {
         includeVoteOfACopy(SETTLED + 1);
         lookAt(SETTLED + 2);
 
-        String sentence = "RK-2515 chain chain-1: the commit of block %d has a signature of %s"
-                + " that this cluster did not make";
+        String sentence = "RK-2515 chain chain-1: the commit of block %d contains a signature from %s that this"
+                + " cluster did not create";
         assertThat(watch.warnings())
                 .containsExactly(
                         "ALARM: " + sentence.formatted(SETTLED + 1, address) + ". " + MessageCode.COPIED_KEY.toDo());
@@ -163,7 +163,7 @@ class CommitWatchTest {
                 .singleElement()
                 .asString()
                 .startsWith("ALARM: ")
-                .contains("that this cluster did not make");
+                .contains("this cluster did not create");
         assertThat(isPaused()).isTrue();
     }
 
@@ -429,7 +429,7 @@ class CommitWatchTest {
         assertThat(watch.warnings()).isEmpty();
         assertThat(lines.list)
                 .extracting(ILoggingEvent::getFormattedMessage)
-                .containsExactly(sentence, sentence + "; the commit of block 103 has it again");
+                .containsExactly(sentence, sentence + "; the commit of block 103 contains the vote again");
     }
 
     @Test
@@ -462,7 +462,7 @@ class CommitWatchTest {
         assertThat(watch.warnings())
                 .singleElement()
                 .asString()
-                .startsWith("WARNING: chain chain-1: commits cannot be compared, node 127.0.0.1:")
+                .startsWith("WARNING: chain chain-1: cannot check commits: node 127.0.0.1:")
                 .contains("Internal error");
     }
 
@@ -473,7 +473,7 @@ class CommitWatchTest {
 
         assertThat(usual.warnings()).isEmpty();
         assertThat(usual.observations().get(0).trouble()).endsWith(AbsentRpc.WHY);
-        assertThat(named.warnings()).singleElement().asString().contains("commits cannot be compared");
+        assertThat(named.warnings()).singleElement().asString().contains("cannot check commits");
     }
 
     private CommitWatch failingBehindRelay(int rpcPort) {

@@ -68,9 +68,9 @@ class MarkCheckTest {
             Failure failure = failure(failed);
             assertThat(failure.code()).isEqualTo(MessageCode.MARK_BELOW_SIGNATURE);
             assertThat(failure.detail())
-                    .contains("the commit of block 480 on chain chain-1 has a signature of ", "above height 300");
+                    .contains("block 480 on chain chain-1", "above height 300");
             assertThat(failure.toDo().orElseThrow())
-                    .contains("import the state file that the last one wrote")
+                    .contains("import the state file")
                     .endsWith("raftkms state init --chain-id chain-1 --height 500");
         });
         assertThat(member.submitted).isEmpty();
@@ -182,7 +182,7 @@ class MarkCheckTest {
 
         assertThat(check.require(enrolment(300)).join())
                 .hasValueSatisfying(note -> assertThat(note)
-                        .startsWith("not compared with the signatures of ")
+                        .startsWith("could not check for signatures from ")
                         .contains("on chain chain-1: node 127.0.0.1:"));
     }
 

@@ -367,7 +367,7 @@ class MarkConfirmationTest {
         assertThat(state().doubt()).isPresent();
         assertThat(state().pause()).map(Pause::copiedKey).contains(true);
         assertThat(confirmation.progress().kind()).isEqualTo(Kind.ALARM);
-        assertThat(confirmation.progress().sentence()).contains("RK-2515", "that another signer made after the key");
+        assertThat(confirmation.progress().sentence()).contains("RK-2515", "another signer created");
     }
 
     private MarkConfirmation enrolledAt(long height) {

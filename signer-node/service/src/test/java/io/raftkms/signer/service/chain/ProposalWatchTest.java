@@ -161,7 +161,7 @@ class ProposalWatchTest {
         member.lead(1);
 
         checkUntilWarned();
-        assertThat(watch.warnings().get(0)).endsWith("/websocket was answered with HTTP status 429");
+        assertThat(watch.warnings().get(0)).endsWith("/websocket returned HTTP status 429");
         await().during(Duration.ofMillis(500)).until(() -> {
             watch.check();
             return refused.get() == 1;

@@ -57,7 +57,7 @@ class KeyReceiverTest {
         member.listens(FakeMember.SELF);
         List<String> listener = give(configuration, false, OTHER, KeyGift.whole(key));
 
-        assertThat(keyless).isEqualTo(listener).singleElement().asString().contains("only a voter that is no witness");
+        assertThat(keyless).isEqualTo(listener).singleElement().asString().contains("is a witness");
         assertThat(PushedKeys.directory(configuration)).doesNotExist();
         assertThat(audit).containsExactly("refused", "refused");
     }
@@ -70,7 +70,7 @@ class KeyReceiverTest {
         assertThat(give(configuration, false, OTHER, KeyGift.emptyShare(key.publicKey(), 2)))
                 .singleElement()
                 .asString()
-                .contains("knows no chain");
+                .contains("does not know of a chain");
         chains.put("c", chain(key, null));
         assertThat(give(configuration, false, OTHER, KeyGift.share(split.get(0), split, null)))
                 .singleElement()
@@ -80,7 +80,7 @@ class KeyReceiverTest {
         assertThat(give(configuration, false, OTHER, KeyGift.whole(key)))
                 .singleElement()
                 .asString()
-                .contains("in shares");
+                .contains("threshold key");
         assertThat(PushedKeys.directory(configuration)).doesNotExist();
     }
 

@@ -15,6 +15,6 @@ class KeySenderTest {
         Throwable tls = new CompletionException(new IOException("no reply", new SSLHandshakeException("other")));
 
         assertThat(KeySender.undelivered("b", refused)).isEqualTo("b is unreachable: connection refused");
-        assertThat(KeySender.undelivered("b", tls)).contains("not the confirmed one");
+        assertThat(KeySender.undelivered("b", tls)).contains("other than the confirmed");
     }
 }

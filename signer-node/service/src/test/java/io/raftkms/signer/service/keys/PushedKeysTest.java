@@ -49,7 +49,7 @@ class PushedKeysTest {
         assertThat(giftFor(2).secret()).isNull();
         assertThatExceptionOfType(KeyFaultException.class)
                 .isThrownBy(() -> giftFor(null))
-                .withMessageContaining("no file of this member has it");
+                .withMessageContaining("not in any of this member's files");
     }
 
     @Test

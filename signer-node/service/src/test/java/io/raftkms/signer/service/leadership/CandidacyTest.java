@@ -182,8 +182,8 @@ class CandidacyTest {
         assertThat(member.transfers).isEmpty();
         assertThat(candidacy.leadsDespite())
                 .contains(
-                        "it was elected although its configuration says never_leader; b takes over as soon as it is up to"
-                                + " date");
+                        "it was elected although never_leader is set in its configuration; b takes over as soon as"
+                                + " it is up to date");
 
         member.othersAreBehind(1);
         second();
@@ -220,8 +220,8 @@ class CandidacyTest {
         assertThat(member.transfers).isEmpty();
         assertThat(candidacy.leadsDespite())
                 .contains(
-                        "it was elected although it is drained; no other member that answers could lead and signs with as"
-                                + " many keys");
+                        "it was elected although it is drained; no other reachable member can both lead and sign"
+                                + " with as many keys");
     }
 
     @Test

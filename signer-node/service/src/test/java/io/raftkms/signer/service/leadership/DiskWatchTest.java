@@ -87,7 +87,7 @@ class DiskWatchTest {
 
         assertThat(watch.facts().warning())
                 .startsWith("RK-2902")
-                .contains(" MB are free for the data directory", "does not lead");
+                .contains(" MB are free for the data directory", "leads only if");
         assertThat(member.candidacies).containsExactly(false);
         assertThat(member.transfers).extracting(FakeMember.Transfer::to).containsExactly(Optional.of(FakeMember.C));
         see(LOW);
@@ -210,7 +210,7 @@ class DiskWatchTest {
         assertThat(candidacy.hasReason(Handicap.DISK_SPEED)).isTrue();
         assertThat(watch.facts().state()).isEqualTo(MemberFacts.Disk.FLOOR);
         assertThat(watch.facts().warning())
-                .startsWith("RK-2904 the disk of the data directory is too slow: forcing a log entry took 1600 ms; ");
+                .startsWith("RK-2904 the disk of the data directory is too slow: fsync of a log entry took 1600 ms; ");
     }
 
     @Test

@@ -41,7 +41,7 @@ class NearestMemberTest {
 
         assertThat(madeWay)
                 .containsExactly(new LinkId("chain-1", NODE)
-                        + ": member b is nearer to the validator node (0.3 ms, from here 40.0 ms)");
+                        + ": member b is nearer to the validator node (0.3 ms, compared with 40.0 ms from here)");
     }
 
     @Test

@@ -29,7 +29,8 @@ class ClockWatchTest {
         tells(FakeMember.B, NOW + 5000L);
         tells(FakeMember.C, NOW + 5100L);
         compare();
-        assertThat(watch.warning()).contains("the clock is 5.0 s behind that of b, 5.1 s behind that of c; check NTP");
+        assertThat(watch.warning()).contains(
+                "the clock is 5.0 s behind the clock of b, 5.1 s behind the clock of c; check NTP");
 
         tells(FakeMember.B, NOW);
         tells(FakeMember.C, NOW + 100L);
@@ -51,7 +52,7 @@ class ClockWatchTest {
         tells(FakeMember.B, null);
         tells(FakeMember.C, NOW - 5000L);
         compare();
-        assertThat(watch.warning()).contains("the clock is 5.0 s ahead of that of c; check NTP");
+        assertThat(watch.warning()).contains("the clock is 5.0 s ahead of the clock of c; check NTP");
 
         tells(FakeMember.C, null);
         compare();

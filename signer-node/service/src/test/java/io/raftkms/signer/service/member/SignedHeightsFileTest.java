@@ -184,6 +184,6 @@ class SignedHeightsFileTest {
         record.check();
 
         assertThat(missing).doesNotExist();
-        assertThat(record.warning().orElseThrow()).contains("signed.json cannot be kept in ");
+        assertThat(record.warning().orElseThrow()).contains("cannot update signed.json");
     }
 }

@@ -84,6 +84,8 @@ final class MetricsPage {
                 | `kind` | `proposal`, `prevote`, `precommit`, `public_key`, `ping`, `raw` |
                 | `runtime` | `native`, `jvm` |
                 | `code` | [Reason code](reasons.md) |
+                | `result` of a guess | `right`, `late`, `wrong` |
+                | `result` of a commit | See [the commit watch](../concepts/commit-watch.md). |
                 """);
         row(page, "`outcome`", words(RequestOutcome.values(), MetricsPage::word));
         row(page, "`reason`", words(RefusalReason.values(), MetricsPage::word));

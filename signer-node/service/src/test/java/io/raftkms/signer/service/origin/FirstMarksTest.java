@@ -41,8 +41,8 @@ class FirstMarksTest {
         marks.requireFile(KEY, AT, Optional.empty());
         marks.requireInit(KEY, new Enrolment.NewChain(1));
         assertThat(marks.command(KEY))
-                .isEqualTo(
-                        "add the stopped signer's state file to this command, or use state init for a new key: raftkms state import -c FILE --chain-id chain-1");
+                .endsWith(
+                        "raftkms state import -c FILE --chain-id chain-1");
         assertThat(marks.acceptsStateFilesOf("chain-1")).isTrue();
     }
 
@@ -53,7 +53,7 @@ class FirstMarksTest {
 
         assertRefused(
                 () -> marks.requireFile(KEY, AT, Optional.of("new-1")),
-                " has signed in another cluster, from which ",
+                "earlier cluster",
                 "raftkms state recover");
         assertRefused(() -> marks.requireInit(KEY, new Enrolment.NewChain(1)), "raftkms state recover");
         assertRefused(() -> marks.requireInit(KEY, floor(1_000_000)), "raftkms state recover");

@@ -26,7 +26,7 @@ class NodeReadsTest {
     void readsOnlyThePortThatTheClusterNamedForTheChain() {
         reads.follow(List.of(chain("a", 1, 2), chain("b", 3, 4)));
 
-        assertRefused(ask("a", 4), "has not learnt");
+        assertRefused(ask("a", 4), "has not assigned");
         assertRefused(ask("c", 2), "has not learnt");
         assertThat(begun).isEmpty();
         assertThat(ask("a", 2)).isNotDone();
@@ -37,7 +37,7 @@ class NodeReadsTest {
     void neverDialsAPortOnWhichANodeWaitsForItsSigner() {
         reads.follow(List.of(chain("a", 1, 3), chain("b", 3, IN_FILE)));
 
-        assertRefused(ask("a", 3), "listens for its signer");
+        assertRefused(ask("a", 3), "signer port");
         assertRefused(ask("b", IN_FILE), "listens for its signer");
         assertThat(begun).isEmpty();
     }
@@ -60,7 +60,7 @@ class NodeReadsTest {
             assertThat(ask("a", 2)).isNotDone();
         }
 
-        assertRefused(ask("a", 2), "earlier questions");
+        assertRefused(ask("a", 2), "earlier queries");
         assertThat(ask("b", 4)).isNotDone();
         begun.get(0).completeExceptionally(new IOException("too late"));
         assertThat(ask("a", 2)).isNotDone();

@@ -79,8 +79,8 @@ class RelayNodesTest {
         assertThat(plan.problems())
                 .satisfiesExactly(
                         one -> assertThat(one).contains("relay.toml:5:", "tcp://nowhere"),
-                        one -> assertThat(one).contains("does not name chain foreign"),
-                        one -> assertThat(one).contains("same-port", "belongs to the node of chain old"));
+                        one -> assertThat(one).contains("does not list chain foreign"),
+                        one -> assertThat(one).contains("same-port", "node of chain old"));
         assertThat(plan.unserved().get("same-port").code()).isEqualTo(ReasonCode.RELAY_PORT_IN_USE);
     }
 

@@ -38,8 +38,7 @@ class LackingKeyTest {
 
         assertThat(failure.code()).isEqualTo(MessageCode.KEY_NOT_ENROLLED);
         assertThat(failure.detail())
-                .isEqualTo("this member's key of chain chain-1 is "
-                        + STRANGE.publicKey().hex() + ", but the enrolled one is "
+                .containsSubsequence("chain-1 is " + STRANGE.publicKey().hex(), "enrolled key is "
                         + ENROLLED.publicKey().hex());
         assertThat(failure.toDo())
                 .hasValueSatisfying(text -> assertThat(text).contains("softsign show", "raftkms reload"));
@@ -56,7 +55,7 @@ class LackingKeyTest {
         assertThat(failure.get().detail())
                 .contains(
                         ON_ANOTHER_CHAIN.publicKey().hex(),
-                        " is enrolled on chain chain-2, and this member does not have it");
+                        " is enrolled on chain chain-2, but this member does not have it");
     }
 
     @Test

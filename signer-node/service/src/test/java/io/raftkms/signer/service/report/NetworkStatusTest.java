@@ -260,7 +260,7 @@ class NetworkStatusTest {
     @Test
     void uncountedVotesAreNoOrdinaryHalt() {
         observe(1L, 0, true, 0);
-        assertMissing("the chain does not count them, and is halted at height 1");
+        assertMissing("the chain does not count them, and the chain is halted at height 1");
 
         observe(1L, 0, false, 0);
         assertThat(line().chainState()).isEqualTo(ChainState.HALTED);

@@ -131,7 +131,7 @@ class RotationWatchTest {
         assertThat(follow()).isEqualTo(RotationState.NOT_DUE);
 
         assertThat(member.submitted).isEmpty();
-        assertThat(watch.warnings()).singleElement().asString().contains("both keys are validators");
+        assertThat(watch.warnings()).singleElement().asString().contains("both keys are in the validator set");
     }
 
     @Test

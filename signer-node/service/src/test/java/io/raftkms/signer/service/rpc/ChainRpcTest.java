@@ -85,8 +85,8 @@ class ChainRpcTest {
         assertThatIOException()
                 .isThrownBy(rpc::status)
                 .withMessage(
-                        "node %s: the connection was refused, or the host is unreachable;"
-                                + " node %s: /status was answered with status 429 and no JSON",
+                        "node %s: the connection was refused, or the host is unreachable; node %s: /status"
+                                + " returned status 429 and no JSON",
                         first.uri().getAuthority(), second.uri().getAuthority());
     }
 
@@ -136,7 +136,8 @@ class ChainRpcTest {
         assertThatIOException().isThrownBy(() -> balanced.consensusState(set)).withMessageContaining("height 9001");
         first.isAt(100);
         first.validators(Map.of(STRANGER, 1L));
-        assertThatIOException().isThrownBy(() -> balanced.consensusState(set)).withMessageContaining("no validator");
+        assertThatIOException().isThrownBy(() -> balanced.consensusState(set)).withMessageContaining(
+                "none of the chain's validators");
     }
 
     @Test

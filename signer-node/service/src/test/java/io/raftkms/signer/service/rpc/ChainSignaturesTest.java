@@ -119,7 +119,7 @@ class ChainSignaturesTest {
         }
         assertThat(search(1).trouble())
                 .hasValueSatisfying(
-                        why -> assertThat(why).contains("/commit?height=1000000 was answered with status 502"));
+                        why -> assertThat(why).contains("/commit?height=1000000 returned status 502"));
         node.close();
         assertThat(search(1).trouble()).isPresent();
     }

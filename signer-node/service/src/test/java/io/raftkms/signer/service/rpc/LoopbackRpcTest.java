@@ -44,7 +44,7 @@ class LoopbackRpcTest {
         node.network("secret-1");
 
         assertThatThrownBy(() -> reader(node.uri().getPort()).commit(5))
-                .hasMessageEndingWith("behind relay host: the port belongs to a node of another chain");
+                .hasMessageEndingWith("behind relay host: the port belongs to a node of a different chain");
         assertThat(node.asked).containsExactly("/status");
     }
 
@@ -53,7 +53,7 @@ class LoopbackRpcTest {
         node.answersOnce("/status", 403, "{\"error\": \"secret\"}");
 
         assertThatThrownBy(() -> reader(node.uri().getPort()).status())
-                .hasMessageEndingWith("behind relay host: the port does not answer as the RPC of a node");
+                .hasMessageEndingWith("behind relay host: the port does not serve a node's RPC");
     }
 
     @Test
@@ -75,7 +75,7 @@ class LoopbackRpcTest {
         redirecting.start();
         try {
             assertThatThrownBy(() -> reader(redirecting.getAddress().getPort()).status())
-                    .hasMessageContaining("does not answer as the RPC of a node");
+                    .hasMessageContaining("does not serve a node's RPC");
             assertThat(node.asked).isEmpty();
         } finally {
             redirecting.stop(0);

@@ -43,7 +43,7 @@ class NodeRpcTest {
             assertThatThrownBy(() -> new NodeRpc(node.uri()).commit("chain-1", 1000))
                     .isInstanceOf(IOException.class)
                     .hasMessage(
-                            "/commit?height=1000 was answered with status 500 and the error \"Internal error: height 1000"
+                            "/commit?height=1000 returned status 500 and the error \"Internal error: height 1000"
                                     + " must be less than or equal to the current blockchain height 999\"");
         }
     }
@@ -106,7 +106,7 @@ class NodeRpcTest {
 
             assertThatThrownBy(() -> rpc.status("chain-1"))
                     .isInstanceOf(IOException.class)
-                    .hasMessageContaining("more than " + NodeRpc.MAX_ANSWER + " bytes");
+                    .hasMessageContaining("larger than " + NodeRpc.MAX_ANSWER + " bytes");
             assertThat(sent).succeedsWithin(Duration.ofSeconds(30));
         } finally {
             sent.complete(0L);

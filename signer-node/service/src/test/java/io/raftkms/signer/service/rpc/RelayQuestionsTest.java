@@ -77,7 +77,7 @@ class RelayQuestionsTest {
         allowed.clear();
         answer(relay, 1, asked(fetch));
 
-        assertFails(reply, "may no longer ask");
+        assertFails(reply, "no longer authorized");
     }
 
     @Test
@@ -98,7 +98,7 @@ class RelayQuestionsTest {
         CompletableFuture<RpcReply> open = ask();
         assertThat(fetch).isCompleted();
         fetch(relay, 1).cancel(false);
-        assertFails(open, "connection has ended");
+        assertFails(open, "connection was closed");
 
         fetch = fetch(relay, 2);
         assertFails(questions.ask(NODE, "c", RpcQuestion.STATUS, Duration.ofMillis(1)), "no complete answer");

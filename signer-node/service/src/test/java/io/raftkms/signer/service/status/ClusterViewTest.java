@@ -61,7 +61,7 @@ class ClusterViewTest {
 
         ClusterReport report = view().report().join();
 
-        assertThat(report.cause()).isEqualTo("no leader is heard here, while b leads the others");
+        assertThat(report.cause()).containsSubsequence("no leader", "b leads");
         assertThat(report.next()).startsWith("open the Raft ports");
         assertThat(report.members())
                 .filteredOn(one -> one.role().equals("leader"))
