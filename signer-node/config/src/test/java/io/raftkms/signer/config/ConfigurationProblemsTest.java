@@ -96,7 +96,7 @@ class ConfigurationProblemsTest {
                         CHAIN + "rpc = \"http: //127.0.0.1:26657\"\n",
                         "3:1",
                         MessageCode.CONFIGURATION_BAD_VALUE,
-                        "it has a space in it"),
+                        "contains a space"),
                 mistake(
                         "unknown table",
                         "[[chian]]\nid = \"c\"\n",

@@ -199,7 +199,7 @@ class DeviceConsensusKeyTest {
                 KeyFaultException.class,
                 () -> DeviceConsensusKey.open("k", device, Optional.of(new RecordedKey(2).publicKey())));
 
-        assertThat(refused).hasMessageContaining("another key");
+        assertThat(refused).hasMessageContaining("different key");
     }
 
     @Test

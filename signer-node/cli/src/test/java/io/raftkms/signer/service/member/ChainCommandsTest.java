@@ -139,7 +139,7 @@ class ChainCommandsTest {
         assertThat(apply(exported.replace("r:1", "r")).err()).contains("chains.toml:4:1: one: a relay");
         assertThat(apply(exported.replace("\"7\"", "\"8\"").replace(KEY_1, publicKey()))
                         .err())
-                .contains("cannot be changed");
+                .contains("cannot change a chain's key");
         assertThat(apply("chain = []").out()).contains("Not in the file, and kept: one, two");
         assertThat(works("chain export")).isEqualTo(exported);
 
@@ -151,7 +151,7 @@ class ChainCommandsTest {
         assertThat(apply(exported).out()).contains("Removed earlier, and skipped: two", "nothing to change");
         assertThat(works("chain list")).doesNotContain("two");
         assertThat(works("chain list --all")).containsPattern("two +removed");
-        assertThat(works("chain add two --public-key " + KEY_2 + " --relay r")).contains("two is added");
+        assertThat(works("chain add two --public-key " + KEY_2 + " --relay r")).contains("two was added");
     }
 
     @Test

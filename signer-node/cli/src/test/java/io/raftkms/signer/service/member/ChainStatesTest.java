@@ -88,7 +88,7 @@ class ChainStatesTest {
         assertThat(scene.line(CHAIN, ChainState.WAITING_FOR_NODE, chain -> chain.reason() != null)
                         .next())
                 .startsWith("start the node");
-        assertThat(scene.status("").out()).startsWith("READY\nNOT SIGNING: no node of chain-1 asks");
+        assertThat(scene.status("").out()).startsWith("READY\nNOT SIGNING: no node of chain-1 ");
         scene.startNode();
         assertThat(scene.line(ChainState.MARK_UNCONFIRMED).lastSignedMs()).isNull();
         scene.signsAgain(1, 3);

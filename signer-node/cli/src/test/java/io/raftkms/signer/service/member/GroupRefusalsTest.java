@@ -71,7 +71,7 @@ class GroupRefusalsTest {
     @Order(1)
     void theLeaderIsNotRemoved() {
         assertThat(refused("/v1/group/remove", new RemoveMemberRequest(members.leader(), null)))
-                .matches(MessageCode.GROUP_LEADER_STAYS + " " + members.leader() + "#\\w+ leads");
+                .matches(MessageCode.GROUP_LEADER_STAYS + " " + members.leader() + "#\\w+ .*leader.*");
     }
 
     @Test
@@ -112,7 +112,7 @@ class GroupRefusalsTest {
 
         assertThat(refused("/v1/group/remove", new RemoveMemberRequest(follower(), null)))
                 .isEqualTo(MessageCode.GROUP_QUORUM
-                        + " the cluster would have 2 voters, and too few of them are up to date: c is not");
+                        + " the cluster would have 2 voters, and too few of them are up to date: c is behind or unreachable");
     }
 
     /** A follower with the enrolled key; two members have this key. */

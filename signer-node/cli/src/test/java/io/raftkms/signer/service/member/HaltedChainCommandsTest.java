@@ -171,7 +171,7 @@ class HaltedChainCommandsTest {
         assertThat(run(22, "state confirm")).contains("RK-2513", " has no rpc in the leader's configuration");
         assertThat(run(2, "state confirm --rpc ftp://example")).contains("http://HOST:PORT");
         assertThat(run(22, "state confirm --wait 0 --rpc " + node.uri()))
-                .contains("RK-2514", " has not confirmed the high-water mark yet: ", "block 502 is needed");
+                .contains("RK-2514", " has not confirmed the high-water mark yet: ", "waiting for block 502");
 
         node.times(height -> Instant.now());
         node.isAt(502);

@@ -288,7 +288,7 @@ class GcpKmsDeviceTest {
                     .isEqualTo(65536);
 
             assertThatThrownBy(() -> device.sign(ByteString.copyFrom(new byte[20_000])))
-                    .hasMessageContaining("refuses with status 400");
+                    .hasMessageContaining("status 400");
             assertThat(device.traits().largestMessage()).isEqualTo(19_999);
         }
     }

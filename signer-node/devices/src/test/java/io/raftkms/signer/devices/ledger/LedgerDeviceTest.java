@@ -60,7 +60,7 @@ class LedgerDeviceTest {
                 .as("a signature for no chain is of no use to anybody")
                 .containsExactly(new CanonicalProposal(7, 1, -1, BlockId.NIL, Instant.EPOCH, "").signBytes());
 
-        assertThatThrownBy(() -> device.sign(vote(7, 0, "c-1"))).hasMessageContaining("signs nothing twice");
+        assertThatThrownBy(() -> device.sign(vote(7, 0, "c-1"))).hasMessageContaining("already signed");
         device.sign(vote(7, 1, "c-1"));
     }
 

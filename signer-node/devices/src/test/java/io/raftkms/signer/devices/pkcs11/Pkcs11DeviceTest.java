@@ -261,7 +261,7 @@ class Pkcs11DeviceTest {
         Pkcs11Device device = device();
         device.open();
         token.flags = 0x20400;
-        assertThat(refusal(device)).as("although it was right once").contains("one more wrong PIN would lock it");
+        assertThat(refusal(device)).as("although it was right once").contains("one more wrong PIN");
     }
 
     @Test

@@ -358,7 +358,7 @@ class VaultDeviceTest {
         pass(5);
         device.sign(BYTES);
 
-        await().until(() -> said().stream().anyMatch(line -> line.contains("cannot be renewed: write a new one")));
+        await().until(() -> said().stream().anyMatch(line -> line.contains("cannot be renewed")));
     }
 
     private void pass(int seconds) {

@@ -225,7 +225,7 @@ class YubiHsmDeviceTest {
     void correctedPasswordIsTriedAtOnce() throws Exception {
         Files.writeString(password, "hunter2hunter2");
         try (YubiHsmDevice device = device()) {
-            assertThatThrownBy(device::open).hasMessageContaining("has another password");
+            assertThatThrownBy(device::open).hasMessageContaining("rejected the password");
 
             Files.writeString(password, PASSWORD + "\r\n");
             Files.setLastModifiedTime(password, FileTime.fromMillis(1000));

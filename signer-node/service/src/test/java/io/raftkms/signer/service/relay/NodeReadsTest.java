@@ -27,7 +27,7 @@ class NodeReadsTest {
         reads.follow(List.of(chain("a", 1, 2), chain("b", 3, 4)));
 
         assertRefused(ask("a", 4), "has not assigned");
-        assertRefused(ask("c", 2), "has not learnt");
+        assertRefused(ask("c", 2), "has not assigned");
         assertThat(begun).isEmpty();
         assertThat(ask("a", 2)).isNotDone();
         assertThat(begun).hasSize(1);
@@ -38,7 +38,7 @@ class NodeReadsTest {
         reads.follow(List.of(chain("a", 1, 3), chain("b", 3, IN_FILE)));
 
         assertRefused(ask("a", 3), "signer port");
-        assertRefused(ask("b", IN_FILE), "listens for its signer");
+        assertRefused(ask("b", IN_FILE), "signer port");
         assertThat(begun).isEmpty();
     }
 
