@@ -14,7 +14,7 @@
   <name>raftkms signer-node</name>
   <description>The modules of the program above protocol and consensus</description>
 
-  <!-- docs/architecture.md shows which module depends on which. -->
+  <!-- docs/internals/architecture.md shows which module depends on which. -->
   <modules>
     <module>simulator</module>
     <module>signing</module>

@@ -270,7 +270,7 @@
       </build>
     </profile>
     <profile>
-      <!-- mvn -Pdist package: a tarball with the native program, and an image from it. docs/docker.md -->
+      <!-- mvn -Pdist package: a tarball with the native program, and an image from it. docs/operate/deploy/docker.md -->
       <id>dist</id>
       <build>
         <plugins>

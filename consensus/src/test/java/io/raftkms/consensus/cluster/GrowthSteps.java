@@ -12,7 +12,7 @@ import java.util.function.ToDoubleFunction;
  * @param full the number of entries after which the log no longer grows
  */
 record GrowthSteps(List<Step> steps, long full) {
-    /** The largest size of a member's files in megabytes, however long it runs, as promised in docs/performance.md. */
+    /** The largest size of a member's files in megabytes, however long it runs, as promised in docs/reference/performance.md. */
     static final double MOST_DISK = 100;
 
     /** Tolerance in megabytes: the log is purged in whole segments of 8 MB, and their number varies with the timing. */

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * The list of decoders is complete. Each decoder has a method, a corpus and a line in docs/testing.md, and no other
+ * The list of decoders is complete. Each decoder has a method, a corpus and a line in docs/internals/fuzzing.md, and no other
  * class reads such bytes.
  */
 class DecodersTest {
