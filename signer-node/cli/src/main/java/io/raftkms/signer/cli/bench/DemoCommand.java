@@ -103,12 +103,7 @@ public final class DemoCommand extends BaseCommand {
             out.println("Home directories, logs and recorded signatures: " + base);
         }
         out.println();
-        out.println("For your own validator node:");
-        out.println("  raftkms cluster init --chain-id ID --member a=HOST --member b=HOST --member c=HOST \\");
-        out.println("      --validator tcp://HOST:26658 --key priv_validator_key.json --out DIR");
-        out.println("  raftkms start -c DIR/a/raftkms.toml                 (each member on its own host)");
-        out.println("  raftkms state import -c DIR/a/raftkms.toml --chain-id ID priv_validator_state.json");
-        out.println("For all steps, see docs/start/first-cluster.md.");
+        out.println("To set up a cluster for your own validator, see docs/start/first-cluster.md.");
     }
 
     /** The directory for a cluster that a command runs on this machine itself. */

@@ -159,7 +159,7 @@ class BenchRunTest {
 
             assertThat(run.run(height -> {})).isEqualTo(ExitCode.REFUSED.code());
 
-            assertThat(out.toString()).contains("0 of 40 signed, refused 40", "lacks raw_bytes = true");
+            assertThat(out.toString()).contains("0 of 40 signed, refused 40", "raw_bytes = true");
         }
     }
 

@@ -122,8 +122,8 @@ class ShareCommandsTest {
     @CsvSource({
         "softsign export @/s/share-1.json @/new, found a share file",
         "softsign show -f json @/s/share-1.json, found a share file",
-        "softsign show -f base64 @/cosigner_1/horcrux-1_shard.json, found a shard of Horcrux",
-        "softsign split --threshold 2 --shares 2 @/cosigner_1/horcrux-1_shard.json @/new, found a shard of Horcrux"
+        "softsign show -f base64 @/cosigner_1/horcrux-1_shard.json, found a Horcrux shard",
+        "softsign split --threshold 2 --shares 2 @/cosigner_1/horcrux-1_shard.json @/new, found a Horcrux shard"
     })
     void shareIsNotTakenForAWholeKey(String line, String words) {
         assertThat(scene.fails(12, line)).contains("RK-1212", words);

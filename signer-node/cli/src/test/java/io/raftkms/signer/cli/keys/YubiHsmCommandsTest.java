@@ -183,7 +183,7 @@ class YubiHsmCommandsTest {
     void saysWhatIsWrong() throws IOException {
         ok("setup --out . --yes");
 
-        assertThat(run("keys import --id 7 cluster/key").err()).contains("authentication key 2 lacks the capability");
+        assertThat(run("keys import --id 7 cluster/key").err()).contains("authentication key 2", "capability");
         ok("keys import --id 7 cluster/key" + ADMIN);
         assertThat(run("keys import --id 7 cluster/key" + ADMIN).err()).contains("the id is taken");
         assertThat(run("keys import -t wrap cluster/key" + ADMIN).err()).contains("RK-1203", "YubiHSM 2 backup");

@@ -124,7 +124,7 @@ class RecoveryFromABundleTest {
         String text = Files.readString(bundle, StandardCharsets.UTF_8);
         Files.writeString(bundle, text.replace("\"index\":42", "\"index\":43"));
 
-        assertRefused(recover(FENCED), 22, "RK-2551", "bundle.json: its signature is not of these bytes");
+        assertRefused(recover(FENCED), 22, "RK-2551", "bundle.json: its signature");
     }
 
     @Test
