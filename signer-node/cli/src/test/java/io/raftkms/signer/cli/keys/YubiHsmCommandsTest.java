@@ -185,7 +185,7 @@ class YubiHsmCommandsTest {
 
         assertThat(run("keys import --id 7 cluster/key").err()).contains("authentication key 2", "capability");
         ok("keys import --id 7 cluster/key" + ADMIN);
-        assertThat(run("keys import --id 7 cluster/key" + ADMIN).err()).contains("the id is taken");
+        assertThat(run("keys import --id 7 cluster/key" + ADMIN).err()).contains("already in use");
         assertThat(run("keys import -t wrap cluster/key" + ADMIN).err()).contains("RK-1203", "YubiHSM 2 backup");
         Files.writeString(directory.resolve("foreign"), "QUJD".repeat(50));
         assertThat(run("keys import -t wrap foreign" + ADMIN).err()).contains("wrap key 1");
