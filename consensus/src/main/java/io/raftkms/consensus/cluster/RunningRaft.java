@@ -14,6 +14,7 @@ import io.raftkms.consensus.ratis.DivisionWatch;
 import io.raftkms.consensus.ratis.DurabilityWatch;
 import io.raftkms.consensus.ratis.DurableVoteRpc;
 import io.raftkms.consensus.ratis.DurableVoteRpc.ElectionParts;
+import io.raftkms.consensus.ratis.ElectionBackoff;
 import io.raftkms.consensus.ratis.ElectionTimeoutMax;
 import io.raftkms.consensus.ratis.FollowerAppender;
 import io.raftkms.consensus.ratis.GroupLayout;
@@ -282,7 +283,8 @@ final class RunningRaft {
                 member.timer.scheduleWithFixedDelay(() -> guard(noteApplied), pause, pause, TimeUnit.NANOSECONDS);
         member.contact.firstCommit().thenRun(() -> look.cancel(false));
         member.contact.firstCommit().thenRun(patience::end);
-        ElectionTimeoutMax.lengthen(division.properties(), timeouts.leaderless(), member.contact.firstCommit());
+        ElectionBackoff backoff = new ElectionBackoff(timeouts, max -> ElectionTimeoutMax.set(division.properties(), max), System::nanoTime);
+        backoff.observe(electionProgress());
 
         // LeaderContact needs only one observation per election timeout, but a tick may be late.
         every(
@@ -290,6 +292,7 @@ final class RunningRaft {
                 member.leadershipWatch,
                 submission::expireOverdue,
                 () -> view.observe(member.contact),
+                () -> backoff.observe(electionProgress()),
                 this::followGroup,
                 member.groups::observe);
         every(RemovalWatch.CHECK_INTERVAL, removal);
@@ -316,6 +319,14 @@ final class RunningRaft {
                         new DataDirectory(member.settings.dataDirectory()),
                         member.layout.directoryName(),
                         member.failStop));
+    }
+
+    private ElectionBackoff.Progress electionProgress() {
+        return new ElectionBackoff.Progress(
+                division.getInfo().getCurrentTerm(),
+                stateMachine.getLastAppliedTermIndex().getTerm(),
+                member.contact.since(),
+                !member.contact.firstCommit().isDone());
     }
 
     private boolean anyFollowerIsAhead() {

@@ -21,23 +21,14 @@ public final class ElectionTimeoutMax {
 
     private ElectionTimeoutMax() {}
 
-    /** Uses the longer timeout until the future completes, then restores the previous one. */
-    public static void lengthen(DivisionProperties properties, Duration longer, CompletableFuture<Void> until) {
-        TimeDuration configured = properties.maxRpcTimeout();
-        set(properties, TimeDuration.valueOf(longer.toMillis(), TimeUnit.MILLISECONDS));
-        until.thenRun(() -> set(properties, configured));
-    }
-
-    private static void set(DivisionProperties properties, TimeDuration max) {
+    /** Sets the upper bound. It applies from the next wait. */
+    public static void set(DivisionProperties properties, Duration max) {
         try {
             Field field = properties.getClass().getDeclaredField(FIELD);
             field.setAccessible(true);
-            field.set(properties, max);
+            field.set(properties, TimeDuration.valueOf(max.toMillis(), TimeUnit.MILLISECONDS));
         } catch (ReflectiveOperationException | RuntimeException e) {
-            LOG.warn(
-                    "cannot change the timeout of the first election from {}; the election may take "
-                            + "longer",
-                    properties.maxRpcTimeout(),
+            LOG.warn("cannot change the election timeout; it stays at {}", properties.maxRpcTimeout(),
                     e);
         }
     }

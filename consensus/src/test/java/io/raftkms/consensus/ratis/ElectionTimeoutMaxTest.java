@@ -14,18 +14,17 @@ import org.junit.jupiter.api.io.TempDir;
 /** Uses a running Ratis server, because the class writes one of its fields. */
 class ElectionTimeoutMaxTest {
     @Test
-    void isLongerUntilTheFutureCompletes(@TempDir Path directory) throws Exception {
+    void changesOnlyTheUpperBound(@TempDir Path directory) throws Exception {
         try (LoneFollower member = new LoneFollower(directory)) {
             DivisionProperties properties = member.division().properties();
             TimeDuration configured = properties.maxRpcTimeout();
             TimeDuration least = properties.minRpcTimeout();
-            CompletableFuture<Void> leaderAtWork = new CompletableFuture<>();
 
-            ElectionTimeoutMax.lengthen(properties, Duration.ofHours(1), leaderAtWork);
+            ElectionTimeoutMax.set(properties, Duration.ofHours(1));
             assertThat(properties.maxRpcTimeout()).isEqualTo(TimeDuration.valueOf(1, TimeUnit.HOURS));
             assertThat(properties.minRpcTimeout()).as("by which heartbeats go").isEqualTo(least);
 
-            leaderAtWork.complete(null);
+            ElectionTimeoutMax.set(properties, Duration.ofMillis(configured.toLong(TimeUnit.MILLISECONDS)));
             assertThat(properties.maxRpcTimeout()).isEqualTo(configured);
         }
     }

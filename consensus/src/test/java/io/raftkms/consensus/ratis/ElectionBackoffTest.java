@@ -1,0 +1,103 @@
+package io.raftkms.consensus.ratis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkms.consensus.MemberSettings.Timeouts;
+import io.raftkms.consensus.ratis.ElectionBackoff.Progress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class ElectionBackoffTest {
+    private final List<Long> bounds = new ArrayList<>();
+    private long nanos;
+    private ElectionBackoff backoff = with(Timeouts.LAN);
+
+    private ElectionBackoff with(Timeouts timeouts) {
+        return new ElectionBackoff(timeouts, max -> bounds.add(max.toMillis()), () -> nanos);
+    }
+
+    private void leads(long term, int seconds) {
+        for (int second = 0; second < seconds; second++) {
+            nanos += Duration.ofSeconds(1).toNanos();
+            backoff.observe(new Progress(term, term, Duration.ZERO, false));
+        }
+    }
+
+    private void electionsUpTo(long last) {
+        leads(1, 1);
+        for (long term = 2; term <= last; term++) {
+            backoff.observe(new Progress(term, 1, Duration.ofSeconds(1), false));
+        }
+    }
+
+    @Test
+    void keepsTheTimeoutAfterOneSplitVote() {
+        electionsUpTo(3);
+        leads(3, 60);
+
+        assertThat(bounds).isEmpty();
+    }
+
+    @Test
+    void keepsTheTimeoutThroughQuickTransfers() {
+        for (long term = 1; term < 20; term++) {
+            backoff.observe(new Progress(term, term - 1, Duration.ZERO, false));
+        }
+
+        assertThat(bounds).isEmpty();
+    }
+
+    @Test
+    void keepsTheTimeoutOfAMemberThatMissedManyTerms() {
+        leads(1, 1);
+        backoff.observe(new Progress(50, 1, Duration.ZERO, false));
+
+        assertThat(bounds).isEmpty();
+    }
+
+    @Test
+    void doublesTheTimeoutUpToALimitWhileElectionsFail() {
+        electionsUpTo(20);
+
+        assertThat(bounds).containsExactly(600L, 1200L, 2400L, 4800L, 5000L);
+    }
+
+    @Test
+    void returnsToTheConfiguredTimeoutUnderAStableLeader() {
+        electionsUpTo(5);
+        leads(5, 9);
+        assertThat(bounds).containsExactly(600L, 1200L);
+
+        leads(5, 60);
+
+        assertThat(bounds).containsExactly(600L, 1200L, 600L, 300L);
+    }
+
+    @Test
+    void waitsLongerOnlyUntilTheFirstCommit() {
+        backoff.observe(new Progress(7, 3, Duration.ZERO, true));
+        leads(8, 1);
+
+        assertThat(bounds).containsExactly(1500L, 300L);
+    }
+
+    @Test
+    void waitsLongerOnlyWhileNoLeaderIsHeardForLong() {
+        leads(1, 1);
+        backoff.observe(new Progress(1, 1, Duration.ofHours(1), false));
+        leads(1, 1);
+
+        assertThat(bounds).containsExactly(1500L, 300L);
+    }
+
+    @Test
+    void neverShortensALongConfiguredTimeout() {
+        backoff = with(new Timeouts(Duration.ofSeconds(10), Duration.ofSeconds(20)));
+
+        electionsUpTo(20);
+
+        assertThat(bounds).isEmpty();
+    }
+}
