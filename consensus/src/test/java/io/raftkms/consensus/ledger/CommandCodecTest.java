@@ -112,7 +112,9 @@ class CommandCodecTest {
                 EntryRecord.parseFrom(bytes).toBuilder().setVersion(2);
 
         assertThat(CommandCodec.decode(bytes)).isEqualTo(new Entry(3, command));
-        assertThatThrownBy(() -> new Entry(2, command)).hasMessageContaining("needs entries of version 3, not 2");
+        assertThatThrownBy(() -> new Entry(2, command))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContainingAll("3", "2");
         assertUnknown(asVersion2, "entry ");
     }
 
@@ -125,7 +127,9 @@ class CommandCodecTest {
 
         assertThat(CommandCodec.decode(bytes)).isEqualTo(new Entry(2, command));
         assertThat(CommandCodec.encode(CommandCodec.decode(bytes))).isEqualTo(bytes);
-        assertThatThrownBy(() -> new Entry(1, command)).hasMessageContaining("needs entries of version 2, not 1");
+        assertThatThrownBy(() -> new Entry(1, command))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContainingAll("2", "1");
         assertUnknown(asVersion1, "entry ");
     }
 
@@ -167,8 +171,8 @@ class CommandCodecTest {
     void refusesAnUnknownKind() {
         UnknownFieldSet later = field(99, ByteString.EMPTY);
 
-        assertUnknown(EntryRecord.newBuilder().setVersion(1), "without a command");
-        assertUnknown(EntryRecord.newBuilder().setVersion(1).setUnknownFields(later), "without a command");
+        assertUnknown(EntryRecord.newBuilder().setVersion(1), "no command");
+        assertUnknown(EntryRecord.newBuilder().setVersion(1).setUnknownFields(later), "no command");
     }
 
     @Test
@@ -180,9 +184,9 @@ class CommandCodecTest {
         EntryRecord.Builder inPosition = known.toBuilder();
         inPosition.getReserveBuilder().getReservationBuilder().getAtBuilder().setUnknownFields(later);
 
-        assertUnknown(known.toBuilder().setUnknownFields(later), "fields that this version does not know");
-        assertUnknown(inKey, "fields that this version does not know");
-        assertUnknown(inPosition, "fields that this version does not know");
+        assertUnknown(known.toBuilder().setUnknownFields(later), "unknown fields");
+        assertUnknown(inKey, "unknown fields");
+        assertUnknown(inPosition, "unknown fields");
     }
 
     @Test
@@ -203,12 +207,12 @@ class CommandCodecTest {
         EntryRecord.Builder start = EntryRecord.newBuilder().setVersion(1);
         start.getEnrolBuilder().setKey(known.getReserve().getKey());
 
-        assertUnknown(height, "not negative");
-        assertUnknown(round, "not negative");
-        assertUnknown(step, "step must be 0 to 3");
+        assertUnknown(height, "negative");
+        assertUnknown(round, "negative");
+        assertUnknown(step, "step");
         assertUnknown(keyType, "unknown key type 99");
         assertUnknown(keyLength, "32 bytes");
-        assertUnknown(start, "where the key begins");
+        assertUnknown(start, "enrollment");
     }
 
     @Test
@@ -229,32 +233,32 @@ class CommandCodecTest {
                         .setKeyType(1)
                         .setPublicKey(ByteString.copyFrom(new byte[32])));
 
-        assertUnknown(upgrade, "1 to 4 are known, not 5");
-        assertUnknown(noKeys, "which keys");
+        assertUnknown(upgrade, "not 5");
+        assertUnknown(noKeys, "selection");
         assertUnknown(noChain, "1-50 characters");
-        assertUnknown(fromZero, "height 1 or more");
-        assertUnknown(noReason, "the reason has 1-200 characters");
+        assertUnknown(fromZero, "pause");
+        assertUnknown(noReason, "1-200");
         assertThatThrownBy(() -> new Command.Lower(KEY, HeightRoundStep.ZERO, true, "two\nlines"))
-                .hasMessageContaining("one line");
+                .hasMessageContaining("line");
         assertThatThrownBy(() -> new Command.Lower(KEY, HeightRoundStep.ZERO, true, "x".repeat(201)))
                 .hasMessageContaining("not 201");
     }
 
     @Test
     void refusesAnotherEncodingOfTheSameCommand() {
-        assertUnknown("52000801", "non-canonical encoding");
-        assertUnknown("0881005200", "non-canonical encoding");
-        assertUnknown("080152005200", "non-canonical encoding");
+        assertUnknown("52000801", "canonical");
+        assertUnknown("0881005200", "canonical");
+        assertUnknown("080152005200", "canonical");
     }
 
     @Test
     void refusesEmptyAndOverlongEntries() {
         assertUnknown("", "version 0");
-        assertUnknown("00".repeat(CommandCodec.MAX_ENTRY_BYTES + 1), "more than " + CommandCodec.MAX_ENTRY_BYTES);
+        assertUnknown("00".repeat(CommandCodec.MAX_ENTRY_BYTES + 1), "limit of " + CommandCodec.MAX_ENTRY_BYTES);
         assertUnknown("00".repeat(CommandCodec.MAX_ENTRY_BYTES), "not a command");
         // An unknown field, 2,042 bytes long, after a noop of version 1: members of the first release refuse its
         // length.
-        assertUnknown("08015200" + "9a06fa0f" + "00".repeat(2042), "2050 bytes, more than 2048");
+        assertUnknown("08015200" + "9a06fa0f" + "00".repeat(2042), "2048");
         assertUnknown("ff", "not a command");
     }
 

@@ -286,7 +286,9 @@ class ConfirmationsTest {
         apply(new Command.Enrol(TestKeys.key("chain-b", 2), floor(5)));
 
         assertThat(LedgerState.decode(state.encoded())).isEqualTo(state);
-        assertThatThrownBy(() -> state.withVersion(3)).hasMessageContaining("has no confirmations");
+        assertThatThrownBy(() -> state.withVersion(3))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContainingAll("version 3", "confirmations");
     }
 
     @Test

@@ -125,7 +125,7 @@ class ForksTest {
 
     private void assertTwinRefused(Command command) {
         LedgerState before = state;
-        assertThat(apply(command).toString()).contains("Refused", "the same secret is enrolled");
+        assertThat(apply(command).toString()).contains("Refused", "secp256k1eth");
         assertThat(state).isSameAs(before);
     }
 

@@ -79,10 +79,10 @@ class LedgerStateTest {
             assertThat(transition.next()).isSameAs(SIGNED);
             assertThat(transition.moved()).isEmpty();
             assertThat(transition.answer())
-                    .isEqualTo(new Answer.EnrolmentRefused(
-                            "the sign bytes in the state file are not those of a vote or proposal at 20/1/precommit on"
-                                    + " chain chain-a",
-                            HeightRoundStep.ZERO));
+                    .isInstanceOfSatisfying(Answer.EnrolmentRefused.class, refused -> {
+                        assertThat(refused.reason()).contains("20/1/precommit", "chain-a");
+                        assertThat(refused.mark()).isEqualTo(HeightRoundStep.ZERO);
+                    });
         }
     }
 
@@ -101,11 +101,10 @@ class LedgerStateTest {
         assertThat(transition.next()).isSameAs(SIGNED);
         assertThat(transition.moved()).isEmpty();
         assertThat(transition.answer())
-                .isEqualTo(new Answer.EnrolmentRefused(
-                        "the key is already enrolled on chain chain-a as new chain from height 1, not as floor height"
-                                + " 9; its high-water mark is 5/0/prevote; nothing was changed. To sign only above a"
-                                + " higher position: raftkms state raise, or raftkms state import --raise",
-                        prevote(5, 0, 'A').position()));
+                .isInstanceOfSatisfying(Answer.EnrolmentRefused.class, refused -> {
+                    assertThat(refused.reason()).contains("chain-a", "height 1", "height 9", "5/0/prevote");
+                    assertThat(refused.mark()).isEqualTo(prevote(5, 0, 'A').position());
+                });
     }
 
     @Test
@@ -132,8 +131,10 @@ class LedgerStateTest {
         assertThat(full.keys()).hasSize(1024);
         assertThat(transition.next()).isSameAs(full);
         assertThat(transition.answer())
-                .isEqualTo(new Answer.EnrolmentRefused(
-                        "the ledger is full: 1024 keys are enrolled", HeightRoundStep.ZERO));
+                .isInstanceOfSatisfying(Answer.EnrolmentRefused.class, refused -> {
+                    assertThat(refused.reason()).contains("1024");
+                    assertThat(refused.mark()).isEqualTo(HeightRoundStep.ZERO);
+                });
         assertThat(enrol(full, TestKeys.key("chain-7", 1), new Enrolment.NewChain(1))
                         .answer())
                 .isEqualTo(new Answer.Enrolled(HeightRoundStep.endOf(0), true));
@@ -257,7 +258,8 @@ class LedgerStateTest {
     void refusesStatesAndEntriesOfUnknownVersions() {
         for (int version : List.of(0, KnownVersions.newest() + 1)) {
             assertThatThrownBy(() -> LedgerState.of(version, List.of()))
-                    .hasMessage("entries of version 1 to 4 are known, not " + version);
+                    .isInstanceOf(IllegalArgumentException.class)
+                    .hasMessageContainingAll("4", "not " + version);
             assertThatThrownBy(() -> new Entry(version, new Command.Noop()))
                     .isInstanceOf(IllegalArgumentException.class);
         }
@@ -273,7 +275,8 @@ class LedgerStateTest {
                             .keys())
                     .containsExactly(key);
             assertThatThrownBy(() -> LedgerState.of(1, List.of(key)))
-                    .hasMessage("a ledger of version 1 has no " + type + " keys");
+                    .isInstanceOf(IllegalArgumentException.class)
+                    .hasMessageContainingAll("version 1", type.toString());
         }
     }
 

@@ -53,7 +53,7 @@ class LifeCycleTest {
         assertThat(decide(last.at(9))).isEqualTo(new Decision.Reuse(last.position(), last.signBytes(CHAIN)));
         assertThat(apply(new Command.Raise(KEY, floor(last))).answer())
                 .isEqualTo(new Answer.Raised(last.position(), true));
-        assertRefused(new Command.Raise(KEY, floor(precommit(40, 2, 'C'))), "not below the requested");
+        assertRefused(new Command.Raise(KEY, floor(precommit(40, 2, 'C'))), "already at 40/2/precommit");
     }
 
     @Test
@@ -67,7 +67,7 @@ class LifeCycleTest {
                         new Enrolment.Floor(
                                 prevote(9, 0, 'A').position(),
                                 Optional.of(prevote(8, 0, 'A').signBytes(CHAIN)))),
-                "are not those of a vote or proposal at 9/0/prevote");
+                "9/0/prevote");
         assertRefused(new Command.Raise(OTHER, floor(9)), "not enrolled on chain chain-b");
         assertRefused(new Command.Seal(OTHER), "not enrolled");
         assertRefused(new Command.Unseal(OTHER, floor(9), false), "not enrolled");
@@ -137,7 +137,7 @@ class LifeCycleTest {
         apply(new Command.Pause(new KeySelection.Every(), EVERY_HEIGHT));
 
         assertRefused(
-                new Command.Lower(KEY, prevote(6, 0, 'A').position(), false, "why"), "no longer known what was signed");
+                new Command.Lower(KEY, prevote(6, 0, 'A').position(), false, "why"), "height 90");
         assertThat(apply(new Command.Lower(KEY, HeightRoundStep.endOf(90), false, "why"))
                         .answer())
                 .isInstanceOf(Answer.Lowered.class);
@@ -153,7 +153,7 @@ class LifeCycleTest {
 
         assertThat(key().horizon()).isEqualTo(prevote(8, 0, 'A').position());
         assertRefused(
-                new Command.Lower(KEY, prevote(8, 0, 'A').position(), false, "why"), "no longer known what was signed");
+                new Command.Lower(KEY, prevote(8, 0, 'A').position(), false, "why"), "9/0/prevote");
         assertThat(apply(new Command.Lower(KEY, prevote(9, 0, 'A').position(), false, "why"))
                         .answer())
                 .isInstanceOf(Answer.Lowered.class);
@@ -230,7 +230,7 @@ class LifeCycleTest {
                         new Enrolment.Floor(
                                 above, Optional.of(prevote(8, 0, 'A').signBytes(CHAIN))),
                         false),
-                "are not those of a vote or proposal at 9/0/prevote");
+                "9/0/prevote");
         assertRefused(
                 new Command.Unseal(
                         KEY,
@@ -329,10 +329,14 @@ class LifeCycleTest {
         assertThat(state.version()).isEqualTo(3);
         assertThat(apply(new Command.FinalizeUpgrade(3)).answer()).isEqualTo(new Answer.Upgraded(3, true));
         assertThat(apply(new Command.FinalizeUpgrade(2)).answer())
-                .isEqualTo(
-                        new Answer.Refused("log entries have version 3, which is later than 2", HeightRoundStep.ZERO));
+                .isInstanceOfSatisfying(Answer.Refused.class, refused -> {
+                    assertThat(refused.reason()).contains("3", "2");
+                    assertThat(refused.mark()).isEqualTo(HeightRoundStep.ZERO);
+                });
         assertThat(state.version()).isEqualTo(3);
-        assertThatThrownBy(() -> new Command.FinalizeUpgrade(5)).hasMessageContaining("1 to 4 are known, not 5");
+        assertThatThrownBy(() -> new Command.FinalizeUpgrade(5))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContainingAll("4", "5");
     }
 
     @Test

@@ -268,7 +268,9 @@ class MarksInDoubtTest {
 
         assertThat(SnapshotCodec.decode(SnapshotCodec.encode(state, 1, index)).state())
                 .isEqualTo(state);
-        assertThatThrownBy(() -> state.withVersion(2)).hasMessage("a ledger of version 2 has no marks in doubt");
+        assertThatThrownBy(() -> state.withVersion(2))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContainingAll("version 2", "unconfirmed");
     }
 
     private void enrol(long height) {

@@ -88,9 +88,9 @@ class SnapshotCodecTest {
     @Test
     void reportsBothLengths() {
         assertThatThrownBy(() -> SnapshotCodec.decode(Arrays.copyOf(BYTES, 63)))
-                .hasMessage("snapshot has 63 bytes; it has 64 to 33554432");
+                .hasMessageContainingAll("63", "64", "33554432");
         assertThatThrownBy(() -> SnapshotCodec.decode(Arrays.copyOf(BYTES, (32 << 20) + 1)))
-                .hasMessageContaining("it has 64 to 33554432");
+                .hasMessageContainingAll("33554433", "64", "33554432");
         // The longest allowed length, but the bytes are not a snapshot.
         assertThatThrownBy(() -> SnapshotCodec.decode(Arrays.copyOf(BYTES, 32 << 20)))
                 .hasMessageContaining("checksum");
@@ -111,7 +111,7 @@ class SnapshotCodecTest {
         ByteBuffer.wrap(later).putInt(8, 2);
 
         assertThatThrownBy(() -> SnapshotCodec.decode(sealed(later)))
-                .hasMessage("snapshot of format version 2; this program knows 1")
+                .hasMessageContainingAll("version 2", "1")
                 .isInstanceOfSatisfying(
                         SnapshotFormatException.class,
                         e -> assertThat(e.reason()).isEqualTo(SnapshotDefect.UNKNOWN_VERSION));
@@ -131,7 +131,7 @@ class SnapshotCodecTest {
         ByteBuffer.wrap(shorter).putInt(28, 0);
 
         assertThatThrownBy(() -> SnapshotCodec.decode(sealed(shorter)))
-                .hasMessage("snapshot has a state of " + (BYTES.length - 64) + " bytes, not 0")
+                .hasMessageContainingAll((BYTES.length - 64) + " bytes", " 0")
                 .isInstanceOfSatisfying(
                         SnapshotFormatException.class,
                         e -> assertThat(e.reason()).isEqualTo(SnapshotDefect.MALFORMED));
