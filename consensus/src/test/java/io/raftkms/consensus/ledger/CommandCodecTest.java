@@ -3,6 +3,7 @@ package io.raftkms.consensus.ledger;
 import static io.raftkms.consensus.rule.Ask.precommit;
 import static io.raftkms.consensus.rule.Ask.proposal;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
@@ -24,6 +25,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 import net.jqwik.api.constraints.Size;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -262,11 +264,47 @@ class CommandCodecTest {
         assertUnknown("ff", "not a command");
     }
 
+    @Test
+    void limitsEntriesWithoutADefinitionTo4096Bytes() {
+        assertUnknown(noop().setVersion(4).setUnknownFields(field(99, ByteString.copyFrom(new byte[4089]))), "4096");
+    }
+
+    @Test
+    void refusesContradictoryStatementsAboutAStateFile() {
+        Enrolment.Floor bare = new Enrolment.Floor(RESERVATION.at(), Optional.empty());
+        Enrolment.Floor signed = new Enrolment.Floor(RESERVATION.at(), Optional.of(RESERVATION.signBytes()));
+        Enrolment newChain = new Enrolment.NewChain(1);
+
+        assertThatIllegalArgumentException().isThrownBy(() -> new Command.Enrol(KEY, signed, false, true));
+        assertThatIllegalArgumentException().isThrownBy(() -> new Command.Enrol(KEY, newChain, false, true));
+        assertThatIllegalArgumentException().isThrownBy(() -> new Command.Raise(KEY, bare, true, true));
+        assertThatIllegalArgumentException().isThrownBy(() -> new Command.Unseal(KEY, bare, true, true));
+        assertThatIllegalArgumentException().isThrownBy(() -> new Command.Unseal(KEY, signed, false, true));
+    }
+
+    @Test
+    void refusesImpossibleConfirmationsAndRotations() {
+        assertThatIllegalArgumentException().isThrownBy(() -> new Command.Confirm(KEY, -1, 1));
+        assertThatIllegalArgumentException().isThrownBy(() -> new Command.Confirm(KEY, 0, 0));
+        assertThatIllegalArgumentException().isThrownBy(() -> new Command.Rotate(KEY, KEY.publicKey(), false));
+    }
+
+    @Test
+    void readsBackEveryKeyType() throws UnknownEntryException {
+        for (KeyType type : KeyType.values()) {
+            Command command = new Command.Seal(TestKeys.key("chain-a", type));
+
+            assertThat(CommandCodec.decode(CommandCodec.encode(command)).command()).isEqualTo(command);
+        }
+    }
+
+    @Tag("random")
     @Property(tries = 5000)
     void refusesGarbageWithTheOneTypedException(@ForAll @Size(max = 200) byte[] garbage) {
         assertReadWholeOrRefused(garbage);
     }
 
+    @Tag("random")
     @Property(tries = 5000)
     void refusesDamagedEntriesOrDecodesThemCompletely(@ForAll int place, @ForAll byte change, @ForAll int which) {
         List<Command> all = commands();

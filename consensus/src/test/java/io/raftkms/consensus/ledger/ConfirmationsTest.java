@@ -3,6 +3,7 @@ package io.raftkms.consensus.ledger;
 import static io.raftkms.consensus.rule.Ask.NIL;
 import static io.raftkms.consensus.rule.Ask.precommit;
 import static io.raftkms.consensus.rule.Ask.prevote;
+import static io.raftkms.consensus.rule.Ask.proposal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -296,6 +297,45 @@ class ConfirmationsTest {
         for (Command command : List.of(new Command.Confirm(KEY, 7, 70), new Command.Distrust(KEY))) {
             assertThat(CommandCodec.decode(CommandCodec.encode(command))).isEqualTo(new Entry(4, command));
             assertThatThrownBy(() -> new Entry(3, command)).hasMessageContaining("version 4");
+        }
+    }
+
+    @Test
+    void refusesToConfirmOrDistrustAKeyThatIsNotEnrolled() {
+        assertThat(confirm(0, 1).answer()).isInstanceOf(Answer.Refused.class);
+        assertThat(apply(new Command.Distrust(KEY)).answer()).isInstanceOf(Answer.Refused.class);
+    }
+
+    @Test
+    void confirmsAMarkAtTheEndOfTheConfirmedHeightWithoutMovingIt() {
+        enrol(20);
+
+        assertThat(confirm(since(), 20).moved()).isEmpty();
+        assertThat(key().doubt()).isEmpty();
+    }
+
+    @Test
+    void aLateStateFileIsAnOrdinaryRaiseOnceTheMarkIsConfirmed() {
+        signing();
+
+        assertThat(apply(new Command.Raise(KEY, floor(29), false, true)).answer()).isInstanceOf(Answer.Refused.class);
+        assertThat(key().doubt()).isEmpty();
+    }
+
+    @Test
+    void acceptsALateStateFileWithAVoteOrASignedProposalAboveTheSeal() {
+        Ask last = proposal(31, 0, 'A');
+        for (Enrolment.Floor file :
+                List.of(floor(31), new Enrolment.Floor(last.position(), Optional.of(last.signBytes(CHAIN))))) {
+            state = LedgerState.EMPTY.withVersion(4);
+            enrol(20);
+            apply(new Command.Seal(KEY));
+            assertThat(apply(new Command.Unseal(KEY, floor(30), false, true)).answer())
+                    .isEqualTo(new Answer.Unsealed(HeightRoundStep.endOf(30)));
+
+            assertThat(apply(new Command.Raise(KEY, file, false, true)).answer())
+                    .isEqualTo(new Answer.Raised(file.at(), false));
+            assertThat(key().lacksStateFile()).isFalse();
         }
     }
 

@@ -123,6 +123,28 @@ class ForksTest {
         }
     }
 
+    @Test
+    void enrollingAnUnchangedKeyGivesItsOwnAnswerDespiteItsOtherForm() {
+        apply(new Command.FinalizeUpgrade(4));
+        apply(new Command.Enrol(COMPRESSED, floor(20)));
+        apply(new Command.Seal(COMPRESSED));
+        Answer alone = apply(new Command.Enrol(COMPRESSED, floor(20)));
+        apply(new Command.Enrol(UNCOMPRESSED, floor(20)));
+
+        assertThat(apply(new Command.Enrol(COMPRESSED, floor(20)))).isEqualTo(alone);
+    }
+
+    @Test
+    void advisesAnExportOnlyIfTheOtherFormIsNotSealed() {
+        Command tooLow = new Command.Enrol(UNCOMPRESSED, floor(19));
+        apply(new Command.FinalizeUpgrade(4));
+        apply(new Command.Enrol(COMPRESSED, floor(20)));
+
+        assertThat(((Answer.EnrolmentRefused) apply(tooLow)).reason()).contains("state export");
+        apply(new Command.Seal(COMPRESSED));
+        assertThat(((Answer.EnrolmentRefused) apply(tooLow)).reason()).doesNotContain("state export");
+    }
+
     private void assertTwinRefused(Command command) {
         LedgerState before = state;
         assertThat(apply(command).toString()).contains("Refused", "secp256k1eth");

@@ -4,6 +4,7 @@ import static io.raftkms.consensus.rule.Ask.NIL;
 import static io.raftkms.consensus.rule.Ask.precommit;
 import static io.raftkms.consensus.rule.Ask.prevote;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.rule.Ask;
@@ -23,6 +24,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.Size;
 import org.junit.jupiter.api.BeforeEach;
@@ -189,7 +191,9 @@ class GuessesTest {
         assertThat(apply(new Command.Raise(
                                 KEY, new Enrolment.Floor(other.position(), Optional.of(other.signBytes(CHAIN)))))
                         .answer())
-                .isInstanceOf(Answer.Refused.class);
+                .isInstanceOfSatisfying(
+                        Answer.Refused.class,
+                        refused -> assertThat(refused.reason()).contains("5/0/precommit", "may have"));
     }
 
     @Test
@@ -203,10 +207,26 @@ class GuessesTest {
                 .isEqualTo(state);
     }
 
+    @Test
+    void versionTwoHoldsNoGuesses() {
+        taken(precommit(5, 0, 'A'));
+
+        assertThatIllegalArgumentException().isThrownBy(() -> state.withVersion(2));
+    }
+
+    @Test
+    void anUnconfirmedMarkAllowsNoGuessEvenWhereItAllowsASignature() {
+        apply(new Command.Raise(KEY, endOf(8), true));
+
+        assertThat(guess(prevote(9, 0, 'A'))).isEmpty();
+        assertThat(ask(prevote(9, 0, 'A'))).isEqualTo("RESERVE");
+    }
+
     /**
      * One run guesses, signs its guesses and returns them, while another member asks through the log and an operator
      * changes the mark. The run may be behind: it looks at an older ledger.
      */
+    @Tag("random")
     @Property(tries = 2000)
     void nothingIsSignedTwice(@ForAll @Size(max = 60) List<@IntRange(max = 9999) Integer> steps) {
         enrol();

@@ -356,6 +356,14 @@ class LifeCycleTest {
                 .isInstanceOf(IllegalArgumentException.class);
     }
 
+    @Test
+    void refusesToLowerToTheMarkItself() {
+        enrolledAndSigned(5);
+        apply(new Command.Pause(new KeySelection.Every(), EVERY_HEIGHT));
+
+        assertRefused(new Command.Lower(KEY, key().mark(), false, "why"), "5/0/prevote");
+    }
+
     private void enrolledAndSigned(long... heights) {
         apply(new Command.Enrol(KEY, new Enrolment.NewChain(1)));
         for (long height : heights) {

@@ -5,6 +5,7 @@ import static io.raftkms.consensus.rule.Ask.precommit;
 import static io.raftkms.consensus.rule.Ask.prevote;
 import static io.raftkms.consensus.rule.Ask.proposal;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkms.consensus.rule.Ask;
@@ -271,6 +272,80 @@ class MarksInDoubtTest {
         assertThatThrownBy(() -> state.withVersion(2))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContainingAll("version 2", "unconfirmed");
+    }
+
+    @Test
+    void signsAVoteForNilOnlyAfterAVoteForABlockAtThatHeight() {
+        enrol(20);
+
+        assertThat(ask(proposal(21, 0, 'A'))).isEqualTo(SIGNED);
+        assertThat(ask(prevote(21, 0, NIL))).isEqualTo(REFUSED);
+        assertThat(ask(prevote(21, 0, 'A'))).isEqualTo(SIGNED);
+        assertThat(ask(precommit(21, 0, NIL))).isEqualTo(SIGNED);
+    }
+
+    @Test
+    void aRefusedPrevoteChangesNothing() {
+        enrol(20);
+        LedgerState before = state;
+
+        assertThat(apply(new Command.Reserve(KEY, prevote(22, 0, 'A').on(CHAIN), 1)).moved()).isEmpty();
+        assertThat(state).isSameAs(before);
+    }
+
+    @Test
+    void aPrevoteForNilDoesNotCompleteTheEvidence() {
+        enrol(20);
+        ask(precommit(70, 0, 'A'));
+        ask(precommit(71, 0, 'A'));
+
+        assertThat(ask(prevote(72, 0, NIL))).isEqualTo(REFUSED);
+    }
+
+    /** Version 4 discards the evidence, but older entries must be replayed as they were first decided. */
+    @Test
+    void versionThreeKeepsTheEvidenceAcrossAPause() {
+        enrol(20);
+        ask(precommit(70, 0, 'A'));
+        KeyState before = key();
+
+        apply(new Command.Pause(new KeySelection.Every(), new Pause(OptionalLong.empty())));
+        apply(new Command.Resume(new KeySelection.Every()));
+
+        assertThat(key()).isEqualTo(before);
+    }
+
+    @Test
+    void upgradesThatDoNotIntroduceUnconfirmedMarksChangeNoKey() {
+        for (int version : List.of(1, 3)) {
+            state = LedgerState.EMPTY.withVersion(version);
+            apply(new Command.Enrol(KEY, floor(20), true));
+            KeyState before = key();
+
+            apply(new Command.FinalizeUpgrade(version + 1));
+
+            assertThat(key()).isEqualTo(before);
+        }
+    }
+
+    @Test
+    void repeatingARaiseDoesNotDeclareThatTheChainIsWaiting() {
+        enrol(20);
+        apply(new Command.Raise(KEY, floor(20)));
+
+        assertThat(ask(prevote(21, 0, NIL))).isEqualTo(REFUSED);
+    }
+
+    @Test
+    void versionTwoHoldsNeitherAnUnconfirmedMarkNorAPauseForACopiedKey() {
+        enrol(20);
+        assertThatIllegalArgumentException().isThrownBy(() -> state.withVersion(2));
+
+        confirm();
+        assertThat(state.withVersion(2)).isNotEqualTo(state);
+
+        apply(new Command.Pause(new KeySelection.Every(), COPIED));
+        assertThatIllegalArgumentException().isThrownBy(() -> state.withVersion(2));
     }
 
     private void enrol(long height) {

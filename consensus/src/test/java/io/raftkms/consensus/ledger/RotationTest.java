@@ -10,9 +10,11 @@ import com.google.protobuf.ByteString;
 import io.raftkms.consensus.ledger.wire.EntryRecord;
 import io.raftkms.consensus.rule.Ask;
 import io.raftkms.consensus.rule.Decision;
+import io.raftkms.consensus.rule.Doubt;
 import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
+import io.raftkms.consensus.rule.MarkTrust;
 import io.raftkms.consensus.rule.Pause;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import java.util.List;
@@ -152,6 +154,46 @@ class RotationTest {
 
         assertThatThrownBy(() -> CommandCodec.decode(wire.build().toByteArray()))
                 .isInstanceOf(UnknownEntryException.class);
+    }
+
+    @Test
+    void aSealAloneIsNotARotation() {
+        signing();
+        apply(new Command.Seal(OLD));
+
+        assertThat(state.hasRotated(OLD, NEW.publicKey())).isFalse();
+    }
+
+    @Test
+    void theNewKeyOfAnUnconfirmedMarkDoesNotLackAStateFile() {
+        apply(new Command.Enrol(OLD, floor(20)));
+        apply(ROTATE);
+
+        assertThat(key(NEW).doubt()).map(Doubt::trust).contains(MarkTrust.NONE);
+    }
+
+    @Test
+    void aRefusalNamesTheKeyThatCausedIt() {
+        assertThat(((Answer.Refused) apply(ROTATE).answer()).reason()).contains("old key");
+
+        signing();
+        apply(new Command.Enrol(NEW, floor(20)));
+        apply(new Command.Seal(NEW));
+
+        assertThat(((Answer.Refused) apply(ROTATE).answer()).reason()).contains("new key");
+    }
+
+    @Test
+    void aFullLedgerRotatesOnlyToAnEnrolledKey() {
+        signing();
+        apply(new Command.Enrol(NEW, floor(20)));
+        for (int i = 2; i < LedgerState.MAX_KEYS; i++) {
+            apply(new Command.Enrol(TestKeys.key("chain-" + i, 1), floor(1)));
+        }
+        Command toUnknown = new Command.Rotate(OLD, TestKeys.key(CHAIN, 3).publicKey(), false);
+
+        assertThat(apply(toUnknown).answer()).isInstanceOf(Answer.Refused.class);
+        assertThat(apply(ROTATE).answer()).isInstanceOf(Answer.Rotated.class);
     }
 
     /** The old key has a confirmed mark, and has precommitted block 31. */

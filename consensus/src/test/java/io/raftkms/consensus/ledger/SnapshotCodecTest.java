@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 import net.jqwik.api.constraints.Size;
 import org.junit.jupiter.api.Test;
 
@@ -159,6 +160,7 @@ class SnapshotCodecTest {
         assertThatThrownBy(() -> LedgerState.of(1, List.of(first, first))).isInstanceOf(IllegalArgumentException.class);
     }
 
+    @Tag("random")
     @Property(tries = 3000)
     void refusesDamagedStatesWithACorrectChecksumOrDecodesThemCompletely(@ForAll int place, @ForAll byte change)
             throws SnapshotFormatException {
@@ -168,6 +170,7 @@ class SnapshotCodecTest {
         assertReadWholeOrMalformed(sealed(damaged));
     }
 
+    @Tag("random")
     @Property(tries = 3000)
     void refusesGarbageWithACorrectChecksum(@ForAll @Size(max = 200) byte[] garbage) throws SnapshotFormatException {
         ByteBuffer file = ByteBuffer.allocate(64 + garbage.length);
@@ -182,6 +185,18 @@ class SnapshotCodecTest {
         long perKey = (RecentReservations.CAPACITY + 1) * perReservation + 4096;
 
         assertThat(LedgerState.MAX_KEYS * perKey).isLessThan(SnapshotCodec.MAX_SNAPSHOT_BYTES);
+    }
+
+    @Test
+    void doesNotMistakeAMalformedStateForANewerVersion() {
+        // Not protobuf, version 0, and version 1 with an unknown field.
+        for (String hex : List.of("ff", "1000", "10017801")) {
+            byte[] body = HexFormat.of().parseHex(hex);
+            ByteBuffer file = ByteBuffer.allocate(64 + body.length);
+            file.put(BYTES, 0, 28).putInt(body.length).put(body);
+
+            assertThat(refusal(sealed(file.array()))).as(hex).isEqualTo(SnapshotDefect.MALFORMED);
+        }
     }
 
     private static void assertReadWholeOrMalformed(byte[] bytes) {

@@ -1,6 +1,7 @@
 package io.raftkms.consensus.rule;
 
 import static io.raftkms.consensus.rule.Ask.prevote;
+import static io.raftkms.consensus.rule.Ask.proposal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -90,5 +91,14 @@ class RuleEdgesTest {
                 .isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> new Lowering(1, from, HeightRoundStep.ZERO, false, "two\nlines"))
                 .isInstanceOf(IllegalArgumentException.class);
+    }
+
+    @Test
+    void aVoteAndAProposalDifferInMoreThanTime() {
+        Reservation vote = prevote(5, 0, 'A').on(CHAIN);
+        Reservation proposed = proposal(5, 0, 'A').on(CHAIN);
+
+        assertThat(DoubleSignRule.differInTimeOnly(vote, proposed)).isFalse();
+        assertThat(DoubleSignRule.differInTimeOnly(proposed, vote)).isFalse();
     }
 }

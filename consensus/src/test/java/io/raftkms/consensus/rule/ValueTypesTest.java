@@ -150,6 +150,46 @@ class ValueTypesTest {
                         "secp256k1eth_uncompressed 4");
     }
 
+    @Test
+    void keepsTheStoredNumbersOfTrustLevels() {
+        assertThat(Stream.of(1, 2, 3, 4).map(MarkTrust::ofNumber))
+                .containsExactly(MarkTrust.NONE, MarkTrust.NEXT_BLOCK, MarkTrust.WAITING_CHAIN, MarkTrust.WITHOUT_FILE);
+        assertRefused(() -> MarkTrust.ofNumber(0));
+    }
+
+    @Test
+    void refusesImpossibleEvidence() {
+        assertRefused(() -> new Doubt(MarkTrust.NONE, -1, 0, 0, NodeEvidence.NONE));
+        assertRefused(() -> new Doubt(MarkTrust.NONE, 0, -1, 0, NodeEvidence.NONE));
+        assertRefused(() -> new Doubt(MarkTrust.NONE, 0, 0, -1, NodeEvidence.NONE));
+        assertRefused(() -> new NodeEvidence(-1, 0, false));
+        assertRefused(() -> new NodeEvidence(0, 1, false));
+        assertRefused(() -> new NodeEvidence(0, 0, true));
+    }
+
+    @Test
+    void aJumpNeedsALogIndexAndAHeight() {
+        assertThat(new Jump(1, 1, NodeEvidence.NONE).height()).isEqualTo(1);
+        assertRefused(() -> new Jump(0, 1, NodeEvidence.NONE));
+        assertRefused(() -> new Jump(1, 0, NodeEvidence.NONE));
+    }
+
+    @Test
+    void boundsTheMemberIdOfAGuess() {
+        assertThat(new Guess(HeightRoundStep.ZERO, "x".repeat(64), 1, 1).member()).hasSize(64);
+        assertRefused(() -> new Guess(HeightRoundStep.ZERO, "x".repeat(65), 1, 1));
+        assertRefused(() -> new Guess(HeightRoundStep.ZERO, "", 1, 1));
+    }
+
+    @Test
+    void combinedPausesRememberACopiedKeyInEitherOrder() {
+        Pause planned = new Pause(OptionalLong.of(1));
+        Pause copied = new Pause(OptionalLong.empty(), true);
+
+        assertThat(planned.and(copied)).isEqualTo(copied);
+        assertThat(copied.and(planned)).isEqualTo(copied);
+    }
+
     private static void assertRefused(ThrowingCallable call) {
         assertThatThrownBy(call).isInstanceOf(IllegalArgumentException.class);
     }
