@@ -16,7 +16,7 @@ public interface RelayTargets {
     /** See {@link LinkKeys#publicKey}. */
     Optional<ConsensusPublicKey> publicKey(String chainId, String validator);
 
-    /** The key in a chain's definition, followed by that of a pending rotation; empty if the chain is not defined. */
+    /** The key in a chain's definition, then the new key of a pending rotation; empty if the chain is not defined. */
     default List<ConsensusPublicKey> definedKeys(String chainId) {
         return List.of();
     }

@@ -53,7 +53,7 @@ import org.slf4j.spi.LoggingEventBuilder;
  * any                 stop                                             CLOSED, after the outstanding answer, by RST
  * </pre>
  *
- * <p>A parked link is never closed because there is no leader, and it has no timeout. The node may not need it for
+ * <p>A parked link stays open even if there is no leader, and it has no timeout. The node may not need it for
  * days, and a node with the old accept loop loses 3 s on each abandoned connection. Except for {@link #status()},
  * everything runs on the link's event loop.
  */
