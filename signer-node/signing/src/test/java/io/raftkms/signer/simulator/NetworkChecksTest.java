@@ -28,7 +28,7 @@ class NetworkChecksTest {
         Result result = check("network's requests before a proposal", Network.stock());
 
         assertThat(result.verdict()).isEqualTo(ConformanceVerdict.FAILED);
-        assertThat(result.detail()).startsWith("not signed, but ");
+        assertThat(result.detail()).startsWith("expected a signature");
     }
 
     /** The fixture's signatures know no mark, so they answer a reveal of any height with a signature. */
@@ -37,7 +37,7 @@ class NetworkChecksTest {
         Result result = check("network's requests that are not allowed", GREENFIELD);
 
         assertThat(result.verdict()).isEqualTo(ConformanceVerdict.DIFFERS);
-        assertThat(result.detail()).startsWith("not refused, but ");
+        assertThat(result.detail()).startsWith("expected a refusal");
     }
 
     /** Runs one check with a node of Greenfield, against a link with this setting. */

@@ -189,7 +189,7 @@ public enum ReasonCode {
             "the node closed the connection without a handshake",
             "the validator node closed the connection without a handshake; if its priv_validator_laddr is noise://,"
                     + " addr must be noise://NODE-ID@host:port",
-            s -> s.inLinkTable("if the node is running, set addr to match its priv_validator_laddr")),
+            s -> s.inLinkTable("if the node is running, check its priv_validator_laddr and set a matching addr")),
     CONNECTION_LOST(
             "the connection to the node was lost",
             "connection lost: %s",
@@ -201,7 +201,7 @@ public enum ReasonCode {
     WRONG_PORT(
             "addr does not point to the node's remote signer port",
             "%s",
-            s -> s.inLinkTable("set addr to match the node's priv_validator_laddr")),
+            s -> s.inLinkTable("check the node's priv_validator_laddr and set a matching addr")),
     WRONG_NODE(
             "the node or the signer has an unexpected id",
             "%s",

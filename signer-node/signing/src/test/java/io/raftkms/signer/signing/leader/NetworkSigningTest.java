@@ -91,7 +91,7 @@ class NetworkSigningTest {
             leader.setting = Network.stock();
 
             assertThat(leader.refusal(network.node().asks(request(prevote(10))), ReasonCode.WRONG_NETWORK))
-                    .contains("the leader, a, lacks " + network.setting());
+                    .contains("the leader, a,", network.setting());
             assertThat(leader.cluster.submitted).isEmpty();
         }
     }

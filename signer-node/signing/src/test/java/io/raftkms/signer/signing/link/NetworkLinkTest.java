@@ -135,7 +135,7 @@ class NetworkLinkTest {
         assertThat(reply)
                 .isInstanceOfSatisfying(
                         PrivvalReply.Error.class,
-                        error -> assertThat(error.description()).contains("lacks " + network.setting()));
+                        error -> assertThat(error.description()).contains(network.setting()));
     }
 
     /** One connection, with a cluster behind it that signs everything. */

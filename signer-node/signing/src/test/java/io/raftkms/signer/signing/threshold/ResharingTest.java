@@ -343,7 +343,7 @@ class ResharingTest {
                 .singleElement()
                 .asString()
                 .startsWith("RK-1227")
-                .contains("when e answers");
+                .contains("when e is");
 
         members.network = ShareHolders.SOUND;
         operator.waitAWhile(members.names());

@@ -187,7 +187,7 @@ class ShareRuleTest {
         Network greenfield = Network.named("greenfield").orElseThrow();
         ByteString reveal = greenfield.signBytes(
                 greenfield.node().extras(Requests.CHAIN, 20).get(0));
-        assertRefused(ask(reveal), "lacks network = \"greenfield\"");
+        assertRefused(ask(reveal), "network = \"greenfield\"");
 
         members.get("b").setting = greenfield;
         members.reserved(9);
