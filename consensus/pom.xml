@@ -89,7 +89,7 @@
 
   <profiles>
     <profile>
-      <!-- Mutation testing of the rule and the ledger, by the script "mutation" beside this file. -->
+      <!-- Mutation testing of the rule and the ledger, run by consensus/mutation. -->
       <id>mutation</id>
       <properties>
         <pitest.version>1.30.0</pitest.version>
@@ -111,20 +111,27 @@
               <excludedClasses>
                 <param>io.raftkms.consensus.ledger.wire.*</param>
               </excludedClasses>
-              <!-- Pure tests only: members, ports and disks have no part in what the rule and the ledger decide. -->
+              <!-- Unit tests only: the rule and the ledger do not depend on members, ports or disks. -->
               <targetTests>
                 <param>io.raftkms.consensus.rule.*</param>
                 <param>io.raftkms.consensus.ledger.*</param>
               </targetTests>
-              <!-- Looks at sizes, for minutes. -->
+              <!-- Randomized tests are slow, and would change the result from run to run. The others test no decisions. -->
               <excludedTestClasses>
-                <param>io.raftkms.consensus.ledger.LedgerGrowth</param>
+                <param>*PropertyTest*</param>
+                <param>*.InterleavingsTest</param>
+                <param>*.LedgerArchitectureTest</param>
+                <param>*.LedgerGrowth</param>
               </excludedTestClasses>
+              <excludedGroups>
+                <param>random</param>
+              </excludedGroups>
               <mutators>
                 <mutator>STRONGER</mutator>
               </mutators>
               <threads>2</threads>
-              <timeoutConstant>10000</timeoutConstant>
+              <!-- A timeout counts as a detected mutant, so a busy machine must not cause one. -->
+              <timeoutConstant>30000</timeoutConstant>
               <mutationThreshold>${mutation.threshold}</mutationThreshold>
               <reportsDirectory>${project.build.directory}/mutation/${mutation.package}</reportsDirectory>
               <timestampedReports>false</timestampedReports>

@@ -364,6 +364,16 @@ class LifeCycleTest {
         assertRefused(new Command.Lower(KEY, key().mark(), false, "why"), "5/0/prevote");
     }
 
+    @Test
+    void refusesToRepeatALoweringOnceTheKeyIsSealed() {
+        enrolledAndSigned(5, 6);
+        lower(HeightRoundStep.endOf(2), true);
+        apply(new Command.Pause(new KeySelection.Every(), EVERY_HEIGHT));
+        apply(new Command.Seal(KEY));
+
+        assertRefused(new Command.Lower(KEY, key().mark(), true, "why"), "sealed");
+    }
+
     private void enrolledAndSigned(long... heights) {
         apply(new Command.Enrol(KEY, new Enrolment.NewChain(1)));
         for (long height : heights) {

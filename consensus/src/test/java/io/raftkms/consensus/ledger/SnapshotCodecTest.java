@@ -199,6 +199,13 @@ class SnapshotCodecTest {
         }
     }
 
+    @Test
+    void readsBackASnapshotOfTheFirstLogEntry() throws SnapshotFormatException {
+        byte[] bytes = SnapshotCodec.encode(LedgerState.EMPTY, 1, 0);
+
+        assertThat(SnapshotCodec.decode(bytes).index()).isZero();
+    }
+
     private static void assertReadWholeOrMalformed(byte[] bytes) {
         try {
             Snapshot read = SnapshotCodec.decode(bytes);
