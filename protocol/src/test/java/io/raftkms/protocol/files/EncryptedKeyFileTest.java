@@ -147,7 +147,7 @@ class EncryptedKeyFileTest {
                 catchThrowableOfType(FileFormatException.class, () -> file.open(passphrase(PASSPHRASE)));
 
         assertThat(e.problem()).isEqualTo(FileProblem.UNSUPPORTED_KEY);
-        assertThat(e).hasMessageContaining("a key of ECDSA");
+        assertThat(e).hasMessageContaining("ECDSA");
     }
 
     @ParameterizedTest

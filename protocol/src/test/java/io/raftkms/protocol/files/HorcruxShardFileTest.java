@@ -47,9 +47,9 @@ class HorcruxShardFileTest {
     @CsvSource({
         "privateShard,c2VjcmV0,6 bytes",
         "privateShard,secret!,not base64",
-        "privateShard,//////////////////////////////////////////8=,no share",
+        "privateShard,//////////////////////////////////////////8=,invalid key share",
         "pubKey,c2VjcmV0,Ed25519 public key",
-        "id,secret,whole number"
+        "id,secret,integer"
     })
     void damageIsNamedWithoutQuotingTheFile(String field, String value, String words) throws Exception {
         byte[] content = bytes(shard(0).put(field, value));

@@ -42,7 +42,7 @@ class KeyFilesTest {
                 "/priv_key|value|AAAA|BAD_VALUE|3 bytes",
                 "/priv_key|value|?|BAD_VALUE|not base64",
                 "/pub_key|value|AAAA|CONTRADICTION|different key",
-                "/pub_key|type|tendermint/PubKeySecp256k1|CONTRADICTION|another type",
+                "/pub_key|type|tendermint/PubKeySecp256k1|CONTRADICTION|match priv_key",
                 "|address|286B1F1DFDCDA19199D82B3FF82A99CCA39DAF7E|CONTRADICTION|286B1F1DFDCDA19199D82B3FF82A99CCA39DAF7F",
                 "/priv_key|type|cometbft/PrivKeyBn254|UNSUPPORTED_KEY|cometbft/PrivKeyBn254",
                 "/priv_key|type|tendermint/PrivKeySr25519|UNSUPPORTED_KEY|tendermint/PrivKeySr25519",

@@ -28,7 +28,7 @@ public enum ReasonCode {
             "the key is not enrolled",
             "key is not enrolled on chain %s",
             s -> "enroll the key with raftkms state import, or with raftkms state init if the key has never signed on "
-                    + s.chainId() + " (docs/operate/chains/take-over.md)"),
+                    + s.chainId() + " (docs/operate/chains/import-state.md)"),
     SEALED(
             "the key is sealed",
             "key is sealed on chain %s because it was handed over to another signer or cluster",
@@ -105,7 +105,7 @@ public enum ReasonCode {
             "%s",
             s ->
                     "if the relay is revoked, use raftkms cluster relay add to create a relay with a different name"
-                            + " (docs/operate/relays/set-up.md)"),
+                            + " (docs/operate/relays/ca-certificate.md)"),
     RELAY_LACKS_CHAIN(
             "the relay's certificate does not list the chain",
             "the certificate of relay %s does not list chain %s",

@@ -63,7 +63,7 @@ final class ThresholdCheck {
                     : Optional.of("this share and the other members' shares do not combine to form the key. Either"
                             + " the shares come from different splits, or the actual threshold is above "
                             + count + "; see"
-                            + " docs/start/move-from-horcrux.md");
+                            + " docs/start/horcrux-special-cases.md");
         }
         if (found.threshold() == own.threshold()) {
             return Optional.empty();
@@ -71,7 +71,7 @@ final class ThresholdCheck {
         return Optional.of((found.threshold() < own.threshold()
                         ? "any " + found.threshold() + " shares are enough to reconstruct the key"
                         : "a signature needs " + found.threshold() + " shares")
-                + ". If the cluster is already signing, see docs/start/move-from-horcrux.md. Otherwise stop this"
+                + ". If the cluster is already signing, see docs/start/horcrux-special-cases.md. Otherwise stop this"
                 + " member, run this command, and start the member again: raftkms softsign set-threshold"
                 + " --threshold " + found.threshold() + " "
                 + shellWord(file.path().toString()));

@@ -93,7 +93,7 @@ class ConformanceListTest {
         assertThat(results)
                 .filteredOn(result -> result.verdict() == ConformanceVerdict.SKIPPED)
                 .extracting(Result::detail)
-                .contains("the node wants no vote extensions", "needs 2 nodes", "needs 3 nodes");
+                .contains("vote extensions are not enabled", "needs 2 nodes", "needs 3 nodes");
     }
 
     @Test
