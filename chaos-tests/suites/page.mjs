@@ -1,12 +1,12 @@
-// Called by chaos-tests/suites/page: node chaos-tests/suites/page.mjs PLAYWRIGHT PLACE SCREENSHOTS. PLACE has the homes of a running demo in demo/cluster
-// and its output in demo.txt. Looks at the page only as a reader does, by its texts: the page's own policy forbids scripts from outside.
+// Called by chaos-tests/suites/page: node chaos-tests/suites/page.mjs PLACE SCREENSHOTS
+// PLACE contains the home directories of a running demo in demo/cluster, and its output in demo.txt.
+// The checks use only visible text, because the web UI's content security policy forbids injected scripts.
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
 import { resolve } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
+import { launchBrowser } from '../browser.mjs';
 
-const [playwright, place, screenshots] = process.argv.slice(2).map(path => resolve(path));
-const { chromium } = createRequire(`${playwright}/`)('playwright-core');
+const [place, screenshots] = process.argv.slice(2).map(path => resolve(path));
 
 const START_MS = 60_000;
 const KILL_MS = 60_000;
@@ -85,11 +85,7 @@ async function victim() {
 
 const member = await until('signing cluster', START_MS, follower);
 const origin = address(member);
-const browser = await chromium.launch({
-  executablePath: process.env.CHROMIUM,
-  // Chromium's sandbox does not work for root.
-  chromiumSandbox: process.getuid() !== 0,
-});
+const browser = await launchBrowser();
 const page = await browser.newPage({ viewport: { width: 1100, height: 800 }, colorScheme: 'light' });
 /** @type {string[]} */
 const complaints = [];

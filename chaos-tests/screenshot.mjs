@@ -1,0 +1,22 @@
+// Called by chaos-tests/screenshot: node chaos-tests/screenshot.mjs URL PICTURE
+import { launchBrowser } from './browser.mjs';
+
+const [url, path] = process.argv.slice(2);
+const WIDTH = 1100;
+
+const browser = await launchBrowser();
+try {
+  const page = await browser.newPage({ viewport: { width: WIDTH, height: 800 }, colorScheme: 'light' });
+  await page.goto(url);
+  await page.locator('h1', { hasText: /^SIGNING: / }).waitFor();
+  await page.locator('#latency canvas').waitFor();
+  // Warnings can contain paths of this machine, and the picture should show a healthy cluster.
+  if (await page.locator('#warnings').isVisible()) {
+    throw new Error(await page.locator('#warnings').innerText());
+  }
+  // The picture ends below the latency chart.
+  const { y: height } = await page.locator('#links-title').boundingBox();
+  await page.screenshot({ path, fullPage: true, caret: 'initial', clip: { x: 0, y: 0, width: WIDTH, height } });
+} finally {
+  await browser.close();
+}
