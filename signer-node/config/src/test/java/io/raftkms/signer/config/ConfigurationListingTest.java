@@ -46,7 +46,7 @@ class ConfigurationListingTest {
 
         assertThat(listing.lines().map(line -> line.replaceAll(" +", " ")))
                 .contains(
-                        "# No [cluster]",
+                        "# No [cluster]: a single-member cluster",
                         "level = \"warn\" # raftkms.toml:2",
                         "format = \"text\" # default",
                         "ca = \"/home/kms/tls/ca.pem\" # default",

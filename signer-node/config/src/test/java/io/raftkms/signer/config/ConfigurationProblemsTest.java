@@ -117,7 +117,7 @@ class ConfigurationProblemsTest {
                         "2:1",
                         MessageCode.CONFIGURATION_UNKNOWN_KEY,
                         "\"listen\"?"),
-                mistake("missing key", "[[chain]]\n", "1:1", MessageCode.CONFIGURATION_MISSING_KEY, "lacks id"),
+                mistake("missing key", "[[chain]]\n", "1:1", MessageCode.CONFIGURATION_MISSING_KEY, "missing id"),
                 mistake(
                         "one bracket",
                         "[chain]\nid = \"c-1\"\n",
@@ -353,7 +353,7 @@ class ConfigurationProblemsTest {
                         "4:1",
                         MessageCode.EVEN_CLUSTER,
                         "allow_even = true"),
-                mistake("no members", CLUSTER, "1:1", MessageCode.CONFIGURATION_MISSING_KEY, "lacks member"),
+                mistake("no members", CLUSTER, "1:1", MessageCode.CONFIGURATION_MISSING_KEY, "missing member"),
                 mistake(
                         "port",
                         CLUSTER + member("a", 1, "raft_port = 0\n"),

@@ -49,15 +49,15 @@ class KeyAlgorithmTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-        vault    | secp256k1    |                    | supports "ed25519", not "secp256k1"; keep such a key in a file, a PKCS#11
+        vault    | secp256k1    |                    | supports "ed25519", not "secp256k1"; store this type of key in a file, a PKCS#11
         ledgertm | secp256k1eth |                    | supports "ed25519", not "secp256k1eth"
-        vault    |              | 02<x>              | key type secp256k1, which this provider does not support
-        pkcs11   | bls12_381    |                    | not "bls12_381"; keep such a key in a file
+        vault    |              | 02<x>              | type secp256k1, which this provider does not support
+        pkcs11   | bls12_381    |                    | not "bls12_381"; store this type of key in a file
         awskms   | ecdsa        |                    | supports "ed25519" or "secp256k1" or "secp256k1eth" or
-        pkcs11   |              | 02<x>              | key type secp256k1, but algorithm is "ed25519"
-        pkcs11   | secp256k1    | secp256k1eth:02<x> | key type secp256k1eth, but algorithm is "secp256k1"
-        awskms   | secp256k1eth | 04<x><y>           | key type secp256k1eth_uncompressed, but algorithm is "secp256k1eth"
-        awskms   | secp256k1    | <x>                | key type ed25519, but algorithm is "secp256k1"
+        pkcs11   |              | 02<x>              | type secp256k1, but algorithm is "ed25519"
+        pkcs11   | secp256k1    | secp256k1eth:02<x> | type secp256k1eth, but algorithm is "secp256k1"
+        awskms   | secp256k1eth | 04<x><y>           | type secp256k1eth_uncompressed, but algorithm is "secp256k1eth"
+        awskms   | secp256k1    | <x>                | type ed25519, but algorithm is "secp256k1"
         pkcs11   |              | 0<x>               | an Ed25519 key has 64 digits
         pkcs11   |              | rsa:<x>            | is not a public key in hexadecimal digits
         """)

@@ -71,7 +71,7 @@ class GroupRefusalsTest {
     @Order(1)
     void theLeaderIsNotRemoved() {
         assertThat(refused("/v1/group/remove", new RemoveMemberRequest(members.leader(), null)))
-                .matches(MessageCode.GROUP_LEADER_STAYS + " " + members.leader() + "#\\w+ .*leader.*");
+                .matches(MessageCode.GROUP_LEADER_STAYS + " " + members.leader() + "#\\w+ is the leader");
     }
 
     @Test

@@ -131,14 +131,14 @@ class AwsKmsDeviceTest {
         AccessDeniedException       | 400 | allow the actions kms:GetPublicKey and kms:Sign
         ExpiredTokenException       | 400 | the credentials have expired
         UnrecognizedClientException | 400 | does not know the access key
-        InvalidSignatureException   | 400 | the clock of this host is wrong
+        InvalidSignatureException   | 400 | clock is wrong
         DisabledException           | 400 | aws kms enable-key
         KMSInvalidStateException    | 400 | pending deletion
         NotFoundException           | 400 | check key and region
         InvalidKeyUsageException    | 400 | ECC_NIST_EDWARDS25519
         ThrottlingException         | 400 | is throttled
-        KMSInternalException        | 500 | has a fault at AWS
-        SomethingNew                | 400 | refuses with 400 SomethingNew
+        KMSInternalException        | 500 | server error (500
+        SomethingNew                | 400 | 400 SomethingNew
         """)
     void saysWhyAwsRefuses(String code, int status, String cause) throws Exception {
         try (AwsKmsDevice device = device(ARN, Optional.empty())) {

@@ -101,7 +101,7 @@ class VaultDeviceTest {
         "soft_deleted":false        | "soft_deleted":true          | can be restored
         "min_encryption_version":0  | "min_encryption_version":2   | set min_encryption_version to 1
         "keys":{"1"                 | "keys":{"2"                  | does not exist
-        "min_decryption_version":1  | "min_decryption_version":2,"keys":{} | set min_decryption_version, which is 2, to 1
+        "min_decryption_version":1  | "min_decryption_version":2,"keys":{} | min_decryption_version from 2 to 1
         "public_key":"              | "public_key":"AAAA           | has no Ed25519 public key
         """)
     void keyThatCannotSignIsRefusedAtOpening(String part, String changed, String message) {
@@ -182,7 +182,7 @@ class VaultDeviceTest {
     void endlessAnswerIsCutOff() {
         vault.answers.put(FakeVault.READ, new Answer(200, "[" + "1,".repeat(600_000) + "1]"));
 
-        assertThatThrownBy(device::open).hasMessageContaining("more than 1048576 bytes");
+        assertThatThrownBy(device::open).hasMessageContaining("larger than 1048576 bytes");
     }
 
     @Test

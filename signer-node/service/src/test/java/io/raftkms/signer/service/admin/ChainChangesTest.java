@@ -79,12 +79,12 @@ class ChainChangesTest {
         enrol(new ChainDraft("in-a-file", key(5), null).definition());
         allowed(PENDING, CHAIN, other);
 
-        refused("a key of c-2", rotating(CHAIN, 3), CHAIN, other);
-        refused("a key of c-2", rotating(CHAIN, 3), CHAIN, other.withRemoved(true));
-        refused("a key of c-2", rotating(CHAIN, 4), CHAIN, rotating(other, 4));
-        refused("a key of in-a-file", rotating(CHAIN, 5), CHAIN);
+        refused("former key of c-2", rotating(CHAIN, 3), CHAIN, other);
+        refused("former key of c-2", rotating(CHAIN, 3), CHAIN, other.withRemoved(true));
+        refused("former key of c-2", rotating(CHAIN, 4), CHAIN, rotating(other, 4));
+        refused("former key of in-a-file", rotating(CHAIN, 5), CHAIN);
         switchKeys();
-        refused("a key of c-1", rotating(ROTATED, 1), ROTATED);
+        refused("former key of c-1", rotating(ROTATED, 1), ROTATED);
     }
 
     @Test

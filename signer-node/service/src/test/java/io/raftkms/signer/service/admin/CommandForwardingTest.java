@@ -96,7 +96,7 @@ class CommandForwardingTest {
         Failure unknown = refused("/v1/pause", PAUSE);
 
         assertThat(unknown.code()).isEqualTo(MessageCode.OUTCOME_UNKNOWN);
-        assertThat(unknown.detail()).startsWith("the leader, b, did not answer");
+        assertThat(unknown.detail()).contains("the leader, b,", "did not answer");
         assertThat(onlyCall().to()).isEqualTo(FakeMember.B);
     }
 

@@ -164,7 +164,7 @@ class RecoveryCommandsTest {
     void otherClusterOtherMemberAndImpossibleKeysAreRefused() {
         assertThatThrownBy(() -> commands.recover(new RecoverRequest("another", List.of())))
                 .satisfies(failed -> assertCode(failed, MessageCode.RECOVERY_OTHER_CLUSTER))
-                .hasMessageContaining("the recovery is for cluster another, this is ");
+                .hasMessageContaining("cluster another, but this cluster is ");
         RecoverRequest.Key good = key(KEY, 170, false);
         for (RecoverRequest.Key bad : List.of(
                 new RecoverRequest.Key(good.chainId(), "rsa", good.publicKey(), 1, false),

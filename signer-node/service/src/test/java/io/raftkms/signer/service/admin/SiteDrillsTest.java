@@ -73,7 +73,7 @@ class SiteDrillsTest {
     void memberChecksForItselfWhoAsksForWhat() {
         member.joins(FakeMember.WITNESS);
 
-        assertThat(ask(FakeMember.WITNESS, step("1", false, 30, "c")).refusal()).contains("only a voter with keys");
+        assertThat(ask(FakeMember.WITNESS, step("1", false, 30, "c")).refusal()).contains("not a voter with keys");
         assertThat(ask(FakeMember.B, step("1", false, 601, "c")).refusal()).contains("5 to 600 s");
         assertThat(ask(FakeMember.B, step("1", false, 30, "c", "w")).refusal()).contains("majority");
         assertThat(ask(FakeMember.B, step("1", false, 30, "a")).refusal()).contains("its site");

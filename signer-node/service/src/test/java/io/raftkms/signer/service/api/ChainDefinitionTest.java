@@ -31,15 +31,15 @@ class ChainDefinitionTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-                    validators | ["unix:///run/node.sock"]                | a unix socket belongs
-                    validators | ["unix://node.sock"]                     | a unix socket belongs
-                    rpc        | ["unix:///run/rpc.sock"]                 | an rpc address in the cluster is
-                    rpc        | ["file:///secrets/key"]                  | an rpc address in the cluster is
-                    rpc        | ["https://user:word@node:443"]           | an rpc address in the cluster is
-                    rpc        | ["https://node:443/token"]               | an rpc address in the cluster is
-                    rpc        | ["https://node:443?token=1"]             | an rpc address in the cluster is
-                    id         | "../raftkms.toml"                        | a chain id is
-                    relays     | [{"relay":"../r","port":1}]              | the name of a relay is
+                    validators | ["unix:///run/node.sock"]                | Unix socket
+                    validators | ["unix://node.sock"]                     | Unix socket
+                    rpc        | ["unix:///run/rpc.sock"]                 | an rpc address
+                    rpc        | ["file:///secrets/key"]                  | an rpc address
+                    rpc        | ["https://user:word@node:443"]           | an rpc address
+                    rpc        | ["https://node:443/token"]               | an rpc address
+                    rpc        | ["https://node:443?token=1"]             | an rpc address
+                    id         | "../raftkms.toml"                        | a chain id
+                    relays     | [{"relay":"../r","port":1}]              | a relay name
                     relays     | [{"relay":"r","port":1,"host":"other"}]  | Unrecognized field "host"
                     module     | "/lib/device.so"                         | Unrecognized field "module"
                     secret_key | "secrets/other.key"                      | Unrecognized field "secret_key"

@@ -325,7 +325,7 @@ class ChainObservationTest {
         assertThat(seen().halted()).isNull();
         assertThat(seen().trouble()).contains("behind the chain");
         assertThat(watch.warnings())
-                .anyMatch(line -> line.contains("chain chain-1: one rpc address cannot be read, node 127.0.0.1:"));
+                .anyMatch(line -> line.contains("chain chain-1: one rpc address cannot be read: node 127.0.0.1:"));
 
         other.recover();
         other.isAt(105);

@@ -297,7 +297,7 @@ class MarkConfirmationTest {
 
         var ended = confirmations.confirm(keyId, RpcAddresses.of(node.uri())).orElseThrow();
         confirmations.check();
-        await().until(() -> confirmations.progress(keyId).orElseThrow().contains("block 502 is needed"));
+        await().until(() -> confirmations.progress(keyId).orElseThrow().contains("waiting for block 502"));
         member.follow(FakeMember.B, 2);
 
         ended.join();
@@ -317,7 +317,7 @@ class MarkConfirmationTest {
         node.isAt(501);
         member.lead(3);
         confirmations.check();
-        await().until(() -> confirmations.progress(keyId).orElseThrow().contains("block 503 is needed"));
+        await().until(() -> confirmations.progress(keyId).orElseThrow().contains("waiting for block 503"));
         node.isAt(503);
 
         await().until(() -> state().doubt().isEmpty());

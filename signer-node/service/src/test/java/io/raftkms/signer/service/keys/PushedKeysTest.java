@@ -73,7 +73,7 @@ class PushedKeysTest {
 
         assertThatExceptionOfType(KeyFaultException.class)
                 .isThrownBy(() -> store.writer().store(another))
-                .withMessageContaining("has 5000 files");
+                .withMessageContaining("contains 5000 files");
         Files.delete(first);
         store.writer().store(another);
 

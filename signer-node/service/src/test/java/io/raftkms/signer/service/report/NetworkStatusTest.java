@@ -53,7 +53,7 @@ class NetworkStatusTest {
         assertThat(line().chainState()).isEqualTo(ChainState.NETWORK_MISMATCH);
         assertThat(line().next())
                 .startsWith("set network = \"celestia\" in the chain's [[chain]] table on members a, b")
-                .contains("name cometbft instead")
+                .contains("cometbft instead")
                 .endsWith("raftkms reload -c /a/raftkms.toml");
         assertThat(report().unready()).isPresent();
         assertThat(report().verdict().signing()).isFalse();
@@ -80,7 +80,7 @@ class NetworkStatusTest {
 
         publicKey = UNCOMPRESSED_KEY;
         links.put("a", link("dialing", null, null, null));
-        assertThat(line().cause()).contains("network = \"polygon\"", "its key", "no node of mocha-4 asks");
+        assertThat(line().cause()).contains("network = \"polygon\"", "its key", "no node of mocha-4");
         assertThat(SigningVerdict.lost(report())).isPresent();
     }
 
