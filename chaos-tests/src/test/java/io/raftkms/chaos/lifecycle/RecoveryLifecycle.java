@@ -1,5 +1,8 @@
 package io.raftkms.chaos.lifecycle;
 
+import static io.raftkms.chaos.lifecycle.RecoveryPage.FROM_BUNDLE;
+import static io.raftkms.chaos.lifecycle.RecoveryPage.LOST_MAJORITY;
+import static io.raftkms.chaos.lifecycle.RecoveryPage.REPLACE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkms.chaos.cluster.ChildProcess;
@@ -30,14 +33,17 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * Members are lost, and the operator follows docs/disaster-recovery.md. The cases run the page's own commands, and
- * every command is run by some case ({@link RecoveryPageTest}). Only what the page cannot know is replaced: addresses
- * by those of this machine, and names of machines by directories.
+ * Members are lost, and the operator follows the manual for a chain in raftkms.toml. The cases run the commands of each
+ * {@link RecoveryPage}, with directories in place of hosts. The suite "guides" runs the same pages on hosts with systemd,
+ * for a chain that is defined in the cluster.
  */
 @Timeout(value = 6, unit = TimeUnit.MINUTES)
 class RecoveryLifecycle {
     /** The chain's id on the page. */
     private static final String CHAIN = "cosmoshub-4";
+
+    /** The directory on each machine that stands for /var/lib/raftkms. */
+    private static final String HOME = "raftkms-home";
 
     private static final Duration LIMIT = Duration.ofSeconds(90);
     private static final int UNSAFE = 24;
@@ -52,7 +58,6 @@ class RecoveryLifecycle {
     private Path directory;
     private Path work;
     private FakeShell shell;
-    private RecoveryPage page;
 
     @BeforeEach
     void makeMachines() throws IOException {
@@ -60,7 +65,6 @@ class RecoveryLifecycle {
         work = Files.createDirectory(directory.resolve("w"));
         Files.copy(validator.key().file(), work.resolve("priv_validator_key.json"), StandardCopyOption.COPY_ATTRIBUTES);
         shell = new FakeShell(directory, validator.program());
-        page = new RecoveryPage(validator.program().home());
     }
 
     @AfterEach
@@ -76,20 +80,18 @@ class RecoveryLifecycle {
             lost.member(name).process().kill9();
             Workplace.remove(lost.homes().resolve(name));
         }
-        Files.createDirectories(shell.machine("a"));
-        Files.createSymbolicLink(
-                shell.machine("a").resolve("raftkms-a"), lost.homes().resolve("a"));
         shell.unit(survivor.process().pid());
-        shell.run(work, block("collect"));
-        assertThat(shell.attempt(work, block("recover")).exitCode())
+        collect();
+        String recover = withChain(block(LOST_MAJORITY, "recover"));
+        assertThat(shell.attempt(work, recover).exitCode())
                 .as("while a answers")
                 .isEqualTo(UNSAFE);
-        shell.run(shell.machine("a"), block("on-a"));
+        shell.run(shell.machine("a"), block(LOST_MAJORITY, "stop"));
         assertThat(survivor.isAlive()).as("a is left").isFalse();
 
         Workplace.remove(work.resolve("old-a"));
-        shell.run(work, block("collect"));
-        aNewClusterSignsAbove(SIGNED + 1000, shell.run(work, block("recover")));
+        collect();
+        aNewClusterSignsAbove(SIGNED + 1000, shell.run(work, recover));
     }
 
     @Test
@@ -103,8 +105,8 @@ class RecoveryLifecycle {
                 CHAIN,
                 "--out",
                 work.resolve("bundle.json").toString());
-        Files.copy(lost.homes().resolve("ca/ca.pem"), work.resolve("ca.pem"));
-        String recover = ofOldMembers(lost, block("bundle"));
+        assertThat(shell.run(work, block(FROM_BUNDLE, "verify"))).contains(CHAIN);
+        String recover = ofOldMembers(lost, withChain(block(FROM_BUNDLE, "recover")));
         assertThat(shell.attempt(work, recover).exitCode())
                 .as("while they answer")
                 .isEqualTo(UNSAFE);
@@ -117,33 +119,36 @@ class RecoveryLifecycle {
         TestCluster cluster = validator.running();
         validator.sign(1, SIGNED);
         cluster.awaitEqualLedgers(LIMIT);
+        Files.createSymbolicLink(work.resolve("mycluster"), cluster.homes());
+        Files.createDirectories(shell.machine("a"));
+        Files.createSymbolicLink(shell.machine("a").resolve(HOME), cluster.homes().resolve("a"));
         return cluster;
     }
 
-    /** Runs the page's command, which makes the home, and then the steps that it prints. */
+    /** tar exits with 1 if a running member changes a file while tar reads it. */
+    private void collect() throws Exception {
+        Program.Outcome packed = shell.attempt(shell.machine("a"), block(LOST_MAJORITY, "pack"));
+        assertThat(packed.exitCode()).as(packed.errors()).isIn(0, 1);
+        shell.run(work, block(LOST_MAJORITY, "collect"));
+    }
+
     private void replacePerPage(TestCluster cluster, Member old) throws Exception {
         if (cluster.awaitLeader() == old) {
             cluster.transferTo(cluster.member("a"));
         }
         old.process().kill9();
         Workplace.remove(old.configuration().getParent());
-        Member leader = cluster.awaitLeader();
-        Path home = leader.configuration().getParent();
-        Files.createSymbolicLink(home.resolve("ca"), cluster.homes().resolve("ca"));
-        Files.copy(
-                work.resolve("priv_validator_key.json"),
-                home.resolve("priv_validator_key.json"),
-                StandardCopyOption.COPY_ATTRIBUTES);
-        String printed = shell.run(home, block("replace"));
-        shell.run(home, told(printed, "Give it the consensus key: (.*)"));
-        Member fresh = cluster.join("d", home.resolve("raftkms-d"), ports.get(0).http());
-        fresh.start();
-        String taken = told(printed, "On a member of the cluster: (.*)").replace("HOME/", "");
-        Awaitility.await(taken)
-                .atMost(LIMIT)
-                .until(() -> shell.attempt(cluster.awaitLeader().configuration().getParent(), taken)
-                                .exitCode()
-                        == 0);
+        cluster.awaitLeader();
+        shell.run(shell.machine("a"), block(REPLACE, "pack"));
+        String printed = shell.run(work, block(REPLACE, "create-home"));
+        shell.run(work, told(printed, "(raftkms softsign import .*)"));
+        cluster.join("d", work.resolve("d"), ports.get(0).http()).start();
+        for (String example : List.of(block(REPLACE, "add"), block(REPLACE, "replace"))) {
+            String command = example.replaceFirst("'d#.*'", told(printed, "('d#[^']*')"));
+            Awaitility.await(command)
+                    .atMost(LIMIT)
+                    .until(() -> shell.attempt(shell.machine("a"), command).exitCode() == 0);
+        }
         cluster.forget(old);
         cluster.awaitReady(LIMIT);
     }
@@ -154,27 +159,26 @@ class RecoveryLifecycle {
         return line.group(1);
     }
 
-    /** Follows the page from where the homes of d, e and f are made. */
-    private void aNewClusterSignsAbove(int floor, String made) throws Exception {
-        assertThat(made)
-                .contains("nothing at or below height " + floor + " ", "No check of this program replaces fencing");
-        shell.run(work, block("move"));
-        start(block("start"));
+    /** Follows the page after {@code cluster recover} has created the homes of d, e and f. */
+    private void aNewClusterSignsAbove(int floor, String printed) throws Exception {
+        assertThat(printed).contains("height " + floor + " ", "fencing");
+        shell.run(work, block(LOST_MAJORITY, "copy-homes"));
+        startNewMembers();
         anOldStateFileIsRefused();
-        onTheLeader(block("enrol"));
-        assertThat(onTheLeader(block("look"))).contains("paused", String.valueOf(floor));
-        assertThat(onTheLeader(block("enrol"))).contains("already");
-        onTheLeader(block("resume"));
+        onTheLeader(block(LOST_MAJORITY, "define"));
+        assertThat(onTheLeader(block(LOST_MAJORITY, "show"))).contains("paused", String.valueOf(floor));
+        assertThat(onTheLeader(block(LOST_MAJORITY, "enroll"))).contains("already");
+        onTheLeader(block(LOST_MAJORITY, "resume"));
         signsOnlyAbove(floor);
     }
 
-    /** The file of the first move-in may still lie on the node. */
+    /** The state file from the original move to raftkms may still be on the node's host. */
     private void anOldStateFileIsRefused() throws Exception {
         Files.writeString(directory.resolve("old.json"), "{\"height\":\"1\",\"round\":0,\"step\":3}");
         String leader = leaderOfTheNew();
         Program.Outcome refused = shell.attempt(
                 shell.machine(leader),
-                "raftkms state import -c raftkms-" + leader + "/raftkms.toml --chain-id " + CHAIN
+                "raftkms state import -c " + HOME + "/raftkms.toml --chain-id " + CHAIN
                         + " --old-signer-stopped " + directory.resolve("old.json") + "\n");
         assertThat(refused.errors()).contains("RK-2208", "raftkms state recover");
     }
@@ -194,14 +198,9 @@ class RecoveryLifecycle {
                 });
     }
 
-    /** Runs the page's start commands, one for each machine. */
-    private void start(String lines) throws Exception {
-        for (String line : lines.lines().toList()) {
-            Matcher home = Pattern.compile("raftkms (start -c) (raftkms-([def])/raftkms.toml)")
-                    .matcher(line);
-            assertThat(home.matches()).as(line).isTrue();
-            String name = home.group(3);
-            Path configuration = shell.machine(name).resolve(home.group(2));
+    private void startNewMembers() throws Exception {
+        for (String name : List.of("d", "e", "f")) {
+            Path configuration = shell.machine(name).resolve(HOME).resolve("raftkms.toml");
             List<String> command = validator.program().serving("start", "-c", configuration.toString());
             started.add(ChildProcess.start(name, command, directory.resolve(name + ".log")));
         }
@@ -215,8 +214,7 @@ class RecoveryLifecycle {
                 .until(
                         () -> {
                             String leader = leaderOfTheNew();
-                            Program.Outcome outcome = shell.attempt(
-                                    shell.machine(leader), block.replace("raftkms-d", "raftkms-" + leader));
+                            Program.Outcome outcome = shell.attempt(shell.machine(leader), block);
                             assertThat(outcome.exitCode()).as(outcome.errors()).isIn(0, 15, 32);
                             return outcome;
                         },
@@ -244,11 +242,22 @@ class RecoveryLifecycle {
                 .orElseThrow();
     }
 
-    /** The page's block with this name, with this machine's addresses for the new members and the node. */
-    private String block(String name) {
-        String text = page.block(name).replace("tcp://10.0.0.10:26658", validator.address());
+    private String withChain(String recover) {
+        return recover + " " + block(LOST_MAJORITY, "chain-options");
+    }
+
+    /** Returns a block of a page, with the paths and addresses of this test. */
+    private String block(RecoveryPage page, String name) {
+        String text = page.block(validator.program().home(), name)
+                .replace("sudo -u raftkms ", "RAFTKMS_CONFIG_FILE=" + HOME + "/raftkms.toml ")
+                .replace("sudo ", "")
+                .replace("/var/lib/raftkms", HOME)
+                .replace("tcp://10.0.0.5:26658", validator.address());
+        for (char host = 'a'; host <= 'f'; host++) {
+            text = text.replace(" 10.0.0." + (11 + host - 'a') + ":", " signer-" + host + ":");
+        }
         for (int i = 0; i < ports.size(); i++) {
-            text = text.replace("=10.0.0." + (4 + i) + " ", "=" + ports.get(i).address() + " ");
+            text = text.replace("=10.0.0." + (14 + i) + " ", "=" + ports.get(i).address() + " ");
         }
         return text;
     }
@@ -258,7 +267,7 @@ class RecoveryLifecycle {
         String text = block;
         List<String> names = List.of("a", "b", "c");
         for (int i = 0; i < names.size(); i++) {
-            text = text.replace("=10.0.0." + (1 + i) + " ", "=" + addressOf(lost, names.get(i)) + " ");
+            text = text.replace("=10.0.0." + (11 + i) + " ", "=" + addressOf(lost, names.get(i)) + " ");
         }
         return text.strip() + " --old-member d=" + ports.get(0).address()
                 + " --fenced \"d=volume and snapshots deleted by J. Doe\"\n";

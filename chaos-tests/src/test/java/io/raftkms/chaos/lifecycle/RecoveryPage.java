@@ -1,46 +1,43 @@
 package io.raftkms.chaos.lifecycle;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.LinkedHashMap;
-import java.util.Map;
-import java.util.Set;
-import java.util.regex.Matcher;
+import java.util.List;
 import java.util.regex.Pattern;
 
-/** The shell blocks of docs/disaster-recovery.md. Each has a name of its own after {@code sh}. */
-final class RecoveryPage {
-    private static final Pattern BLOCK = Pattern.compile("(?ms)^```(?!$)(.*?)\n(.*?)^```$");
-    private static final Pattern TITLE = Pattern.compile("sh ([a-z-]+)");
+/** The pages of the manual that {@link RecoveryLifecycle} follows. Each code block has a name after its language. */
+enum RecoveryPage {
+    REPLACE("members/replace.md"),
+    LOST_MAJORITY("recovery/lost-majority.md"),
+    FROM_BUNDLE("recovery/from-bundle.md");
 
-    private final Map<String, String> blocks = new LinkedHashMap<>();
+    private final String file;
+
+    RecoveryPage(String file) {
+        this.file = "docs/operate/" + file;
+    }
 
     /**
+     * Returns the text of a block, without the indentation of its list item.
+     *
      * @param project root of the project
-     * @throws IllegalStateException if a block has no name, or the name of another one
+     * @throws IllegalArgumentException unless exactly one block has this name
      */
-    RecoveryPage(Path project) throws IOException {
-        String page = Files.readString(project.resolve("docs/disaster-recovery.md"), StandardCharsets.UTF_8);
-        Matcher found = BLOCK.matcher(page);
-        while (found.find()) {
-            Matcher title = TITLE.matcher(found.group(1));
-            if (!title.matches() || blocks.put(title.group(1), found.group(2)) != null) {
-                throw new IllegalStateException("no name of its own: " + found.group());
+    String block(Path project, String name) {
+        Pattern block = Pattern.compile("(?ms)^ *```\\w+ " + Pattern.quote(name) + "\n(.*?)\n *```$");
+        try {
+            List<String> found = block.matcher(Files.readString(project.resolve(file)))
+                    .results()
+                    .map(match -> match.group(1).stripIndent())
+                    .toList();
+            if (found.size() != 1) {
+                throw new IllegalArgumentException(file + " contains " + found.size() + " blocks named " + name);
             }
+            return found.get(0);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
-    }
-
-    Set<String> names() {
-        return blocks.keySet();
-    }
-
-    String block(String name) {
-        String block = blocks.get(name);
-        if (block == null) {
-            throw new IllegalArgumentException("no block " + name + " among " + names());
-        }
-        return block;
     }
 }

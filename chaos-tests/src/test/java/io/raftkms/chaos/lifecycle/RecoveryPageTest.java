@@ -3,32 +3,25 @@ package io.raftkms.chaos.lifecycle;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** Every command on the page must be run by some case of {@link RecoveryLifecycle}. */
+/** Detects edits of the manual that would break the slow {@link RecoveryLifecycle}. */
 class RecoveryPageTest {
     private static final Path MODULE = Path.of("").toAbsolutePath();
+    private static final Pattern USE = Pattern.compile("block\\(\\s*([A-Z_]+),\\s*\"([a-z-]+)\"\\)");
 
     @Test
-    void everyBlockOfThePageIsRunByACase() throws IOException {
-        String cases = Files.readString(
-                MODULE.resolve("src/test/java/io/raftkms/chaos/lifecycle/RecoveryLifecycle.java"),
-                StandardCharsets.UTF_8);
+    void everyBlockThatACaseRunsExistsAndIsClosed() throws IOException {
+        String cases =
+                Files.readString(MODULE.resolve("src/test/java/io/raftkms/chaos/lifecycle/RecoveryLifecycle.java"));
 
-        assertThat(new RecoveryPage(MODULE.getParent()).names())
+        assertThat(USE.matcher(cases)
+                        .results()
+                        .map(use -> RecoveryPage.valueOf(use.group(1)).block(MODULE.getParent(), use.group(2))))
                 .hasSizeGreaterThanOrEqualTo(10)
-                .allSatisfy(name -> assertThat(cases).contains("(\"" + name + "\")"));
-    }
-
-    /** A fence that is not closed would hide the blocks after it. */
-    @Test
-    void nothingOfThePageIsFencedButItsBlocks() throws IOException {
-        String page = Files.readString(MODULE.getParent().resolve("docs/disaster-recovery.md"), StandardCharsets.UTF_8);
-
-        assertThat(page.lines().filter(line -> line.contains("```")))
-                .hasSize(2 * new RecoveryPage(MODULE.getParent()).names().size());
+                .allSatisfy(block -> assertThat(block).isNotBlank().doesNotContain("```"));
     }
 }
