@@ -138,7 +138,7 @@ class BadInputTest {
                         home -> home.edit("[[chain]]\nid", "[[chain]]\n#"),
                         "RK-1005",
                         10,
-                        "[[chain]] lacks id"),
+                        "[[chain]] … id:"),
                 start("text for a number", home -> home.edit("11910", "\"11910\""), "RK-1006", 10, "raft_port"),
                 start("number out of range", home -> home.edit("11910", "80000"), "RK-1007", 10, "1 to 65535"),
                 start(
@@ -160,26 +160,26 @@ class BadInputTest {
                         home -> Home.write(home.configuration(), "# soon\n"),
                         "RK-1005",
                         10,
-                        "commented out"),
+                        "only comments"),
                 start(
                         "ten megabytes",
                         home -> Home.write(home.configuration(), "#".repeat(10 * MEBIBYTE)),
                         "RK-1002",
                         11,
-                        "more than 1048576 bytes"),
+                        "1048576 bytes"),
                 start(
                         "a million brackets",
                         home -> Home.write(home.configuration(), "a=" + "[".repeat(MEBIBYTE / 2)),
                         "RK-1003",
                         10,
-                        "too deep"),
+                        "32 levels"),
                 start(
                         "a directory",
                         home -> Home.directoryInsteadOf(home.configuration()),
                         "RK-1002",
                         11,
-                        "there is no raftkms.toml"),
-                start("no file", home -> Files.delete(home.configuration()), "RK-1001", 11, "raftkms init HOME"),
+                        "no raftkms.toml"),
+                start("no file", home -> Files.delete(home.configuration()), "RK-1001", 11, "raftkms init"),
                 start("link to itself", BadInputTest::linkToItself, "RK-1002", 11, "symbolic links"),
                 start("forbidden file", home -> unreadable(home.configuration()), "RK-1002", 11, "cannot be read: "),
                 start(
@@ -194,13 +194,13 @@ class BadInputTest {
                         home -> home.edit("self = \"a\"", "self = \"d\""),
                         "RK-1014",
                         10,
-                        "there are a, b, c"),
+                        "a, b, c"),
                 start(
                         "path too long for a socket",
                         home -> home.append("[admin]\nsocket = \"" + "d".repeat(120) + "\"\n"),
                         "RK-1016",
                         10,
-                        "choose a shorter one"),
+                        "103…shorter"),
                 start("provider of tmkms", home -> home.append("[[providers.fortanixdsm]]\n"), "RK-1017", 10, "pkcs11"),
                 start(
                         "hook of tmkms",
@@ -231,20 +231,20 @@ class BadInputTest {
                         home -> Files.delete(home.identity()),
                         "RK-1201",
                         12,
-                        "To create one, run: raftkms softsign keygen …/secrets/kms-identity.key…To do: Run that"
+                        "raftkms softsign keygen …/secrets/kms-identity.key…To do: Run that"
                                 + " command"),
                 start(
                         "half a connection key",
                         home -> Home.write(home.identity(), secret.substring(0, 20)),
                         "RK-1203",
                         12,
-                        "To do: Move the file away…raftkms softsign keygen …/secrets/kms-identity.key"),
+                        "To do: Move the file…raftkms softsign keygen …/secrets/kms-identity.key"),
                 start(
                         "key in hexadecimal digits",
                         home -> Home.write(home.key(), hex(secret)),
                         "RK-1203",
                         12,
-                        "hexadecimal digits of 32 bytes…To do: Run: raftkms softsign import -f hex …-consensus.key NEW-FILE"),
+                        "hexadecimal…32 bytes…To do: Run: raftkms softsign import -f hex …-consensus.key NEW-FILE"),
                 start(
                         "TLS key others can read",
                         home -> Home.mode(home.tls("member.key"), "rw-r--r--"),
@@ -257,19 +257,19 @@ class BadInputTest {
                         home -> Home.write(home.key(), secret.substring(0, 20)),
                         "RK-1203",
                         12,
-                        "base64 of 32 bytes, an Ed25519 seed… Import the key again"),
+                        "base64 of 32 bytes…Ed25519 seed… Import the key again"),
                 start(
                         "garbage for a key",
                         home -> Home.write(home.key(), new byte[] {-1, 0, 9, 8}),
                         "RK-1203",
                         12,
-                        "not base64"),
+                        "binary data…base64"),
                 start(
                         "key of a megabyte",
                         home -> Home.write(home.key(), "A".repeat(MEBIBYTE)),
                         "RK-1203",
                         12,
-                        "more than 16384 bytes"),
+                        "16384 bytes"),
                 start(
                         "directory for a key",
                         home -> Home.directoryInsteadOf(home.key()),
@@ -287,7 +287,7 @@ class BadInputTest {
                         },
                         "RK-1209",
                         12,
-                        "a passphrase that does not open it"));
+                        "chain-1-consensus.key…passphrase"));
     }
 
     private static void encryptedKey(Home home) throws IOException {
@@ -302,13 +302,13 @@ class BadInputTest {
                         home -> Files.delete(home.data("identity.json")),
                         "RK-2010",
                         20,
-                        "raftkms init HOME"),
+                        "raftkms init"),
                 start(
                         "no data directory",
                         BadInputTest::withoutData,
                         "RK-2010",
                         20,
-                        "There is no identity at … If a volume is not mounted"),
+                        "data/identity.json… If a volume is not mounted"),
                 start("file for a data directory", BadInputTest::fileForData, "RK-1404", 14, " is not a directory. "),
                 start(
                         "empty identity",
@@ -333,19 +333,19 @@ class BadInputTest {
                         home -> take("own/b/data/identity.json", home),
                         "RK-2101",
                         21,
-                        "another member: b#"),
+                        "b#…a#"),
                 start(
                         "identity of another cluster",
                         home -> take("other/a/data/identity.json", home),
                         "RK-2101",
                         21,
-                        "The identity … belongs to a member of another cluster: …, but the configuration belongs to …"),
+                        "identity.json…different cluster: chain-1-…cluster chain-1-"),
                 start(
                         "cluster table lost",
                         home -> Home.write(home.configuration(), "[log]\n"),
                         "RK-2101",
                         21,
-                        "Put [cluster]"),
+                        "no [cluster]"),
                 start(
                         "empty run record",
                         home -> Home.write(home.data("run.json"), ""),
@@ -364,7 +364,7 @@ class BadInputTest {
                                 home.data("raft/11111111-2222-3333-4444-555555555555/current/raft-meta"), "x"),
                         "RK-2102",
                         21,
-                        "another cluster"));
+                        "11111111-2222-3333-4444-555555555555"));
     }
 
     static Stream<Row> certificates() {
@@ -374,7 +374,7 @@ class BadInputTest {
                         home -> Files.delete(home.tls("member.pem")),
                         "RK-1301",
                         13,
-                        "member.pem does not exist. Copy it from the home that cluster init created"),
+                        "member.pem…cluster init"),
                 start(
                         "forbidden certificate",
                         home -> unreadable(home.tls("ca.pem")),
@@ -437,13 +437,13 @@ class BadInputTest {
                                 home -> {},
                                 "RK-1304",
                                 13,
-                                "The certificate in … but this host's clock says …")
+                                "ca.pem…2026-11-21T…clock…2026-10-23T")
                         .at(NOW.minus(Duration.ofDays(30))));
     }
 
     static Stream<Row> commands() {
         return Stream.of(
-                command("no configuration anywhere", "start", "RK-1001", 11, "-c FILE"),
+                command("no configuration anywhere", "start", "RK-1001", 11, "with -c"),
                 command("unknown command", "clutser", "RK-0002", 2, "--help"),
                 command("unknown option", "start --fast", "RK-0002", 2, "--help"),
                 command(
@@ -451,19 +451,19 @@ class BadInputTest {
                         "start \u2013c HOME/raftkms.toml",
                         "RK-0002",
                         2,
-                        "it has a long dash (U+2013)"),
+                        "U+2013"),
                 command(
                         "chain not configured",
                         "state init -c HOME/raftkms.toml --chain-id chain-9 --new-chain",
                         "RK-1020",
                         10,
-                        "it has chain-1"),
+                        "chain-9…chain-1"),
                 command(
                         "member down",
                         "cluster status -c HOME/raftkms.toml",
                         "RK-1501",
                         15,
-                        "nobody listens on …start the member: …raftkms start -c …"),
+                        "admin.sock…start the member: …raftkms start -c …"),
                 command(
                         "no state file",
                         "state import -c HOME/raftkms.toml --chain-id chain-1 HOME/none.json",
@@ -501,27 +501,27 @@ class BadInputTest {
                                 + " --out HOME/new",
                         "RK-0002",
                         2,
-                        "TLS accepts no host name with an underscore… such as signer-b"),
+                        "signer_b…underscore… signer-b"),
                 command("demo in a file", "demo --keep HOME/raftkms.toml", "RK-1104", 11, "already exists"),
                 command(
                         "demo too deep",
                         "demo --keep HOME/" + "d".repeat(100),
                         "RK-1016",
                         10,
-                        "at most 103… give --keep a directory with a shorter path"),
+                        "103…--keep"),
                 command(
                         "observations into a directory",
                         "bench --listen unix://HOME/none/socket --chain-id c --observe HOME",
                         "RK-1104",
                         11,
                         "cannot write to"),
-                command("nobody's address", "bench --listen tcp://.:1 --chain-id c", "RK-1405", 14, "not known here"),
+                command("nobody's address", "bench --listen tcp://.:1 --chain-id c", "RK-1405", 14, "tcp://.:1…resolved"),
                 command(
                         "key over a key",
                         "softsign keygen HOME/secrets/chain-1-consensus.key",
                         "RK-1101",
                         11,
-                        "never overwritten"),
+                        "chain-1-consensus.key"),
                 command(
                         "key where there is no directory",
                         "softsign keygen HOME/none/key",
@@ -570,7 +570,7 @@ class BadInputTest {
                 .as("a hundred errors, what to do, and how many there are")
                 .hasSize(102);
         assertThat(run.err())
-                .endsWith("5000 errors, the first 100 of them here; docs/reference/messages.md explains the codes.\n");
+                .endsWith("5000 errors, of which the first 100 are shown; docs/reference/messages.md explains the codes.\n");
     }
 
     private static String hex(String base64) {

@@ -71,6 +71,6 @@ class NoiseIdentityTest {
         CommandRun run = CommandRun.in(home, "config", "check", "raftkms.toml");
 
         assertThat(run.exitCode()).isEqualTo(12);
-        assertThat(run.err()).contains("which all members share", "Copy the file from another member");
+        assertThat(run.err()).contains("noise://", "Copy the file from another member");
     }
 }

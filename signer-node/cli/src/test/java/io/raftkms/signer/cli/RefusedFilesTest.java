@@ -71,7 +71,7 @@ class RefusedFilesTest {
 
         CommandRun run = CommandRun.in(directory, "state", "recover", "-c", "homes/a/raftkms.toml", "recovery.json");
 
-        assertRefused(run, 22, "RK-2558 ", "recovery.json: its content does not fit its hash: it was changed");
+        assertRefused(run, 22, "RK-2558 ", "recovery.json: its content does not match its hash");
     }
 
     /** A test has no terminal, just like a script. */

@@ -36,7 +36,7 @@ class ReusedKeyTest {
     void copyOfTheKeyIsRefused() throws Exception {
         Files.copy(home.key(), home.identity(), StandardCopyOption.REPLACE_EXISTING);
 
-        assertRefused(check(), home.identity() + ", secret_key of a [[validator]], holds the consensus key of ");
+        assertRefused(check(), home.identity() + ", the secret_key of a [[validator]], contains the same consensus key as ");
     }
 
     @Test
@@ -46,13 +46,13 @@ class ReusedKeyTest {
         Files.write(home.key(), new PrivValidatorKeyFile(seed.ed25519PublicKey(), seed).encode());
         home.edit("key_format = \"base64\"", "key_format = \"json\"");
 
-        assertRefused(check(), "holds the consensus key");
+        assertRefused(check(), "the same consensus key");
     }
 
     @Test
     void oneFileForBothIsRefusedWhetherItIsThereOrNot() throws Exception {
         home.edit("secrets/kms-identity.key", "secrets/chain-1-consensus.key");
-        assertRefused(check(), "is named both as a consensus key and as secret_key");
+        assertRefused(check(), "both as a consensus key and as secret_key");
 
         Files.delete(home.key());
 
@@ -71,7 +71,7 @@ class ReusedKeyTest {
                 "[[chain]]\nid = \"other\"\n[[providers.softsign]]\nchain_ids = [\"other\"]\npath = \"secrets/other.key\"\n"
                         + "[[validator]]\nchain_id = \"other\"\naddr = \"tcp://127.0.0.1:11951\"\nsecret_key = \"secrets/second.key\"\n");
 
-        assertRefused(check(), "second.key, secret_key of a [[validator]], holds the consensus key of " + other);
+        assertRefused(check(), "second.key, the secret_key of a [[validator]], contains the same consensus key as " + other);
     }
 
     /** Connections over a unix socket have no identity. */
@@ -89,7 +89,7 @@ class ReusedKeyTest {
         Files.copy(home.key(), old.resolve("kms-identity.key"), StandardCopyOption.COPY_ATTRIBUTES);
         Files.copy(home.key(), old.resolve("cosmoshub-4-consensus.key"), StandardCopyOption.COPY_ATTRIBUTES);
 
-        assertRefused(CommandRun.in(directory, "init", "old"), "holds the consensus key");
+        assertRefused(CommandRun.in(directory, "init", "old"), "the same consensus key");
         assertThat(directory.resolve("old")).isDirectoryContaining(path -> path.endsWith("secrets"));
         assertThat(directory.resolve("old/raftkms.toml")).doesNotExist();
 
@@ -97,7 +97,7 @@ class ReusedKeyTest {
                 directory.resolve("old/tmkms.toml"),
                 "[[chain]]\nid = \"c\"\n[[validator]]\nchain_id = \"c\"\naddr = \"tcp://127.0.0.1:11950\"\n"
                         + "[[providers.softsign]]\nchain_ids = [\"c\"]\npath = \"secrets/cosmoshub-4-consensus.key\"\n");
-        assertRefused(CommandRun.in(directory, "init", "old"), "holds the consensus key");
+        assertRefused(CommandRun.in(directory, "init", "old"), "the same consensus key");
         assertThat(directory.resolve("old/data")).doesNotExist();
     }
 

@@ -248,7 +248,7 @@ final class MembershipCommands {
                             + " home directory on the host where you run the command.");
             for (String key : made.missingKeys()) {
                 out.println(
-                        "  " + step++ + ". Give it the consensus key: raftkms softsign import priv_validator_key.json "
+                        "  " + step++ + ". Import the consensus key: raftkms softsign import priv_validator_key.json "
                                 + Text.shellWord(Path.of(made.home()).resolve(key)));
             }
             for (MissingShareFile file : missing.shareFiles()) {
@@ -262,7 +262,7 @@ final class MembershipCommands {
             }
             if (!SocketAddressText.isLoopback(argument.host())) {
                 boolean signs = !listener && !argument.witness();
-                out.println("  " + step++ + ". Copy it: scp -rp " + home + " "
+                out.println("  " + step++ + ". Copy the home: scp -rp " + home + " "
                         + Text.shellWord(SocketAddressText.bracketed(argument.host()) + ":raftkms-" + argument.name())
                         + "; open its ports " + argument.raftPort() + " and " + argument.peerPort()
                         + " to the other members only"
@@ -276,7 +276,7 @@ final class MembershipCommands {
                                 + " the path set in passphrase_file under [pushed_keys].");
             }
             out.println(
-                    "  " + step++ + ". Start it on its host: raftkms start -c HOME/raftkms.toml. It then waits to"
+                    "  " + step++ + ". Start the new member on its host: raftkms start -c HOME/raftkms.toml. It then waits to"
                             + " be added.");
             if (made.repair() == null) {
                 out.println("  " + step + ". On a member of the cluster: " + made.next());

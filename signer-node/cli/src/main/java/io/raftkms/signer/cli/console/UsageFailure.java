@@ -58,7 +58,7 @@ final class UsageFailure {
     void print(PrintWriter err) {
         err.println(MessageCode.USAGE.code() + " " + message());
         unmatched.flatMap(this::meant).ifPresent(meant -> err.println("  Did you mean " + meant + "?"));
-        err.println("  run `" + name(command) + " --help` to see the usage.");
+        err.println("  To do: run `" + name(command) + " --help` to see the usage.");
         err.flush();
     }
 

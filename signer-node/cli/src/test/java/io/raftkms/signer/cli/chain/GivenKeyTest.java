@@ -40,7 +40,7 @@ class GivenKeyTest {
         byte[] secp = SoftsignKey.encode(SecretSeed.random(KeyType.SECP256K1, random));
 
         assertThatThrownBy(() -> piped(new byte[0], null)).hasMessageContainingAll("standard input", "empty");
-        assertThatThrownBy(() -> piped(new byte[100_000], null)).hasMessageContaining("has more than");
+        assertThatThrownBy(() -> piped(new byte[100_000], null)).hasMessageContaining("16384 bytes");
         assertThatThrownBy(() -> piped(secp, 2)).hasMessageContaining("only Ed25519");
     }
 

@@ -14,7 +14,7 @@ class KeyHoldersTest {
     @Test
     void olderMemberNeedsAnUpgradeOnlyForANetworkThatItDoesNotKnow() {
         assertThatThrownBy(() -> requireOfOlderMember("greenfield"))
-                .hasMessageContaining("the release on c does not know network = \"greenfield\"");
+                .hasMessageContaining("on c does not support network = \"greenfield\"");
         assertThatCode(() -> requireOfOlderMember("celestia")).doesNotThrowAnyException();
     }
 

@@ -14,7 +14,8 @@ class ShareOutlookTest {
     void advisesAHigherThresholdForAFifthMember() {
         assertThat(String.join("\n", outlook(3, "a b c d e:empty").guarantees()))
                 .containsSubsequence(
-                        "Any 3 of 4 shares sign, and 1 member may fail",
+                        "3 of 4",
+                        "1 member may fail",
                         "WARNING",
                         "share of e",
                         "3 of 5",

@@ -74,7 +74,7 @@ class ConfigCheckCommandTest {
         CommandRun run = CommandRun.in(home, "config", "check", "r.toml");
 
         assertThat(run.exitCode()).isEqualTo(10);
-        assertThat(run.err()).contains("RK-1008 ", "lacks the node's id", "cometbft show-node-id --libp2p");
+        assertThat(run.err()).contains("RK-1008 ", "noise://id@host:port", "cometbft show-node-id --libp2p");
     }
 
     @Test

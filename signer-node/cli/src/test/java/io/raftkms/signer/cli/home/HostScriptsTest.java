@@ -88,7 +88,7 @@ class HostScriptsTest {
         "formed, formed, occupied, replace the member",
         "empty, empty, occupied, not the identity of c",
         "started, empty, empty, has already started",
-        "empty, empty, Welcome, unknown answer"
+        "empty, empty, Welcome, unexpected answer"
     })
     void onlyLooksWhenAMemberMayHaveRun(String a, String b, String c, String reason) throws Exception {
         init();

@@ -14,7 +14,7 @@ class NetworkChoiceTest {
     @Test
     void warnsIfTheKeyOrAKnownChainIdContradictsTheNetwork() {
         assertThat(doubt("greenfield", "mocha-4", ED25519_KEY).orElseThrow()).contains("needs network = \"celestia\"");
-        assertThat(doubt("polygon", "own-1", ED25519_KEY).orElseThrow()).contains("not a key of Polygon");
+        assertThat(doubt("polygon", "own-1", ED25519_KEY).orElseThrow()).contains("not for Polygon");
     }
 
     @Test

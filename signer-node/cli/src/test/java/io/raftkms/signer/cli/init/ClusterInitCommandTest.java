@@ -210,7 +210,7 @@ class ClusterInitCommandTest {
         assertThat(init("out", "--allow-even", "--member", "d=10.0.0.1").err())
                 .contains("port 26670 on 10.0.0.1 is already used by a");
         assertThat(init("out", "--validator", "http://x").err()).contains("tcp://[id@]host:port");
-        assertThat(init("out", "--validator", "noise://10.0.0.9:26658").err()).contains("lacks the node's id");
+        assertThat(init("out", "--validator", "noise://10.0.0.9:26658").err()).contains("noise://id@host:port");
         assertThat(init("out", "--validator", "unix://rel.sock").err()).contains("absolute path");
         assertThat(init("out", "--certificate-days", "9999").exitCode()).isEqualTo(2);
     }

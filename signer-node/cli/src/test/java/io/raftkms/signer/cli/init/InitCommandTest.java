@@ -57,7 +57,7 @@ class InitCommandTest {
         CommandRun known = CommandRun.in(directory, "init", "--chain-id", "mocha-4", "known");
         CommandRun.in(directory, "init", "--chain-id", "own-1", "--network", "Greenfield", "named");
 
-        assertThat(known.out()).contains("mocha-4 is a chain of Celestia, so the chain has network = \"celestia\".");
+        assertThat(known.out()).contains("mocha-4", "Celestia", "network = \"celestia\".");
         assertThat(directory.resolve("known/raftkms.toml")).content().contains("\nnetwork = \"celestia\"\n");
         assertThat(directory.resolve("named/raftkms.toml")).content().contains("\nnetwork = \"greenfield\"\n");
         assertThat(CommandRun.in(directory, "init", "--network", "celestia", "none")

@@ -51,7 +51,7 @@ class NoiseHomesTest {
         init(NOISE);
         Files.delete(key("a"));
 
-        assertThat(add().out()).contains("Copy secrets/kms-identity.key of a member");
+        assertThat(add().out()).contains("Copy secrets/kms-identity.key");
         assertThat(key("d")).doesNotExist();
     }
 

@@ -98,7 +98,7 @@ class ThresholdHomesTest {
         assertThat(scene.works(CHECK)).contains("share 1, any 3 of 3 sign");
         assertThat(scene.works("softsign show @/c/a" + SHARE)).contains("1, threshold 3");
         assertThat(scene.fails(12, "softsign combine --out @/again @/c/a" + SHARE))
-                .contains("at least 2 shares");
+                .contains("between 2 and 3 shares");
         scene.works("softsign encrypt --passphrase-file @/pass @/c/a" + SHARE + " @/one");
         scene.works("softsign import --passphrase-file @/pass @/c/b" + SHARE + " @/two");
         scene.works("softsign combine -f base64 --passphrase-file @/pass --out @/again @/one @/two");
@@ -113,14 +113,14 @@ class ThresholdHomesTest {
 
     @ParameterizedTest
     @CsvSource({
-        "2, --threshold 1 --key @/key, at least 2",
-        "2, --threshold 4 --key @/key, 'no witnesses, 3'",
+        "2, --threshold 1 --key @/key, between 2 and 3",
+        "2, --threshold 4 --key @/key, 'between 2 and 3'",
         "2, --key @/key --encrypt, need --threshold",
         "2, --threshold 2 --encrypt, nothing to encrypt",
         "2, --threshold 2 --public-key abcd, hexadecimal or base64",
         "2, --threshold 2 --key @/key --public-key abcd, either",
         "12, --threshold 2 --key @/secp, only Ed25519",
-        "12, --threshold 2 --key @/cosigner_1/horcrux-1_shard.json, found a shard of Horcrux"
+        "12, --threshold 2 --key @/cosigner_1/horcrux-1_shard.json, found a Horcrux shard"
     })
     void optionsThatCannotWorkLeaveNothing(int exitCode, String options, String words) {
         scene.works("softsign keygen --algorithm secp256k1 @/secp");
@@ -180,7 +180,7 @@ class ThresholdHomesTest {
         scene.works("softsign import --threshold 2 " + ShareScene.shard(1) + " @/c/a/secrets/chain-1-consensus.share");
 
         assertThat(scene.works(CHECK))
-                .contains("old/shard holds a shard of Horcrux for key " + ShareScene.HORCRUX_ADDRESS, "shred -u");
+                .contains("old/shard holds a Horcrux shard of key " + ShareScene.HORCRUX_ADDRESS, "shred -u");
     }
 
     @Test

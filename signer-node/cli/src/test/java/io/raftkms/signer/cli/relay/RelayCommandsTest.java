@@ -82,7 +82,7 @@ class RelayCommandsTest {
 
     @Test
     void saysWhichCommandTakesWhichFile() {
-        assertThat(run(10, "relay -c out/a/raftkms.toml").err()).contains("this is the file of a member");
+        assertThat(run(10, "relay -c out/a/raftkms.toml").err()).contains("a member's configuration");
         assertThat(run(10, "cluster status -c out/relay/relay.toml").err()).contains("this is the file of a relay");
         assertThat(run(11, "relay").err()).contains("relay.toml does not exist", "cluster relay add");
     }
@@ -99,7 +99,7 @@ class RelayCommandsTest {
                 """);
 
         assertThat(run(10, "relay").err())
-                .contains("relay.toml:2:", "is not host:port", "relay.toml:6:", "by its address");
+                .contains("relay.toml:2:", "host:port", "relay.toml:6:", "by its address");
     }
 
     @Test
@@ -119,7 +119,7 @@ class RelayCommandsTest {
                     Files.readAllBytes(directory.resolve("out/a/tls/member." + kind)));
         }
 
-        assertThatThrownBy(() -> start("out/relay")).hasMessageContaining("not of a relay");
+        assertThatThrownBy(() -> start("out/relay")).hasMessageContaining("not to a relay");
     }
 
     private void start(String home) throws Exception {

@@ -76,7 +76,7 @@ class HaltedChainTest {
         assertThat(said)
                 .singleElement()
                 .asString()
-                .startsWith("warning: chain chain-1 may be halted: no block has come after 100");
+                .startsWith("warning: chain chain-1 may be halted: there is no new block after 100");
     }
 
     @Test

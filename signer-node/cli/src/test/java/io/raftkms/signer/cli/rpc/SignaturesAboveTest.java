@@ -23,7 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Two nodes at block 100; the second contains a signature by the key in every block up to 90. */
+/** Two nodes at block 100; the second contains a signature from the key in every block up to 90. */
 @Timeout(60)
 class SignaturesAboveTest {
     private final RecordedKey key = new RecordedKey(1);
@@ -53,7 +53,7 @@ class SignaturesAboveTest {
 
         assertThatThrownBy(() -> refuse(50, silent, node))
                 .isInstanceOf(CommandException.class)
-                .hasMessageContaining("RK-2516 the commit of block 90 on chain chain-1 contains a signature by " + address)
+                .hasMessageContaining("RK-2516 the commit of block 90 on chain chain-1 contains a signature from " + address)
                 .hasMessageContaining("above height 50");
         assertThat(notes).isEmpty();
     }
@@ -76,7 +76,7 @@ class SignaturesAboveTest {
         assertThat(notes)
                 .singleElement()
                 .asString()
-                .startsWith("not compared with the signatures of " + address)
+                .startsWith("could not check for signatures from " + address)
                 .contains("Internal error", "on chain \"chain-2\"");
     }
 

@@ -22,7 +22,7 @@ class UncaughtErrorTest {
 
         assertThat(process.waitFor(30, TimeUnit.SECONDS)).isTrue();
         assertThat(process.exitValue()).as(output).isEqualTo(exitCode);
-        assertThat(output).contains(code, "thread worker died of " + failure, "To do: ");
+        assertThat(output).contains(code, "thread worker failed with " + failure, "To do: ");
     }
 
     /** The launcher configures the JVM to end in this case; its exit code is in the table of exit codes. */

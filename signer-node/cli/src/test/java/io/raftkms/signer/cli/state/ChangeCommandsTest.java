@@ -82,7 +82,7 @@ class ChangeCommandsTest {
         assertThat(run.err())
                 .startsWith("RK-2701 ")
                 .contains("no member is named bb; nothing was changed")
-                .contains("raftkms cluster add 'e#000000000000000e=10.0.0.14:26670,26671' -c FILE");
+                .contains("raftkms cluster add 'e#000000000000000e=10.0.0.14:26670,26671' -c " + directory.resolve("cluster/a/raftkms.toml"));
     }
 
     @Test

@@ -91,7 +91,7 @@ class ImportFromHorcruxTest {
             CommandRun run = imports(files);
 
             assertThat(run.exitCode()).isEqualTo(22);
-            assertThat(run.err()).contains("RK-2209", "cosigner_3" + WHOLE, "another validator");
+            assertThat(run.err()).contains("RK-2209", "cosigner_3" + WHOLE, "different validator");
         }
     }
 

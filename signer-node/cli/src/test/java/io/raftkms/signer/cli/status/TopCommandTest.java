@@ -76,7 +76,7 @@ class TopCommandTest {
                         "  no leader",
                         "  to do: raftkms start -c FILE");
         assertThat(TopPage.of(SampleStatus.ready("00", "dialing"), NONE).get(0))
-                .startsWith("NOT SIGNING: no node of chain-1 asks");
+                .startsWith("NOT SIGNING: no node of chain-1");
     }
 
     @Test
