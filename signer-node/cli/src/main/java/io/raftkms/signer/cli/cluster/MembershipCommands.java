@@ -248,7 +248,7 @@ final class MembershipCommands {
                             + " home directory on the host where you run the command.");
             for (String key : made.missingKeys()) {
                 out.println(
-                        "  " + step++ + ". Import the consensus key: raftkms softsign import priv_validator_key.json "
+                        "  " + step++ + ". Give it the consensus key: raftkms softsign import priv_validator_key.json "
                                 + Text.shellWord(Path.of(made.home()).resolve(key)));
             }
             for (MissingShareFile file : missing.shareFiles()) {

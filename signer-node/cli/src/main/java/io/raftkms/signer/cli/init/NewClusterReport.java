@@ -158,7 +158,7 @@ public record NewClusterReport(
         out.println("Prepare the cluster while the validator keeps running:");
         printSteps(out, 1, preparation);
         out.println();
-        out.println("Then move the validator. It misses blocks only during these steps:");
+        out.println("Then move the validator. It is down only during these steps:");
         printSteps(out, 1 + preparation.size(), switchOver());
     }
 
@@ -182,7 +182,9 @@ public record NewClusterReport(
             steps.add("If the node already uses a remote signer, such as tmkms, block the members' access to its"
                     + "\npriv_validator_laddr for now. Otherwise a member can take that signer's place too early.");
         }
-        steps.add((isLocal() ? "Start the members:" : "Copy the homes as shown above, and start each member on its host:")
+        steps.add((isLocal()
+                        ? "Start the members, each in its own terminal:"
+                        : "Copy the homes as shown above, and start each member on its host:")
                 + plan.members().stream()
                         .map(member -> "\n  raftkms start" + configurationOption(member))
                         .collect(Collectors.joining()));

@@ -98,7 +98,7 @@ class ThresholdHomesTest {
         assertThat(scene.works(CHECK)).contains("share 1, any 3 of 3 sign");
         assertThat(scene.works("softsign show @/c/a" + SHARE)).contains("1, threshold 3");
         assertThat(scene.fails(12, "softsign combine --out @/again @/c/a" + SHARE))
-                .contains("between 2 and 3 shares");
+                .contains("at least 2 shares");
         scene.works("softsign encrypt --passphrase-file @/pass @/c/a" + SHARE + " @/one");
         scene.works("softsign import --passphrase-file @/pass @/c/b" + SHARE + " @/two");
         scene.works("softsign combine -f base64 --passphrase-file @/pass --out @/again @/one @/two");

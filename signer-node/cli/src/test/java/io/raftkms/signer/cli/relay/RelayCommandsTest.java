@@ -83,7 +83,7 @@ class RelayCommandsTest {
     @Test
     void saysWhichCommandTakesWhichFile() {
         assertThat(run(10, "relay -c out/a/raftkms.toml").err()).contains("a member's configuration");
-        assertThat(run(10, "cluster status -c out/relay/relay.toml").err()).contains("this is the file of a relay");
+        assertThat(run(10, "cluster status -c out/relay/relay.toml").err()).contains("a relay's configuration");
         assertThat(run(11, "relay").err()).contains("relay.toml does not exist", "cluster relay add");
     }
 

@@ -9,7 +9,7 @@ fail() {
   printf 'error: %s\n' "$*" >&2
   exit 1
 }
-usage() { sed -n '2,/^[^#]/s/^# \{0,1\}//p' "$0"; }
+usage() { sed -n '2,/^$/s/^# \{0,1\}//p' "$0"; }
 wrong_usage() {
   printf 'error: %s\n\n%s\n' "$*" "$(usage)" >&2
   exit 2
