@@ -61,11 +61,11 @@ class DefinitionTrustTest {
         assertThat(refusal(signed(authority, VOTER, CLUSTER, 2, 0, IN_USE), known))
                 .get()
                 .asString()
-                .contains("not above 5");
+                .contains("not above", "number 5");
         assertThat(refusal(signed(authority, VOTER, CLUSTER, 5, 2, IN_USE), known))
                 .get()
                 .asString()
-                .contains("not above 5");
+                .contains("not above", "number 5");
         assertThat(refusal(signed(authority, VOTER, CLUSTER, 9, 2, IN_USE), known))
                 .get()
                 .asString()
@@ -95,7 +95,7 @@ class DefinitionTrustTest {
         assertThat(refusal(signed(authority, REMOVED, CLUSTER, 9, 5, GONE), known))
                 .contains("its signer is not a voter with keys");
         assertThat(refusal(signed(authority, VOTER, "another", 9, 5, GONE), known))
-                .contains("different cluster");
+                .contains("it belongs to a different cluster");
         assertThat(refusal(signed(authority(), VOTER, CLUSTER, 9, 5, GONE), known))
                 .get()
                 .asString()

@@ -90,7 +90,7 @@ final class GcpService {
         } catch (TimeoutException e) {
             throw fault("did not answer in time; check the connection from this host to " + base.getAuthority());
         } catch (ExecutionException e) {
-            throw fault("is unreachable: cannot connect to " + base.getAuthority() + " (" + PlainCause.of(e)
+            throw fault("is unreachable: no connection to " + base.getAuthority() + " (" + PlainCause.of(e)
                     + "); check the network, DNS, firewall and endpoint");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
