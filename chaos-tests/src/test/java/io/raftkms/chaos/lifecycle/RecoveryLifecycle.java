@@ -161,7 +161,7 @@ class RecoveryLifecycle {
 
     /** Follows the page after {@code cluster recover} has created the homes of d, e and f. */
     private void aNewClusterSignsAbove(int floor, String printed) throws Exception {
-        assertThat(printed).contains("height " + floor + " ", "fencing");
+        assertThat(printed).contains("height " + floor + " ", "(fence) every old member");
         shell.run(work, block(LOST_MAJORITY, "copy-homes"));
         startNewMembers();
         anOldStateFileIsRefused();
