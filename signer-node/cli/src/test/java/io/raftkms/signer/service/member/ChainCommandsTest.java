@@ -289,7 +289,7 @@ class ChainCommandsTest {
         soon().untilAsserted(() -> assertThat(works("chain show horcrux-1"))
                 .contains("validators = [\"tcp://127.0.0.1:4\"]")
                 .doesNotContain("unusable"));
-        scene.works(printed.substring(printed.indexOf("chain take-over")).strip() + " --old-signer-stopped --no-wait");
+        scene.works(printed.substring(printed.lastIndexOf("chain take-over")).strip() + " --old-signer-stopped --no-wait");
     }
 
     /** {@code --public-key} names only a key that a member has. */

@@ -154,7 +154,7 @@ class KeyPushTest {
         GivenKey[] all =
                 many.stream().map(one -> GivenKey.whole(one.duplicate())).toArray(GivenKey[]::new);
         assertThatThrownBy(() -> give(false, all))
-                .hasMessageContainingAll("b refused", "[pushed_keys]", "pushed-keys.pass");
+                .hasMessageContainingAll("b refuses", "[pushed_keys]", "pushed-keys.pass");
         assertThat(file("a", many.get(0), ".key")).doesNotExist();
         edit("b", text -> text + "\n[pushed_keys]\npassphrase_file = \"" + passphrase + "\"\n");
         give(false, Arrays.copyOf(all, 2));
@@ -174,7 +174,7 @@ class KeyPushTest {
         }
         secret("pass", "another\n");
         assertThatThrownBy(() -> give(false, GivenKey.whole(SecretSeed.random(random))))
-                .hasMessageContainingAll("b refused", "wrong passphrase");
+                .hasMessageContainingAll("b refuses", "wrong passphrase");
     }
 
     @Test

@@ -237,7 +237,7 @@ public final class KeySender {
             GivenKeys part = new GivenKeys(gifts.subList(from, Math.min(from + GivenKeys.MOST, gifts.size())));
             sent = sent.thenCompose(before -> give(receiver.get(), String.valueOf(delivery.fingerprint()), part))
                     .thenAccept(taken -> Objects.requireNonNullElse(taken.refusals(), List.of("it is starting"))
-                            .forEach(why -> problems.add(name + " refused: " + why)));
+                            .forEach(why -> problems.add(name + " refuses: " + why)));
         }
         return sent.handleAsync(
                 (done, failure) -> {
