@@ -34,9 +34,9 @@
  *       pending request
  *   <tr><td>{@code RaftConnections.whyNoCandidate}<td>if the successor refuses later than that,
  *       {@code TransferLeadership} refuses writes until its timeout<td>a refusal ends the transfer
- *   <tr><td>{@code ElectionTimeoutMax} *: field {@code DivisionPropertiesImpl.rpcTimeoutMax}<td>the longer timeout of
- *       the first election ends with the first vote or leader ({@code RaftServerImpl.setFirstElection}), before members
- *       that have just started can commit an entry<td>it ends with the first committed entry, or
+ *   <tr><td>{@code ElectionTimeoutMax} *: field {@code DivisionPropertiesImpl.rpcTimeoutMax}<td>the timeout does not
+ *       grow when elections fail, and the longer first timeout ends before members that have just started can commit an
+ *       entry ({@code RaftServerImpl.setFirstElection})<td>Ratis backs off by itself, or
  *       {@code raft.server.rpc.timeout.max} can be changed while the server runs
  * </table>
  *
