@@ -49,8 +49,8 @@ public record ConsensusPublicKey(KeyType type, ByteString bytes) {
                 .filter(type -> type.publicKeyBytes() == bytes.size() && !needsName(type))
                 .findFirst()
                 .map(type -> new ConsensusPublicKey(type, bytes))
-                .orElseThrow(() -> new IllegalArgumentException("no supported key type has a public key of "
-                        + bytes.size() + " bytes"));
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "no supported key type has a public key of " + bytes.size() + " bytes"));
     }
 
     private static boolean needsName(KeyType type) {

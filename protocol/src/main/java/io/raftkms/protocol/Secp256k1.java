@@ -85,8 +85,8 @@ public final class Secp256k1 {
         return key.type() == KeyType.SECP256K1
                 ? encode(numbers[0], low(numbers[1]), SIGNATURE_BYTES)
                 : signature(key, digest, numbers[0], numbers[1])
-                        .orElseThrow(() -> new IllegalArgumentException("the private key does not match the public"
-                                + " key"));
+                        .orElseThrow(() ->
+                                new IllegalArgumentException("the private key does not match the public" + " key"));
     }
 
     /**

@@ -121,7 +121,8 @@ class RecoveryLifecycle {
         cluster.awaitEqualLedgers(LIMIT);
         Files.createSymbolicLink(work.resolve("mycluster"), cluster.homes());
         Files.createDirectories(shell.machine("a"));
-        Files.createSymbolicLink(shell.machine("a").resolve(HOME), cluster.homes().resolve("a"));
+        Files.createSymbolicLink(
+                shell.machine("a").resolve(HOME), cluster.homes().resolve("a"));
         return cluster;
     }
 
@@ -178,8 +179,8 @@ class RecoveryLifecycle {
         String leader = leaderOfTheNew();
         Program.Outcome refused = shell.attempt(
                 shell.machine(leader),
-                "raftkms state import -c " + HOME + "/raftkms.toml --chain-id " + CHAIN
-                        + " --old-signer-stopped " + directory.resolve("old.json") + "\n");
+                "raftkms state import -c " + HOME + "/raftkms.toml --chain-id " + CHAIN + " --old-signer-stopped "
+                        + directory.resolve("old.json") + "\n");
         assertThat(refused.errors()).contains("RK-2208", "raftkms state recover");
     }
 

@@ -8,10 +8,7 @@ import io.raftkms.chaos.judge.Checker.Promise;
 import io.raftkms.chaos.judge.Judgement;
 import io.raftkms.chaos.judge.Observation;
 import io.raftkms.chaos.mutants.ChangedBuild.Edit;
-import io.raftkms.chaos.run.Options;
-import io.raftkms.chaos.run.Options.Host;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -53,7 +50,8 @@ public final class Mutants {
     private static boolean run(List<String> named) throws Exception {
         for (String name : named) {
             if (!names().contains(name)) {
-                throw new IllegalArgumentException("unknown variant " + name + "; choose from: " + String.join(" ", names()));
+                throw new IllegalArgumentException(
+                        "unknown variant " + name + "; choose from: " + String.join(" ", names()));
             }
         }
         Mutants mutants = new Mutants(Program.find());

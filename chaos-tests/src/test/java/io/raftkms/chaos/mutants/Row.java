@@ -1,20 +1,14 @@
 package io.raftkms.chaos.mutants;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.raftkms.chaos.mutants.Mutants.Ending;
 import io.raftkms.chaos.mutants.Mutants.Finding;
 import io.raftkms.chaos.mutants.Mutants.Variant;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 
 /**
  * The results of a mutant, and of the sound signer in the same scene.
@@ -76,14 +70,7 @@ public record Row(
 
     public static String heading() {
         return String.format(
-                        Locale.ROOT,
-                        FORMAT,
-                        "variant",
-                        "scene",
-                        "caught by",
-                        "signatures",
-                        "seconds",
-                        "sound signer")
+                        Locale.ROOT, FORMAT, "variant", "scene", "caught by", "signatures", "seconds", "sound signer")
                 + String.format(Locale.ROOT, "%n|---|---|---|---|---|---|");
     }
 
@@ -95,8 +82,7 @@ public record Row(
                         control.signatures(),
                         control.refusals())
                 + String.join(
-                        "",
-                        control.notes().stream().map(note -> "; " + note).toList());
+                        "", control.notes().stream().map(note -> "; " + note).toList());
     }
 
     private static List<String> details(Ending broken, Ending control) {

@@ -1,23 +1,18 @@
 package io.raftkms.chaos.mutants;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.raftkms.chaos.mutants.Mutants.Ending;
 import io.raftkms.chaos.mutants.Mutants.Finding;
 import io.raftkms.chaos.mutants.Mutants.Variant;
 import io.raftkms.chaos.mutants.Scene.AskedAgain;
-import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 class RowTest {
     private static final Ending CLEAN = ending(6);
-
 
     private final Variant variant =
             new Variant("forgets", "it forgets", List.of(), new AskedAgain(), Set.of("S1", "S2"));

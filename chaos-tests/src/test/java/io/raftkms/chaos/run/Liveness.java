@@ -30,8 +30,7 @@ import org.awaitility.core.ConditionTimeoutException;
  * was signed twice, whatever their times; 2 for wrong arguments.
  */
 public final class Liveness {
-    private static final String USAGE =
-            "usage: [--rounds N] [--events E,E] [--loops new,old] [--rate R] [--out FILE]";
+    private static final String USAGE = "usage: [--rounds N] [--events E,E] [--loops new,old] [--rate R] [--out FILE]";
     private static final String DEFAULTS = "--rounds 20 --events all --loops new,old --rate 100";
     /** Longer than any event here should take: the logs of such a run are kept. */
     private static final Duration WORTH_A_LOOK = Duration.ofSeconds(10);
@@ -236,7 +235,8 @@ public final class Liveness {
                 .findFirst()
                 .map(one -> (one.gaps().ascending().isEmpty()
                                 ? "none"
-                                : pair(one.gaps().median(), one.gaps().worst()) + (one.asAimed() ? "" : " (above goal)"))
+                                : pair(one.gaps().median(), one.gaps().worst())
+                                        + (one.asAimed() ? "" : " (above goal)"))
                         + " | " + one.gaps().ascending().size() + " | " + one.lost())
                 .orElse("| |");
     }

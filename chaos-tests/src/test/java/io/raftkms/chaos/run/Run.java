@@ -114,7 +114,7 @@ public record Run(
                                     .map(threshold -> "RAFTKMS_THRESHOLD=" + threshold + " ")
                                     .orElse("")
                             + (GUESSING ? "RAFTKMS_GUESS_VOTES=yes " : "")
-+ (Relays.WANTED ? "RAFTKMS_RELAYS=yes " + again : again));
+                            + (Relays.WANTED ? "RAFTKMS_RELAYS=yes " + again : again));
         }
 
         public Plan {

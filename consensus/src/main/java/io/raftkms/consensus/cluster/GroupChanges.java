@@ -140,8 +140,8 @@ final class GroupChanges {
         if (!current.ids().equals(from.ids()) || !current.voters().equals(from.voters())) {
             return failed(
                     CONFLICT,
-                    "the membership has changed in the meantime; the current membership is from log "
-                            + "entry " + current.index());
+                    "the membership has changed in the meantime; the current membership is from log " + "entry "
+                            + current.index());
         }
         return change instanceof GroupChange.Add add
                 ? added(add, current)
@@ -151,8 +151,8 @@ final class GroupChanges {
     private CompletableFuture<List<MemberSettings.Member>> added(GroupChange.Add add, GroupConfiguration current) {
         MemberSettings.Member joiner = add.member();
         if (joiner.listener() && joiner.id().isWitness()) {
-            return failed(NO_SUCH_CHANGE, joiner.id()
-                    + " is a witness, so it must be a voter and cannot be a listener");
+            return failed(
+                    NO_SUCH_CHANGE, joiner.id() + " is a witness, so it must be a voter and cannot be a listener");
         }
         Optional<MemberSettings.Member> there = current.find(joiner.id());
         if (there.isPresent()) {
@@ -283,8 +283,8 @@ final class GroupChanges {
                 .sorted()
                 .toList();
         return "the cluster would have " + voters.size() + " voters, and too few of them are up to date: "
-                + String.join(", ", missing) + (missing.size() == 1 ? " is behind or unreachable"
-                : " are behind or unreachable");
+                + String.join(", ", missing)
+                + (missing.size() == 1 ? " is behind or unreachable" : " are behind or unreachable");
     }
 
     private CompletableFuture<RaftClientReply> commit(GroupConfiguration from, List<MemberSettings.Member> to) {

@@ -54,8 +54,8 @@ import org.slf4j.LoggerFactory;
  */
 final class InProcessSubmission {
     private static final Logger LOG = LoggerFactory.getLogger(InProcessSubmission.class);
-    private static final Submission.NoOutcome BEHIND = new Submission.NoOutcome(
-            "this member is still replaying its log after a restart", Optional.empty(), true);
+    private static final Submission.NoOutcome BEHIND =
+            new Submission.NoOutcome("this member is still replaying its log after a restart", Optional.empty(), true);
 
     private final RaftClientAsynchronousProtocol entrance;
     private final LedgerStateMachine stateMachine;
@@ -151,9 +151,8 @@ final class InProcessSubmission {
                 .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
                 .handle((done, failure) -> failure == null && done.isSuccess()
                         ? Optional.empty()
-                        : Optional.of(
-                                "this member's ledger may be out of date: " + (failure == null ? done.getException()
-                                        : failure)));
+                        : Optional.of("this member's ledger may be out of date: "
+                                + (failure == null ? done.getException() : failure)));
         // With a lease, Ratis answers immediately. A later answer arrives on a thread that may hold Ratis's locks.
         return doubt.isDone() ? doubt : doubt.thenApplyAsync(Function.identity(), this::complete);
     }

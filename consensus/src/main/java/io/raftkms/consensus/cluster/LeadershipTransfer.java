@@ -162,7 +162,10 @@ final class LeadershipTransfer {
         Leadership leadership = view.leadership(false);
         if (leadership.role() != RaftRole.LEADER) {
             return failed("this member is not the leader; "
-                    + leadership.leader().map(leader -> leader + " is the leader").orElse("no leader is known"));
+                    + leadership
+                            .leader()
+                            .map(leader -> leader + " is the leader")
+                            .orElse("no leader is known"));
         }
         Optional<MemberId> to = handover.to();
         Map<MemberId, Duration> heard = view.lastHeard();

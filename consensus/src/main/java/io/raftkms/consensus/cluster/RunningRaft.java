@@ -128,8 +128,8 @@ final class RunningRaft {
         try {
             division = server.getDivision(member.layout.groupId());
         } catch (IOException e) {
-            throw new MemberFaultException(MessageCode.RAFT_START_FAILED, "Cannot find the Raft group: "
-                    + e.getMessage(), e);
+            throw new MemberFaultException(
+                    MessageCode.RAFT_START_FAILED, "Cannot find the Raft group: " + e.getMessage(), e);
         }
         gate.raftStarted(division);
         member.groups.raftStarted(GroupLog.of(division));
@@ -283,7 +283,8 @@ final class RunningRaft {
                 member.timer.scheduleWithFixedDelay(() -> guard(noteApplied), pause, pause, TimeUnit.NANOSECONDS);
         member.contact.firstCommit().thenRun(() -> look.cancel(false));
         member.contact.firstCommit().thenRun(patience::end);
-        ElectionBackoff backoff = new ElectionBackoff(timeouts, max -> ElectionTimeoutMax.set(division.properties(), max), System::nanoTime);
+        ElectionBackoff backoff = new ElectionBackoff(
+                timeouts, max -> ElectionTimeoutMax.set(division.properties(), max), System::nanoTime);
         backoff.observe(electionProgress());
 
         // LeaderContact needs only one observation per election timeout, but a tick may be late.

@@ -134,8 +134,8 @@ public final class HelloExchange implements AutoCloseable {
             if (accepted || ended || now.equals(others)) {
                 return;
             }
-            LOG.info("the membership changed while this member was unreachable; the voters are now {}",
-                    missed.voters());
+            LOG.info(
+                    "the membership changed while this member was unreachable; the voters are now {}", missed.voters());
             others = now;
             voters = missed.voters();
         }

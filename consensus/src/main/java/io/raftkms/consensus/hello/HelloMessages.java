@@ -70,8 +70,8 @@ public final class HelloMessages {
             case WHO -> new HelloCall.WhichStart();
             case GREETING -> new HelloCall.Greeting(facts(wire.getGreeting()));
             case GROUP -> new HelloCall.MissedMembership(group(wire.getGroup()));
-            case CALL_NOT_SET -> throw new HelloFormatException(
-                    "it contains no request that this version of raftkms supports");
+            case CALL_NOT_SET ->
+                throw new HelloFormatException("it contains no request that this version of raftkms supports");
         };
         requireSame(bytes, encode(call), wire);
         return call;

@@ -66,8 +66,8 @@ public final class HelloRule {
         Optional<String> first = own.firstStartOf(told.member());
         if (first.isPresent() && !first.get().equals(told.firstStartId())) {
             return refuse(
-                    HelloReason.BEGUN_ANEW, "the recorded first start id is " + first.get() + ", not "
-                            + told.firstStartId());
+                    HelloReason.BEGUN_ANEW,
+                    "the recorded first start id is " + first.get() + ", not " + told.firstStartId());
         }
         HelloVerdict verdict =
                 own.known(told.member()).map(known -> judgeStart(known, told)).orElse(HelloVerdict.Accept.PLAIN);
@@ -83,8 +83,8 @@ public final class HelloRule {
                 verdict instanceof HelloVerdict.AcceptUnlessPreviousStartRuns
                         ? new HelloVerdict.AcceptUnlessPreviousStartRuns(true)
                         : new HelloVerdict.Accept(true);
-            case VOTER -> ran ? refuse(HelloReason.BEGUN_ANEW, "the member is already a voter")
-                    : new HelloVerdict.NotYet();
+            case VOTER ->
+                ran ? refuse(HelloReason.BEGUN_ANEW, "the member is already a voter") : new HelloVerdict.NotYet();
             case UNKNOWN -> new HelloVerdict.NotYet();
         };
     }

@@ -1,7 +1,6 @@
 package io.raftkms.consensus.ledger;
 
 import com.google.protobuf.ByteString;
-import io.raftkms.consensus.rule.Doubt;
 import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KnownVersions;
@@ -299,7 +298,7 @@ public sealed interface Command {
             if (withoutFile && (neverUsedElsewhere || !isBare(floor))) {
                 throw new IllegalArgumentException(
                         "unsealing without a state file requires a floor without sign bytes, and cannot declare"
-                        + " that the key was never used elsewhere");
+                                + " that the key was never used elsewhere");
             }
         }
 

@@ -55,8 +55,7 @@ public final class CommandCodec {
         try {
             Entry entry = new Entry(wire.getVersion(), CommandRecords.command(wire));
             if (!Arrays.equals(encode(entry), bytes)) {
-                throw new UnknownEntryException(
-                        "entry contains unknown fields or is not canonically encoded");
+                throw new UnknownEntryException("entry contains unknown fields or is not canonically encoded");
             }
             return entry;
         } catch (IllegalArgumentException e) {

@@ -196,9 +196,10 @@ final class LedgerApply {
                 state.keys().stream().filter(key -> which.includes(key.key())).toList();
         if (meant.isEmpty()) {
             return noMove(
-                    state, new Answer.Refused(
+                    state,
+                    new Answer.Refused(
                             "no such key is enrolled; to list the enrolled keys, run raftkms state show",
-                                    HeightRoundStep.ZERO));
+                            HeightRoundStep.ZERO));
         }
         List<KeyState> now = meant.stream().map(change).toList();
         LedgerState next = state;
@@ -227,7 +228,7 @@ final class LedgerApply {
                     state,
                     new Answer.Refused(
                             "a ledger of version " + state.version() + " does not support definitions",
-                                    HeightRoundStep.ZERO));
+                            HeightRoundStep.ZERO));
         }
         if (present.isEmpty() && state.definitions().size() >= Definition.MAX_COUNT) {
             return noMove(

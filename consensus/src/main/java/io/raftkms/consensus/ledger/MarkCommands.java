@@ -231,9 +231,9 @@ final class MarkCommands {
                     + " and handed to another signer, so the mark cannot be lowered below that position");
         }
         if (!command.forgetRecent() && command.to().compareTo(key.lowestMark()) < 0) {
-            return Optional.of(
-                    "the ledger has no complete record of signatures below " + key.lowestMark().asMark()
-                            + ", so the key could double-sign there. To accept that risk, use --forget-recent");
+            return Optional.of("the ledger has no complete record of signatures below "
+                    + key.lowestMark().asMark()
+                    + ", so the key could double-sign there. To accept that risk, use --forget-recent");
         }
         return Optional.empty();
     }

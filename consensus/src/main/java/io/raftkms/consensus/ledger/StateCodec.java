@@ -57,8 +57,7 @@ final class StateCodec {
             throw new IllegalArgumentException("not a ledger: " + e.getMessage(), e);
         }
         if (!Arrays.equals(encode(state), bytes)) {
-            throw new IllegalArgumentException(
-                    "the state contains unknown fields or is not canonically encoded");
+            throw new IllegalArgumentException("the state contains unknown fields or is not canonically encoded");
         }
         return state;
     }

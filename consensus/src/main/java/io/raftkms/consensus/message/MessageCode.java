@@ -164,11 +164,7 @@ public enum MessageCode {
             "The command would overwrite an existing file.",
             "Choose a different path, or move the existing file."),
     FILE_MISSING(
-            1102,
-            ExitCode.FILE,
-            "File missing",
-            "A file that the command needs does not exist.",
-            "Check the path."),
+            1102, ExitCode.FILE, "File missing", "A file that the command needs does not exist.", "Check the path."),
     FILE_UNREADABLE(
             1103,
             ExitCode.FILE,

@@ -81,8 +81,8 @@ public final class PeerClients implements AutoCloseable {
             }
         } catch (SSLException e) {
             close();
-            throw new MemberFaultException(MessageCode.TLS_INVALID,
-                    "This Java runtime cannot use the TLS certificates or key.", e);
+            throw new MemberFaultException(
+                    MessageCode.TLS_INVALID, "This Java runtime cannot use the TLS certificates or key.", e);
         }
     }
 
@@ -244,7 +244,7 @@ public final class PeerClients implements AutoCloseable {
         if (request.length > PeerMethods.MAX_MESSAGE_BYTES) {
             return CompletableFuture.failedFuture(new PeerCallException(
                     "a message of " + request.length + " bytes exceeds the limit of " + PeerMethods.MAX_MESSAGE_BYTES,
-                            null));
+                    null));
         }
         if (silence.isOn()) {
             CompletableFuture<byte[]> lost = new CompletableFuture<>();

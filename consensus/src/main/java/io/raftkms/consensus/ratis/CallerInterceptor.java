@@ -65,8 +65,8 @@ public final class CallerInterceptor implements ServerInterceptor {
         if (PeerMethods.isOfRelays(call.getMethodDescriptor())) {
             Optional<RelayIdentity> relay = certificate.flatMap(RelayIdentity::of);
             if (relay.isEmpty()) {
-                call.close(Status.PERMISSION_DENIED.withDescription(
-                        "only relays may call this method"), new Metadata());
+                call.close(
+                        Status.PERMISSION_DENIED.withDescription("only relays may call this method"), new Metadata());
                 return new ServerCall.Listener<>() {};
             }
             RelayCaller asking = new RelayCaller(relay.get(), addressOf(call));

@@ -2,7 +2,6 @@ package io.raftkms.consensus.ratis;
 
 import java.lang.reflect.Field;
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.server.DivisionProperties;
 import org.apache.ratis.util.TimeDuration;
@@ -28,8 +27,7 @@ public final class ElectionTimeoutMax {
             field.setAccessible(true);
             field.set(properties, TimeDuration.valueOf(max.toMillis(), TimeUnit.MILLISECONDS));
         } catch (ReflectiveOperationException | RuntimeException e) {
-            LOG.warn("cannot change the election timeout; it stays at {}", properties.maxRpcTimeout(),
-                    e);
+            LOG.warn("cannot change the election timeout; it stays at {}", properties.maxRpcTimeout(), e);
         }
     }
 }

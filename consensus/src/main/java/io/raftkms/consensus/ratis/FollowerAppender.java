@@ -446,10 +446,7 @@ public final class FollowerAppender extends LogAppenderBase implements AppendStr
             }
             case INCONSISTENCY -> {
                 follower.getErrorState().updateErrorCount(true);
-                LOG.debug(
-                        "{} is missing earlier entries; it needs entry {}",
-                        getFollowerId(),
-                        reply.getNextIndex());
+                LOG.debug("{} is missing earlier entries; it needs entry {}", getFollowerId(), reply.getNextIndex());
                 long asked = sent.map(Unanswered.Sent::firstEntry).orElse(RaftLog.INVALID_LOG_INDEX);
                 synchronized (this) {
                     unanswered.drop();

@@ -48,8 +48,11 @@ public record PortBinding(String purpose, String host, int port) {
             if (!alone || !address.getAddress().isLoopbackAddress()) {
                 throw inUse(e);
             }
-            LOG.info("{} port {} is in use; using a free port instead, because a single-member cluster does not "
-                    + "need a fixed port", purpose, port);
+            LOG.info(
+                    "{} port {} is in use; using a free port instead, because a single-member cluster does not "
+                            + "need a fixed port",
+                    purpose,
+                    port);
             return new PortBinding(purpose, host, 0);
         }
     }

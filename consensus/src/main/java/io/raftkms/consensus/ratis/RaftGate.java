@@ -205,10 +205,8 @@ public final class RaftGate implements GrpcServices.Customizer, AutoCloseable {
             return envelope.getRequestorId().equals(caller)
                             && envelope.getReplyId().equals(self)
                     ? Optional.empty()
-                    : Optional.of(
-                            Status.PERMISSION_DENIED.withDescription(
-                                    "the message's sender is not the caller, or its recipient is not this "
-                                    + "member"));
+                    : Optional.of(Status.PERMISSION_DENIED.withDescription(
+                            "the message's sender is not the caller, or its recipient is not this " + "member"));
         }
 
         /** Returns an empty envelope for a message that Raft does not send, so that the message is refused. */
@@ -440,8 +438,8 @@ public final class RaftGate implements GrpcServices.Customizer, AutoCloseable {
                             + "the membership is outdated",
                     install.getLeaderTerm(),
                     install.getLastRaftConfigurationLogEntryProto().getIndex());
-            return Optional.of(Status.FAILED_PRECONDITION.withDescription(
-                    "the snapshot's term or membership is outdated"));
+            return Optional.of(
+                    Status.FAILED_PRECONDITION.withDescription("the snapshot's term or membership is outdated"));
         }
 
         @Override

@@ -39,8 +39,8 @@ public final class SettingAssertions {
         }
         if (!wrong.isEmpty()) {
             throw new MemberFaultException(
-                    MessageCode.SETTING_UNSAFE, "Refusing to start Raft with unsafe settings: " + String.join(
-                            "; ", wrong) + ".");
+                    MessageCode.SETTING_UNSAFE,
+                    "Refusing to start Raft with unsafe settings: " + String.join("; ", wrong) + ".");
         }
     }
 

@@ -27,9 +27,8 @@ public record RecentReservations(List<Reservation> ascending) {
         for (int i = 1; i < ascending.size(); i++) {
             HeightRoundStep before = ascending.get(i - 1).at();
             if (before.compareTo(ascending.get(i).at()) >= 0) {
-                throw new IllegalArgumentException(
-                        "reservations must be in strictly ascending order, but " + before + " is followed by "
-                        + ascending.get(i).at());
+                throw new IllegalArgumentException("reservations must be in strictly ascending order, but " + before
+                        + " is followed by " + ascending.get(i).at());
             }
         }
     }

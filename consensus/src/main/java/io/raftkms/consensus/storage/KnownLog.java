@@ -14,8 +14,8 @@ public final class KnownLog {
     /** The text for operators when a majority of the members lost entries that this member still knows. */
     public static final String OTHERS_RESTORED =
             "The other members have an older log than this member, which means that they were restored from a "
-            + "copy. Never restore a member. Stop all members and find out which of them were restored. This "
-            + "member has the newest state.";
+                    + "copy. Never restore a member. Stop all members and find out which of them were restored. This "
+                    + "member has the newest state.";
 
     private final TreeMap<Long, Long> terms = new TreeMap<>();
 

@@ -55,8 +55,7 @@ public record MembersFile(
             MembersFile saved = decode(Files.readAllBytes(file));
             if (!saved.clusterId.equals(clusterId) || !saved.member.equals(member)) {
                 LOG.warn(
-                        "using the members in raftkms.toml, because {} belongs to member {} of cluster "
-                                + "{}",
+                        "using the members in raftkms.toml, because {} belongs to member {} of cluster " + "{}",
                         file,
                         saved.member,
                         saved.clusterId);

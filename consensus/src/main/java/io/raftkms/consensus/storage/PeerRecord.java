@@ -32,7 +32,7 @@ public record PeerRecord(
         if (startNumber < 1 || voteTerm < 0 || !isStartId(startId) || !isStartId(firstStartId)) {
             throw new IllegalArgumentException(
                     "the start number must be at least 1, the Raft vote term must not be negative, and start "
-                    + "ids must be 32 hex digits");
+                            + "ids must be 32 hex digits");
         }
     }
 

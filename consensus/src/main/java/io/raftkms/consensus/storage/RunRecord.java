@@ -39,7 +39,7 @@ public record RunRecord(
         if (startNumber < 1 || marks < 0 || !startId.matches("[0-9a-f]{32}")) {
             throw new IllegalArgumentException(
                     "the start number must be at least 1, the start id must be 32 hex digits, and the number of"
-                    + " marks must not be negative");
+                            + " marks must not be negative");
         }
     }
 

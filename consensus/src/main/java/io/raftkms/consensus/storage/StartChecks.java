@@ -189,7 +189,7 @@ public record StartChecks(
                         + previous.lastApplied()
                                 .map(l -> "has applied entry " + l)
                                 .orElse("has cast a Raft vote") + ". The directory was lost. "
-                                        + Remedy.MOUNT_OR_REPLACE);
+                        + Remedy.MOUNT_OR_REPLACE);
     }
 
     private LogScan scan(RaftFiles files, RunRecord run, Watermark watermark) throws MemberFaultException {

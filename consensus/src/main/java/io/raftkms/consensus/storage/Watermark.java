@@ -151,8 +151,8 @@ public final class Watermark implements AutoCloseable {
         if (record != null) {
             boolean older = restored.snapshot().index() <= record.entry().index();
             if (isOfAnotherLog(restored.snapshot(), restored.at(), record) || (!older && !follows(restored, record))) {
-                throw regression(key, "The snapshot at " + restored.snapshot() + " contains the mark " + restored.at(),
-                        record);
+                throw regression(
+                        key, "The snapshot at " + restored.snapshot() + " contains the mark " + restored.at(), record);
             }
             if (older || (restored.at().equals(record.at()) && !loweredSince(restored, record))) {
                 return false;

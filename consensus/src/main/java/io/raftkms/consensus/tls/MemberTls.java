@@ -425,10 +425,9 @@ public final class MemberTls implements MemberCertificates {
         private void checkMember(X509Certificate certificate) throws CertificateException {
             CertificateSubject subject = CertificateSubject.of(certificate);
             if (!subject.isOfCluster(clusterId) || !accepted.test(certificate)) {
-                throw new CertificateException(
-                        "certificate of " + subject.commonName().orElse(
-                                "nobody") + " of cluster " + subject.organizations()
-                                + " does not belong to an expected member of cluster " + clusterId);
+                throw new CertificateException("certificate of "
+                        + subject.commonName().orElse("nobody") + " of cluster " + subject.organizations()
+                        + " does not belong to an expected member of cluster " + clusterId);
             }
         }
     }

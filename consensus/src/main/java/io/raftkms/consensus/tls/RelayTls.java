@@ -47,8 +47,8 @@ public final class RelayTls {
         try {
             return new RelayTls(material, members);
         } catch (SSLException e) {
-            throw new MemberFaultException(MessageCode.TLS_INVALID,
-                    "This Java runtime cannot use the TLS certificates or key.", e);
+            throw new MemberFaultException(
+                    MessageCode.TLS_INVALID, "This Java runtime cannot use the TLS certificates or key.", e);
         }
     }
 

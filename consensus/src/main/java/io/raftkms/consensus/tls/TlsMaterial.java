@@ -190,13 +190,13 @@ record TlsMaterial(
             Instant from = certificate.getNotBefore().toInstant();
             Instant until = certificate.getNotAfter().toInstant();
             if (now.isAfter(until)) {
-                throw fault(MessageCode.TLS_EXPIRED, "expired at " + until
-                        + "; issue a new certificate with the CA's key");
+                throw fault(
+                        MessageCode.TLS_EXPIRED, "expired at " + until + "; issue a new certificate with the CA's key");
             }
             if (now.isBefore(from)) {
                 throw fault(
-                        MessageCode.TLS_NOT_YET_VALID, "is not valid until " + from + ", and this host's clock says "
-                                + now);
+                        MessageCode.TLS_NOT_YET_VALID,
+                        "is not valid until " + from + ", and this host's clock says " + now);
             }
         }
 
@@ -300,8 +300,8 @@ record TlsMaterial(
                 }
                 return false;
             } catch (CertificateParsingException e) {
-                throw new MemberFaultException(MessageCode.TLS_INVALID, file
-                        + " contains unreadable subject alternative names.", e);
+                throw new MemberFaultException(
+                        MessageCode.TLS_INVALID, file + " contains unreadable subject alternative names.", e);
             }
         }
 

@@ -136,9 +136,7 @@ class ForeignCallersTest {
                 .isNotEmpty()
                 .allSatisfy(text -> assertThat(text)
                         .startsWith("IDENTITY_MISMATCH ")
-                        .contains(
-                                member.id().toString(),
-                                "member of cluster " + TestCluster.CLUSTER_ID));
+                        .contains(member.id().toString(), "member of cluster " + TestCluster.CLUSTER_ID));
     }
 
     @Test

@@ -75,8 +75,7 @@ class RestoredMembersTest {
 
         TestCluster.patiently()
                 .until(() -> cluster.faults.get(healthy).faults().contains(MessageCode.WATERMARK_REGRESSION));
-        assertThat(cluster.faults.get(healthy).details())
-                .anyMatch(detail -> detail.contains("log diverges"));
+        assertThat(cluster.faults.get(healthy).details()).anyMatch(detail -> detail.contains("log diverges"));
         assertThat(member.caughtUp()).isFalse();
         assertThat(member.leadership().ready()).isFalse();
         assertThat(member.ledger().key(TestCluster.KEY).stream()

@@ -294,7 +294,8 @@ class CommandCodecTest {
         for (KeyType type : KeyType.values()) {
             Command command = new Command.Seal(TestKeys.key("chain-a", type));
 
-            assertThat(CommandCodec.decode(CommandCodec.encode(command)).command()).isEqualTo(command);
+            assertThat(CommandCodec.decode(CommandCodec.encode(command)).command())
+                    .isEqualTo(command);
         }
     }
 

@@ -318,7 +318,8 @@ class ConfirmationsTest {
     void aLateStateFileIsAnOrdinaryRaiseOnceTheMarkIsConfirmed() {
         signing();
 
-        assertThat(apply(new Command.Raise(KEY, floor(29), false, true)).answer()).isInstanceOf(Answer.Refused.class);
+        assertThat(apply(new Command.Raise(KEY, floor(29), false, true)).answer())
+                .isInstanceOf(Answer.Refused.class);
         assertThat(key().doubt()).isEmpty();
     }
 

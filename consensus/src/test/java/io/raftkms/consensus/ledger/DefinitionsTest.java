@@ -71,8 +71,10 @@ class DefinitionsTest {
                 .toList();
         List<Definition> one = tooMany.subList(0, 1);
 
-        assertThatIllegalArgumentException().isThrownBy(() -> state.withVersion(3).withDefinitions(one));
-        assertThatIllegalArgumentException().isThrownBy(() -> state.withVersion(4).withDefinitions(tooMany));
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> state.withVersion(3).withDefinitions(one));
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> state.withVersion(4).withDefinitions(tooMany));
     }
 
     @Test

@@ -78,11 +78,10 @@ class LedgerStateTest {
 
             assertThat(transition.next()).isSameAs(SIGNED);
             assertThat(transition.moved()).isEmpty();
-            assertThat(transition.answer())
-                    .isInstanceOfSatisfying(Answer.EnrolmentRefused.class, refused -> {
-                        assertThat(refused.reason()).contains("20/1/precommit", "chain-a");
-                        assertThat(refused.mark()).isEqualTo(HeightRoundStep.ZERO);
-                    });
+            assertThat(transition.answer()).isInstanceOfSatisfying(Answer.EnrolmentRefused.class, refused -> {
+                assertThat(refused.reason()).contains("20/1/precommit", "chain-a");
+                assertThat(refused.mark()).isEqualTo(HeightRoundStep.ZERO);
+            });
         }
     }
 
@@ -100,11 +99,10 @@ class LedgerStateTest {
 
         assertThat(transition.next()).isSameAs(SIGNED);
         assertThat(transition.moved()).isEmpty();
-        assertThat(transition.answer())
-                .isInstanceOfSatisfying(Answer.EnrolmentRefused.class, refused -> {
-                    assertThat(refused.reason()).contains("chain-a", "height 1", "height 9", "5/0/prevote");
-                    assertThat(refused.mark()).isEqualTo(prevote(5, 0, 'A').position());
-                });
+        assertThat(transition.answer()).isInstanceOfSatisfying(Answer.EnrolmentRefused.class, refused -> {
+            assertThat(refused.reason()).contains("chain-a", "height 1", "height 9", "5/0/prevote");
+            assertThat(refused.mark()).isEqualTo(prevote(5, 0, 'A').position());
+        });
     }
 
     @Test
@@ -130,11 +128,10 @@ class LedgerStateTest {
 
         assertThat(full.keys()).hasSize(1024);
         assertThat(transition.next()).isSameAs(full);
-        assertThat(transition.answer())
-                .isInstanceOfSatisfying(Answer.EnrolmentRefused.class, refused -> {
-                    assertThat(refused.reason()).contains("1024");
-                    assertThat(refused.mark()).isEqualTo(HeightRoundStep.ZERO);
-                });
+        assertThat(transition.answer()).isInstanceOfSatisfying(Answer.EnrolmentRefused.class, refused -> {
+            assertThat(refused.reason()).contains("1024");
+            assertThat(refused.mark()).isEqualTo(HeightRoundStep.ZERO);
+        });
         assertThat(enrol(full, TestKeys.key("chain-7", 1), new Enrolment.NewChain(1))
                         .answer())
                 .isEqualTo(new Answer.Enrolled(HeightRoundStep.endOf(0), true));

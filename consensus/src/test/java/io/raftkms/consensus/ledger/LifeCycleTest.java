@@ -136,8 +136,7 @@ class LifeCycleTest {
         reserve(prevote(91, 0, 'A'));
         apply(new Command.Pause(new KeySelection.Every(), EVERY_HEIGHT));
 
-        assertRefused(
-                new Command.Lower(KEY, prevote(6, 0, 'A').position(), false, "why"), "height 90");
+        assertRefused(new Command.Lower(KEY, prevote(6, 0, 'A').position(), false, "why"), "height 90");
         assertThat(apply(new Command.Lower(KEY, HeightRoundStep.endOf(90), false, "why"))
                         .answer())
                 .isInstanceOf(Answer.Lowered.class);
@@ -152,8 +151,7 @@ class LifeCycleTest {
         apply(new Command.Pause(new KeySelection.Every(), EVERY_HEIGHT));
 
         assertThat(key().horizon()).isEqualTo(prevote(8, 0, 'A').position());
-        assertRefused(
-                new Command.Lower(KEY, prevote(8, 0, 'A').position(), false, "why"), "9/0/prevote");
+        assertRefused(new Command.Lower(KEY, prevote(8, 0, 'A').position(), false, "why"), "9/0/prevote");
         assertThat(apply(new Command.Lower(KEY, prevote(9, 0, 'A').position(), false, "why"))
                         .answer())
                 .isInstanceOf(Answer.Lowered.class);

@@ -289,7 +289,9 @@ class MarksInDoubtTest {
         enrol(20);
         LedgerState before = state;
 
-        assertThat(apply(new Command.Reserve(KEY, prevote(22, 0, 'A').on(CHAIN), 1)).moved()).isEmpty();
+        assertThat(apply(new Command.Reserve(KEY, prevote(22, 0, 'A').on(CHAIN), 1))
+                        .moved())
+                .isEmpty();
         assertThat(state).isSameAs(before);
     }
 

@@ -96,9 +96,8 @@ class DurableVoteRpcTest {
         assertThat(VoteFile.read(voteFile("c"))).as("c was not asked").isEqualTo(new VoteFile(0, ""));
         assertThat(failStops.get(0).halts())
                 .allSatisfy(halt -> assertThat(halt.fault()).isEqualTo(MessageCode.DISK_WRITE_FAILED))
-                .allSatisfy(halt -> assertThat(halt.detail())
-                        .contains("raft-meta")
-                        .contains("disk is full"));
+                .allSatisfy(
+                        halt -> assertThat(halt.detail()).contains("raft-meta").contains("disk is full"));
         assertNobodyLeads();
     }
 

@@ -24,8 +24,10 @@ class KeyStateTest {
     @Test
     void isPausedOnlyOnceTheMarkReachesThePause() {
         assertThat(signed.paused()).isFalse();
-        assertThat(KeyStates.paused(signed, new Pause(OptionalLong.of(9))).paused()).isFalse();
-        assertThat(KeyStates.paused(signed, new Pause(OptionalLong.of(5))).paused()).isTrue();
+        assertThat(KeyStates.paused(signed, new Pause(OptionalLong.of(9))).paused())
+                .isFalse();
+        assertThat(KeyStates.paused(signed, new Pause(OptionalLong.of(5))).paused())
+                .isTrue();
     }
 
     @Test
@@ -59,7 +61,8 @@ class KeyStateTest {
         KeyState lowered = KeyStates.withMark(signed, HeightRoundStep.endOf(2));
 
         assertThat(open.reserved(vote(6))).isEqualTo(signed.reserved(vote(6)));
-        assertThatIllegalArgumentException().isThrownBy(() -> open.reserved(prevote(6, 0, 'B').on(CHAIN)));
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> open.reserved(prevote(6, 0, 'B').on(CHAIN)));
         assertThatIllegalArgumentException().isThrownBy(() -> lowered.reserved(vote(5)));
     }
 
@@ -80,7 +83,8 @@ class KeyStateTest {
     void aRaiseNeverReplacesReservedBytes() {
         KeyState lowered = KeyStates.withMark(signed, HeightRoundStep.endOf(2));
 
-        assertThat(lowered.raised(floor(prevote(5, 0, 'B').on(CHAIN))).reservations()).containsExactly(vote(5));
+        assertThat(lowered.raised(floor(prevote(5, 0, 'B').on(CHAIN))).reservations())
+                .containsExactly(vote(5));
     }
 
     @Test

@@ -176,7 +176,8 @@ class ValueTypesTest {
 
     @Test
     void boundsTheMemberIdOfAGuess() {
-        assertThat(new Guess(HeightRoundStep.ZERO, "x".repeat(64), 1, 1).member()).hasSize(64);
+        assertThat(new Guess(HeightRoundStep.ZERO, "x".repeat(64), 1, 1).member())
+                .hasSize(64);
         assertRefused(() -> new Guess(HeightRoundStep.ZERO, "x".repeat(65), 1, 1));
         assertRefused(() -> new Guess(HeightRoundStep.ZERO, "", 1, 1));
     }

@@ -53,10 +53,7 @@ class DirectoryWatchTest {
 
         watch.run();
 
-        assertThat(halts)
-                .singleElement()
-                .asString()
-                .contains(data.root().toString(), "has been replaced");
+        assertThat(halts).singleElement().asString().contains(data.root().toString(), "has been replaced");
     }
 
     @Test

@@ -70,12 +70,7 @@ class IdentityTest {
                 directory.identity(),
                 CheckedJson.encode(CheckedJson.object().put("format", 2).put("cluster", "x")));
 
-        Members.refuses(
-                this::read,
-                MessageCode.FORMAT_VERSION_UNKNOWN,
-                directory.identity(),
-                "format 2",
-                "only 1");
+        Members.refuses(this::read, MessageCode.FORMAT_VERSION_UNKNOWN, directory.identity(), "format 2", "only 1");
     }
 
     @Test

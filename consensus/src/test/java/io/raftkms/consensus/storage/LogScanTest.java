@@ -144,13 +144,7 @@ class LogScanTest {
         }
         Files.write(file, bytes);
 
-        Members.refuses(
-                this::scan,
-                MessageCode.RAFT_LOG_TORN,
-                file,
-                "incomplete",
-                "Power",
-                "Replace the member");
+        Members.refuses(this::scan, MessageCode.RAFT_LOG_TORN, file, "incomplete", "Power", "Replace the member");
     }
 
     @Test

@@ -226,8 +226,7 @@ class StartChecksTest {
                 scheduler,
                 failStop);
 
-        Members.refuses(
-                checks::run, MessageCode.IDENTITY_MISMATCH, directory.identity(), "different cluster");
+        Members.refuses(checks::run, MessageCode.IDENTITY_MISMATCH, directory.identity(), "different cluster");
         assertThat(directory.run()).doesNotExist();
     }
 
@@ -285,11 +284,7 @@ class StartChecksTest {
         start().close();
         Files.createDirectories(directory.root().resolve(".new-run.json").resolve("in-the-way"));
 
-        Members.refuses(
-                this::start,
-                MessageCode.DISK_WRITE_FAILED,
-                directory.run(),
-                "disk is full");
+        Members.refuses(this::start, MessageCode.DISK_WRITE_FAILED, directory.run(), "disk is full");
     }
 
     private void runOnce() throws Exception {

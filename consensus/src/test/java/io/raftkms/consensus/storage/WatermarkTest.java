@@ -388,12 +388,7 @@ class WatermarkTest {
         watermark.close();
         run = run.with(true, Optional.of(new LogPosition(1, 9)), 2);
 
-        Members.refuses(
-                this::open,
-                MessageCode.WATERMARK_MISSING,
-                directory.watermark(),
-                "holds 1 keys",
-                "run.json");
+        Members.refuses(this::open, MessageCode.WATERMARK_MISSING, directory.watermark(), "holds 1 keys", "run.json");
     }
 
     @Test

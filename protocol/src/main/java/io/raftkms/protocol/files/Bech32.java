@@ -24,8 +24,8 @@ public record Bech32(String prefix, ByteString groups) {
      */
     public Bech32 {
         if (!isPrefix(prefix)) {
-            throw new IllegalArgumentException("a bech32 prefix must have 1 to 83 visible characters and no uppercase"
-                    + " letters");
+            throw new IllegalArgumentException(
+                    "a bech32 prefix must have 1 to 83 visible characters and no uppercase" + " letters");
         }
         if (prefix.length() + 1 + groups.size() + CHECKSUM_GROUPS > MAX_CHARS) {
             throw new IllegalArgumentException(

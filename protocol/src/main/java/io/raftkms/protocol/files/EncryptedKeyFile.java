@@ -149,8 +149,11 @@ public record EncryptedKeyFile(ScryptAes encryption, ByteString ciphertext, Opti
 
     static FileFormatException damaged(String found) {
         return new FileFormatException(
-                FileKind.ENCRYPTED_KEY, FileProblem.MALFORMED, "", found, "an intact encrypted private key in PEM"
-                        + " format");
+                FileKind.ENCRYPTED_KEY,
+                FileProblem.MALFORMED,
+                "",
+                found,
+                "an intact encrypted private key in PEM" + " format");
     }
 
     /**
@@ -446,8 +449,11 @@ public record EncryptedKeyFile(ScryptAes encryption, ByteString ciphertext, Opti
                 String name = AlgorithmName.of(
                         AlgorithmIdentifier.getInstance(in.readObject()).getAlgorithm());
                 return new FileFormatException(
-                        FileKind.ENCRYPTED_KEY, FileProblem.UNSUPPORTED_KEY, "", "a key of type "
-                                + name, "an Ed25519 key");
+                        FileKind.ENCRYPTED_KEY,
+                        FileProblem.UNSUPPORTED_KEY,
+                        "",
+                        "a key of type " + name,
+                        "an Ed25519 key");
             } catch (IOException | RuntimeException e) {
                 return EncryptedKeyFile.damaged("a damaged key (the passphrase is correct)");
             }

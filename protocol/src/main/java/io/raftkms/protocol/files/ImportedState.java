@@ -67,16 +67,16 @@ public sealed interface ImportedState {
                     + PrintableText.quote(message.get().chainId()) + ", not for " + chainId);
         }
         if (!signedAt.get().equals(file.at())) {
-            return new Foreign(
-                    "it states position "
-                            + file.at() + ", but its last signature is for " + signedAt.get() + ": the file was"
-                            + " modified");
+            return new Foreign("it states position "
+                    + file.at() + ", but its last signature is for " + signedAt.get() + ": the file was"
+                    + " modified");
         }
         // The state file of a Horcrux share contains only a signature share, which does not verify under any key.
         // Callers that know the file name must also call HorcruxStateFile.whyForeign.
         return verified
                 ? new Reusable(file.at(), last.signBytes())
-                : new FloorOnly(file.at(), "its signature may be a signature share, which does not prove which key"
-                        + " signed");
+                : new FloorOnly(
+                        file.at(),
+                        "its signature may be a signature share, which does not prove which key" + " signed");
     }
 }

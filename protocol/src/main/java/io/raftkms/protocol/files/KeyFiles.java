@@ -20,8 +20,7 @@ public final class KeyFiles {
     static void refuseShare(FileKind kind, byte[] content) throws FileFormatException {
         boolean shard = HorcruxShardFile.isShard(content);
         if (shard || ShareFile.isShareFile(content)) {
-            String found =
-                    shard ? "a Horcrux shard (one share of a key)" : "a share file of a threshold key";
+            String found = shard ? "a Horcrux shard (one share of a key)" : "a share file of a threshold key";
             throw new FileFormatException(kind, FileProblem.OTHER_KIND, "", found, "a whole key");
         }
     }
@@ -124,8 +123,12 @@ public final class KeyFiles {
                         text,
                         "softsign import",
                         "converts the file. To use the file without converting it, set key_format = \"json\"");
-            case HEX -> refusal(kind, text, "softsign import -f hex", "converts the file, but first make sure that it"
-                    + " contains the private key");
+            case HEX ->
+                refusal(
+                        kind,
+                        text,
+                        "softsign import -f hex",
+                        "converts the file, but first make sure that it" + " contains the private key");
             case ETHEREUM ->
                 new FileFormatException(
                         kind,
@@ -148,8 +151,11 @@ public final class KeyFiles {
      */
     private static FileFormatException noIdentity(KeyText text) {
         return new FileFormatException(
-                FileKind.IDENTITY_KEY, problem(text), "", text.found(), EXPECTED + ", which must not be a validator's"
-                        + " key");
+                FileKind.IDENTITY_KEY,
+                problem(text),
+                "",
+                text.found(),
+                EXPECTED + ", which must not be a validator's" + " key");
     }
 
     private static FileProblem problem(KeyText text) {

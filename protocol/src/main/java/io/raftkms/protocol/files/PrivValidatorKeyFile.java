@@ -210,8 +210,11 @@ public record PrivValidatorKeyFile(ConsensusPublicKey publicKey, SecretSeed secr
                 ? ConsensusAddress.of(key).bech32(ConsensusAddress.AMINO_PREFIX)
                 : ConsensusAddress.of(key).hex();
         if (!address.equalsIgnoreCase(computed)) {
-            throw file.error(FileProblem.CONTRADICTION, "address", "a different address", computed + " (the address of"
-                    + " priv_key)");
+            throw file.error(
+                    FileProblem.CONTRADICTION,
+                    "address",
+                    "a different address",
+                    computed + " (the address of" + " priv_key)");
         }
     }
 

@@ -84,8 +84,8 @@ public final class PublicKeyText {
         }
         ByteString bytes = bytes(value.substring(value.indexOf(':') + 1));
         KeyType type = KeyTypeNames.publicType(json.text(typeField.get(), "a type"), bytes.size())
-                .orElseThrow(() -> new IllegalArgumentException("the type in the JSON is not a consensus public key"
-                        + " type"));
+                .orElseThrow(() ->
+                        new IllegalArgumentException("the type in the JSON is not a consensus public key" + " type"));
         return new ConsensusPublicKey(type, bytes);
     }
 
@@ -96,9 +96,8 @@ public final class PublicKeyText {
                     .filter(amino.get()::startsWith)
                     .findFirst()
                     .map(prefix -> ConsensusPublicKey.ofBytes(amino.get().substring(prefix.size())))
-                    .orElseThrow(
-                            () -> new IllegalArgumentException("this bech32 text is not a public key; an address is"
-                                    + " not enough"));
+                    .orElseThrow(() -> new IllegalArgumentException(
+                            "this bech32 text is not a public key; an address is" + " not enough"));
         }
         int digits = text.indexOf(':') + 1;
         ByteString bytes = bytes(text.substring(digits));

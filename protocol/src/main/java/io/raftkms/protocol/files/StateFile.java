@@ -175,9 +175,7 @@ public sealed interface StateFile {
 
         private static FileFormatException badHex(JsonFields file, String text) {
             return file.bad(
-                    "signbytes",
-                    "the text " + PrintableText.quote(text),
-                    "one or more pairs of hexadecimal digits");
+                    "signbytes", "the text " + PrintableText.quote(text), "one or more pairs of hexadecimal digits");
         }
 
         @Override
@@ -258,8 +256,10 @@ public sealed interface StateFile {
                             !mayBeShare && !SignatureVerifier.of(key).verifies(signed.signBytes(), signed.signature()))
                     .map(signed -> "its last signature was not created by key " + ConsensusAddress.of(key)
                             + ": the file belongs to a different validator or was modified"
-                            + (whole ? "" : ". If it is the state file of a Horcrux share, restore its original name,"
-                            + " CHAIN_" + SHARE_NAME + ".json"));
+                            + (whole
+                                    ? ""
+                                    : ". If it is the state file of a Horcrux share, restore its original name,"
+                                            + " CHAIN_" + SHARE_NAME + ".json"));
         }
 
         /** True if the file has a field that only Horcrux writes. */

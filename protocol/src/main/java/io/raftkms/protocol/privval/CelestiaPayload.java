@@ -18,8 +18,9 @@ public enum CelestiaPayload {
     COMPACT_BLOCK("compactBlock") {
         @Override
         public Optional<String> fault(ByteString bytes) {
-            return isDelimitedMessage(bytes) ? Optional.empty() : Optional.of("are not a single length-prefixed"
-                    + " message");
+            return isDelimitedMessage(bytes)
+                    ? Optional.empty()
+                    : Optional.of("are not a single length-prefixed" + " message");
         }
     },
 
@@ -43,8 +44,8 @@ public enum CelestiaPayload {
             ByteString binding = bytes.substring(TLS_PREFIX.size());
             return binding.size() <= MAX_DER_BYTES && isDerSequence(binding)
                     ? Optional.empty()
-                    : Optional.of("do not contain a DER sequence of at most "
-                            + MAX_DER_BYTES + " bytes after the prefix");
+                    : Optional.of(
+                            "do not contain a DER sequence of at most " + MAX_DER_BYTES + " bytes after the prefix");
         }
     };
 

@@ -35,8 +35,9 @@ public final class Envelope {
             envelope = PARSER.parseFrom(body);
         } catch (IOException e) {
             throw new UndecodableMessageException(
-                    Reason.MALFORMED, "message of " + body.length + " bytes is not valid protobuf: "
-                            + e.getMessage(), e);
+                    Reason.MALFORMED,
+                    "message of " + body.length + " bytes is not valid protobuf: " + e.getMessage(),
+                    e);
         }
         if (envelope.getSumCase() == SumCase.SUM_NOT_SET) {
             throw new UndecodableMessageException(

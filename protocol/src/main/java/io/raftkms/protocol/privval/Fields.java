@@ -87,8 +87,8 @@ public final class Fields {
                 int tag = in.readTag();
                 int afterTag = in.getTotalBytesRead();
                 if (!in.skipField(tag)) {
-                    throw new UndecodableMessageException(Reason.MALFORMED, "end-group tag without a matching"
-                            + " start-group tag");
+                    throw new UndecodableMessageException(
+                            Reason.MALFORMED, "end-group tag without a matching" + " start-group tag");
                 }
                 if (WireFormat.getTagFieldNumber(tag) == number) {
                     if (WireFormat.getTagWireType(tag) != wireType

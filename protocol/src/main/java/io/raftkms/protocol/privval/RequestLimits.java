@@ -130,8 +130,8 @@ public final class RequestLimits {
 
     private static Optional<String> ofHash(String field, int size) {
         return unless(
-                size == 0 || size == HASH_BYTES, () -> field + " has " + size + " bytes, but must have 0 or "
-                        + HASH_BYTES);
+                size == 0 || size == HASH_BYTES,
+                () -> field + " has " + size + " bytes, but must have 0 or " + HASH_BYTES);
     }
 
     private static Optional<String> ofTimestamp(Instant timestamp) {

@@ -35,8 +35,8 @@ final class HandshakeMessages {
             try {
                 publicKey = BytesValue.parseFrom(body).getValue();
             } catch (InvalidProtocolBufferException e) {
-                throw new SecretConnectionException(Reason.MALFORMED_MESSAGE, "the ephemeral key message is not valid"
-                        + " protobuf", e);
+                throw new SecretConnectionException(
+                        Reason.MALFORMED_MESSAGE, "the ephemeral key message is not valid" + " protobuf", e);
             }
             if (publicKey.size() != EphemeralKey.KEY_BYTES) {
                 throw new SecretConnectionException(
@@ -108,8 +108,8 @@ final class HandshakeMessages {
                     }
                 }
             } catch (IOException e) {
-                throw new SecretConnectionException(Reason.MALFORMED_MESSAGE, "the authentication message is not"
-                        + " valid protobuf", e);
+                throw new SecretConnectionException(
+                        Reason.MALFORMED_MESSAGE, "the authentication message is not" + " valid protobuf", e);
             }
             return new AuthMessage(publicKey, signature);
         }
@@ -228,9 +228,8 @@ final class HandshakeMessages {
             length |= (long) (next & 0x7f) << shift;
             if (length > limit) {
                 throw new SecretConnectionException(
-                        Reason.MESSAGE_TOO_LONG, "the handshake message has at least "
-                                + length + " bytes, but the limit is "
-                                + limit);
+                        Reason.MESSAGE_TOO_LONG,
+                        "the handshake message has at least " + length + " bytes, but the limit is " + limit);
             }
             if (next >= 0) {
                 body = new byte[(int) length];

@@ -33,8 +33,8 @@ public final class IdentityKey implements Destroyable {
      */
     public static IdentityKey fromSeed(byte[] seed) {
         if (seed.length != SEED_BYTES) {
-            throw new IllegalArgumentException("an Ed25519 seed must have "
-                    + SEED_BYTES + " bytes, not " + seed.length);
+            throw new IllegalArgumentException(
+                    "an Ed25519 seed must have " + SEED_BYTES + " bytes, not " + seed.length);
         }
         return new IdentityKey(seed.clone());
     }

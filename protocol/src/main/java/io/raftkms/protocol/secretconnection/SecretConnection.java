@@ -210,8 +210,7 @@ public final class SecretConnection {
         }
         byte[] peerKey = AuthMessage.decode(authMessage.body()).verify(challenge);
         if (Arrays.equals(peerKey, identity.publicKey())) {
-            throw new SecretConnectionException(
-                    Reason.REFLECTED_IDENTITY_KEY, "the peer presented our own identity");
+            throw new SecretConnectionException(Reason.REFLECTED_IDENTITY_KEY, "the peer presented our own identity");
         }
         peerId = NodeId.of(peerKey);
         challenge = null;
@@ -231,7 +230,6 @@ public final class SecretConnection {
      * @param toSend bytes that must be sent to the peer now, before any frame that is sealed later
      * @param plaintext the next bytes of the stream that the peer wrote; message boundaries are not preserved
      */
-    @SuppressWarnings(
-            "ArrayRecordComponent") // never compared or shared, so frames need not be copied
+    @SuppressWarnings("ArrayRecordComponent") // never compared or shared, so frames need not be copied
     public record Inbound(byte[] toSend, byte[] plaintext) {}
 }

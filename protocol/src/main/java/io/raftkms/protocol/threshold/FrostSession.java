@@ -56,8 +56,8 @@ public final class FrostSession {
         int index = share.index();
         FrostCommitment listed = commitments.get(index);
         if (listed == null || !listed.bytes.equals(nonces.commitment.bytes) || commitments.size() < share.threshold()) {
-            throw new IllegalArgumentException("the session has too few signers or does not include this signer's"
-                    + " commitment");
+            throw new IllegalArgumentException(
+                    "the session has too few signers or does not include this signer's" + " commitment");
         }
         Scalar nonce = pair[1].multiplyAndAdd(bindingFactors.get(index), pair[0]);
         return ByteString.copyFrom(

@@ -47,8 +47,8 @@ public final class ReceivedParts {
             throw new IllegalArgumentException("the commitments are for a different key share or threshold");
         }
         if (!PossessionProof.verifies(dealing.proof(), publicShare, Dealing.statement(context, committed))) {
-            throw new IllegalArgumentException("this plan and these commitments were not signed with the dealer's key"
-                    + " share");
+            throw new IllegalArgumentException(
+                    "this plan and these commitments were not signed with the dealer's key" + " share");
         }
         byte[] plain = key.decrypt(context, dealing.parts().getOrDefault(index, ByteString.EMPTY));
         List<Scalar> part = KeyShare.decode(plain);

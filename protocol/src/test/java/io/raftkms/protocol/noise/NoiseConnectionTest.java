@@ -151,7 +151,12 @@ class NoiseConnectionTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"'',not an Ed25519 key", "0a0408021200,not an Ed25519 key", "0a7f,not valid protobuf", "0c,not valid protobuf"})
+    @CsvSource({
+        "'',not an Ed25519 key",
+        "0a0408021200,not an Ed25519 key",
+        "0a7f,not valid protobuf",
+        "0c,not valid protobuf"
+    })
     void namesWhatIsWrongWithAnIdentity(String payload, String fault) {
         assertThatThrownBy(() -> NoiseConnection.verify(HexFormat.of().parseHex(payload), new byte[32]))
                 .isInstanceOf(NoiseException.class)

@@ -64,8 +64,7 @@ class RequestLimitsTest {
         return Stream.of(
                 Arguments.of(new PrivvalRequest.PubKey(""), "chain id is empty"),
                 Arguments.of(onChain(""), "chain id is empty"),
-                Arguments.of(
-                        onChain("n".repeat(51)), "chain id \"" + "n".repeat(51) + "\" has 51 characters"),
+                Arguments.of(onChain("n".repeat(51)), "chain id \"" + "n".repeat(51) + "\" has 51 characters"),
                 Arguments.of(
                         onChain("\n\"\u202e" + "n".repeat(500)),
                         "chain id \"\\u000a\\\"\\u202e" + "n".repeat(57) + "\"... has 503 characters"),
@@ -75,10 +74,8 @@ class RequestLimitsTest {
                 Arguments.of(vote(1, 0, 0, BLOCK, NONE), "height 0 is below 1"),
                 Arguments.of(vote(1, -7, 0, BLOCK, NONE), "height -7 is below 1"),
                 Arguments.of(vote(1, 1, -1, BLOCK, NONE), "round -1 is below 0"),
-                Arguments.of(
-                        vote(1, 1, 0, new BlockId(SOME, 1, HASH), NONE), "block hash has 3 bytes"),
-                Arguments.of(
-                        vote(1, 1, 0, new BlockId(HASH, 1, SOME), NONE), "part set hash has 3 bytes"),
+                Arguments.of(vote(1, 1, 0, new BlockId(SOME, 1, HASH), NONE), "block hash has 3 bytes"),
+                Arguments.of(vote(1, 1, 0, new BlockId(HASH, 1, SOME), NONE), "part set hash has 3 bytes"),
                 Arguments.of(
                         vote(1, 1, 0, new BlockId(HASH, 0, HASH), NONE),
                         "block id with a hash of 32 bytes, 0 parts and a part set hash of 32 bytes"
@@ -87,18 +84,14 @@ class RequestLimitsTest {
                         vote(2, 1, 0, new BlockId(NONE, 1, NONE), NONE),
                         "block id with a hash of 0 bytes, 1 parts and a part set hash of 0 bytes"
                                 + " is neither nil nor complete"),
-                Arguments.of(
-                        vote(1, 1, 0, BLOCK, SOME), "vote extension of 3 bytes"),
-                Arguments.of(
-                        vote(2, 1, 0, BlockId.NIL, SOME),
-                        "vote extension of 3 bytes"),
+                Arguments.of(vote(1, 1, 0, BLOCK, SOME), "vote extension of 3 bytes"),
+                Arguments.of(vote(2, 1, 0, BlockId.NIL, SOME), "vote extension of 3 bytes"),
                 Arguments.of(proposal(0, 0, -1, BLOCK), "height 0 is below 1"),
                 Arguments.of(proposal(1, -1, -1, BLOCK), "round -1 is below 0"),
                 Arguments.of(proposal(1, 0, -2, BLOCK), "POL round -2 is below -1"),
                 Arguments.of(proposal(1, 0, 0, BLOCK), "POL round 0 is not below round 0"),
                 Arguments.of(proposal(1, 3, 4, BLOCK), "POL round 4 is not below round 3"),
-                Arguments.of(
-                        proposal(1, 0, -1, new BlockId(SOME, 1, HASH)), "block hash has 3 bytes"),
+                Arguments.of(proposal(1, 0, -1, new BlockId(SOME, 1, HASH)), "block hash has 3 bytes"),
                 Arguments.of(
                         proposal(1, 0, -1, BlockId.NIL),
                         "block id with a hash of 0 bytes, 0 parts and a part set hash of 0 bytes is not complete"),

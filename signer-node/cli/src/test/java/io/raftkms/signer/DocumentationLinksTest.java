@@ -61,7 +61,10 @@ class DocumentationLinksTest {
                 matches(LINK, prose(page)).forEach(link -> listed.add(target(page, link)));
             }
         }
-        assertThat(pages).isNotEmpty().filteredOn(page -> !listed.contains(page)).isEmpty();
+        assertThat(pages)
+                .isNotEmpty()
+                .filteredOn(page -> !listed.contains(page))
+                .isEmpty();
     }
 
     @Test
@@ -106,7 +109,9 @@ class DocumentationLinksTest {
         if (!anchors.containsKey(page)) {
             Set<String> found = new HashSet<>();
             for (String heading : matches(HEADING, prose(page))) {
-                found.add(heading.toLowerCase(Locale.ROOT).replaceAll("[^\\w -]", "").replace(' ', '-'));
+                found.add(heading.toLowerCase(Locale.ROOT)
+                        .replaceAll("[^\\w -]", "")
+                        .replace(' ', '-'));
             }
             anchors.put(page, found);
         }
@@ -122,13 +127,16 @@ class DocumentationLinksTest {
     }
 
     private static List<Path> pages(Path directory) throws IOException {
-        return files(directory).stream().filter(file -> file.toString().endsWith(".md")).toList();
+        return files(directory).stream()
+                .filter(file -> file.toString().endsWith(".md"))
+                .toList();
     }
 
     private static List<Path> files(Path directory) throws IOException {
         List<Path> files = new ArrayList<>();
         try (Stream<Path> entries = Files.list(directory)) {
-            for (Path entry : entries.filter(path -> SKIPPED.stream().noneMatch(path::endsWith)).toList()) {
+            for (Path entry : entries.filter(path -> SKIPPED.stream().noneMatch(path::endsWith))
+                    .toList()) {
                 if (Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS)) {
                     files.addAll(files(entry));
                 } else if (Files.isRegularFile(entry)) {

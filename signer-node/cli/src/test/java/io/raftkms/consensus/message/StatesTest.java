@@ -103,7 +103,8 @@ class StatesTest {
     void troubleshootingNamesOnlyExistingCodes() {
         assertThat(found(CODE, troubleshooting))
                 .isNotEmpty()
-                .isSubsetOf(Stream.of(MessageCode.values()).map(MessageCode::code).toList());
+                .isSubsetOf(
+                        Stream.of(MessageCode.values()).map(MessageCode::code).toList());
     }
 
     /** The page puts program output in double quotes. If that output changes, a test and the page must follow. */

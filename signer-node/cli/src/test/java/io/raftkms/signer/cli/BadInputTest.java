@@ -189,12 +189,7 @@ class BadInputTest {
                         10,
                         "did you mean \"chain-1\"?"),
                 start("even cluster", home -> home.edit(memberC(home), ""), "RK-1015", 10, "allow_even = true"),
-                start(
-                        "own name unknown",
-                        home -> home.edit("self = \"a\"", "self = \"d\""),
-                        "RK-1014",
-                        10,
-                        "a, b, c"),
+                start("own name unknown", home -> home.edit("self = \"a\"", "self = \"d\""), "RK-1014", 10, "a, b, c"),
                 start(
                         "path too long for a socket",
                         home -> home.append("[admin]\nsocket = \"" + "d".repeat(120) + "\"\n"),
@@ -231,8 +226,7 @@ class BadInputTest {
                         home -> Files.delete(home.identity()),
                         "RK-1201",
                         12,
-                        "raftkms softsign keygen …/secrets/kms-identity.key…To do: Run that"
-                                + " command"),
+                        "raftkms softsign keygen …/secrets/kms-identity.key…To do: Run that" + " command"),
                 start(
                         "half a connection key",
                         home -> Home.write(home.identity(), secret.substring(0, 20)),
@@ -297,12 +291,7 @@ class BadInputTest {
 
     static Stream<Row> states() {
         return Stream.of(
-                start(
-                        "no identity",
-                        home -> Files.delete(home.data("identity.json")),
-                        "RK-2010",
-                        20,
-                        "raftkms init"),
+                start("no identity", home -> Files.delete(home.data("identity.json")), "RK-2010", 20, "raftkms init"),
                 start(
                         "no data directory",
                         BadInputTest::withoutData,
@@ -432,12 +421,7 @@ class BadInputTest {
                                 13,
                                 "The certificate in … expired at … issue a new certificate")
                         .at(NOW.plus(Duration.ofDays(731))),
-                check(
-                                "certificate of tomorrow",
-                                home -> {},
-                                "RK-1304",
-                                13,
-                                "ca.pem…2026-11-21T…clock…2026-10-23T")
+                check("certificate of tomorrow", home -> {}, "RK-1304", 13, "ca.pem…2026-11-21T…clock…2026-10-23T")
                         .at(NOW.minus(Duration.ofDays(30))));
     }
 
@@ -446,12 +430,7 @@ class BadInputTest {
                 command("no configuration anywhere", "start", "RK-1001", 11, "with -c"),
                 command("unknown command", "clutser", "RK-0002", 2, "--help"),
                 command("unknown option", "start --fast", "RK-0002", 2, "--help"),
-                command(
-                        "dash of a word processor",
-                        "start \u2013c HOME/raftkms.toml",
-                        "RK-0002",
-                        2,
-                        "U+2013"),
+                command("dash of a word processor", "start \u2013c HOME/raftkms.toml", "RK-0002", 2, "U+2013"),
                 command(
                         "chain not configured",
                         "state init -c HOME/raftkms.toml --chain-id chain-9 --new-chain",
@@ -503,19 +482,19 @@ class BadInputTest {
                         2,
                         "signer_b…underscore… signer-b"),
                 command("demo in a file", "demo --keep HOME/raftkms.toml", "RK-1104", 11, "already exists"),
-                command(
-                        "demo too deep",
-                        "demo --keep HOME/" + "d".repeat(100),
-                        "RK-1016",
-                        10,
-                        "103…--keep"),
+                command("demo too deep", "demo --keep HOME/" + "d".repeat(100), "RK-1016", 10, "103…--keep"),
                 command(
                         "observations into a directory",
                         "bench --listen unix://HOME/none/socket --chain-id c --observe HOME",
                         "RK-1104",
                         11,
                         "cannot write to"),
-                command("nobody's address", "bench --listen tcp://.:1 --chain-id c", "RK-1405", 14, "tcp://.:1…resolved"),
+                command(
+                        "nobody's address",
+                        "bench --listen tcp://.:1 --chain-id c",
+                        "RK-1405",
+                        14,
+                        "tcp://.:1…resolved"),
                 command(
                         "key over a key",
                         "softsign keygen HOME/secrets/chain-1-consensus.key",
@@ -570,7 +549,8 @@ class BadInputTest {
                 .as("a hundred errors, what to do, and how many there are")
                 .hasSize(102);
         assertThat(run.err())
-                .endsWith("5000 errors, of which the first 100 are shown; docs/reference/messages.md explains the codes.\n");
+                .endsWith(
+                        "5000 errors, of which the first 100 are shown; docs/reference/messages.md explains the codes.\n");
     }
 
     private static String hex(String base64) {

@@ -100,8 +100,7 @@ class ProgramTest {
 
         assertThat(none.exitCode()).isEqualTo(2);
         assertThat(none.err())
-                .contains(
-                        "--new-chain if it has never signed", "--height H", "state import --chain-id chain-1");
+                .contains("--new-chain if it has never signed", "--height H", "state import --chain-id chain-1");
         assertThat(both.exitCode()).isEqualTo(2);
         assertThat(both.err()).contains("mutually exclusive").doesNotContain("Error:");
     }

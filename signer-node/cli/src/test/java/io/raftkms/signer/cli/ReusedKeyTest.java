@@ -36,7 +36,8 @@ class ReusedKeyTest {
     void copyOfTheKeyIsRefused() throws Exception {
         Files.copy(home.key(), home.identity(), StandardCopyOption.REPLACE_EXISTING);
 
-        assertRefused(check(), home.identity() + ", the secret_key of a [[validator]], contains the same consensus key as ");
+        assertRefused(
+                check(), home.identity() + ", the secret_key of a [[validator]], contains the same consensus key as ");
     }
 
     @Test
@@ -71,7 +72,8 @@ class ReusedKeyTest {
                 "[[chain]]\nid = \"other\"\n[[providers.softsign]]\nchain_ids = [\"other\"]\npath = \"secrets/other.key\"\n"
                         + "[[validator]]\nchain_id = \"other\"\naddr = \"tcp://127.0.0.1:11951\"\nsecret_key = \"secrets/second.key\"\n");
 
-        assertRefused(check(), "second.key, the secret_key of a [[validator]], contains the same consensus key as " + other);
+        assertRefused(
+                check(), "second.key, the secret_key of a [[validator]], contains the same consensus key as " + other);
     }
 
     /** Connections over a unix socket have no identity. */

@@ -112,9 +112,8 @@ public record ChainSettings(
             false,
             "Set to `true` if the cluster defines this chain, and this file only adds a `[[validator]]` with a"
                     + " Unix socket or its own `secret_key`. The chain then needs no key under `[providers]`.");
-    static final Key<Boolean> SIGN_EXTENSIONS =
-            Key.unused("sign_extensions", ValueTypes.bool(),
-                    "Vote extensions are signed whenever the node requests them.");
+    static final Key<Boolean> SIGN_EXTENSIONS = Key.unused(
+            "sign_extensions", ValueTypes.bool(), "Vote extensions are signed whenever the node requests them.");
     static final Key<Path> STATE_FILE = Key.unset(
             "state_file",
             ValueTypes.pathAsWritten(),
@@ -193,8 +192,9 @@ public record ChainSettings(
         boolean stops = section.read(STOP_ON_FOREIGN_SIGNATURE).orElse(false);
         if (stops && !section.has(RPC)) {
             section.problem(
-                    STOP_ON_FOREIGN_SIGNATURE, MessageCode.CONFIGURATION_CONFLICT,
-                            "needs rpc, because it has to read the chain's commits");
+                    STOP_ON_FOREIGN_SIGNATURE,
+                    MessageCode.CONFIGURATION_CONFLICT,
+                    "needs rpc, because it has to read the chain's commits");
         }
         if (section.has(RPC_CA) && !section.has(RPC)) {
             section.problem(

@@ -60,9 +60,10 @@ public record ClusterSettings(
             ValueTypes.matching("1-64 letters, digits, hyphens, underscores and dots", "[A-Za-z0-9_.-]{1,64}");
 
     static final Key<String> ID = Key.required("id", CLUSTER_ID, "The cluster's id, as in `data/identity.json`.");
-    static final Key<String> SELF =
-            Key.required("self", ClusterMemberTable.MEMBER_NAME,
-                    "Name of this member. It must match one of the `[[cluster.member]]` tables.");
+    static final Key<String> SELF = Key.required(
+            "self",
+            ClusterMemberTable.MEMBER_NAME,
+            "Name of this member. It must match one of the `[[cluster.member]]` tables.");
     static final Key<Profile> PROFILE = Key.optional(
             "profile",
             ValueTypes.oneOf(Profile.class),
@@ -243,8 +244,9 @@ public record ClusterSettings(
         }
         if (min.get() >= max.get()) {
             section.problem(
-                    TIMEOUT_MAX, CONFIGURATION_OUT_OF_RANGE,
-                            max.get() + " must be greater than timeout_min_ms = " + min.get());
+                    TIMEOUT_MAX,
+                    CONFIGURATION_OUT_OF_RANGE,
+                    max.get() + " must be greater than timeout_min_ms = " + min.get());
         }
         return Optional.of(new Timeouts(Duration.ofMillis(min.get()), Duration.ofMillis(max.get())));
     }
@@ -393,8 +395,8 @@ public record ClusterSettings(
                                 + " member that has the other role");
             }
             if (witness && section.read(LISTENER).orElse(false)) {
-                section.problem(LISTENER, CONFIGURATION_CONFLICT,
-                        "a witness has a Raft vote, so it cannot also be a listener");
+                section.problem(
+                        LISTENER, CONFIGURATION_CONFLICT, "a witness has a Raft vote, so it cannot also be a listener");
             }
         }
     }

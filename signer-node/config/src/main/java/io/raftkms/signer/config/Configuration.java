@@ -232,11 +232,10 @@ public record Configuration(
                 .isPresent()) {
             Stream.of(VALIDATOR, PROVIDERS)
                     .filter(file::has)
-                    .forEach(
-                            unused -> file.notice(
-                                    unused,
-                                    "this member is a witness and uses no keys or links: remove this table, and"
-                                            + " shred any key on its host"));
+                    .forEach(unused -> file.notice(
+                            unused,
+                            "this member is a witness and uses no keys or links: remove this table, and"
+                                    + " shred any key on its host"));
         }
         return file.ifSound(() -> new Configuration(
                 file.reading().file(),
@@ -292,8 +291,8 @@ public record Configuration(
             reportTwice(chains, ChainSettings.ID, ChainSettings::id, "chain", "");
             reportTwice(
                     validators, ValidatorSettings.ADDR, entry -> entry.address().toString(), "validator node", "");
-            reportTwice(keys, KeyUse.NAME, KeySettings::name, "key",
-                    "; if it is a different key, set name in its table");
+            reportTwice(
+                    keys, KeyUse.NAME, KeySettings::name, "key", "; if it is a different key, set name in its table");
             keys.forEach(key ->
                     key.value().chainIds().forEach(chainId -> knownChain(key.section(), KeyUse.CHAIN_IDS, chainId)));
             Map<KeyOnChain, Spot> used = new HashMap<>();

@@ -62,8 +62,7 @@ public final class ConfigurationFile {
         try (InputStream in = Files.newInputStream(file)) {
             byte[] bytes = in.readNBytes(MAX_BYTES + 1);
             if (bytes.length > MAX_BYTES) {
-                return unreadable(
-                        file + " is larger than " + MAX_BYTES + " bytes, the limit for a configuration file");
+                return unreadable(file + " is larger than " + MAX_BYTES + " bytes, the limit for a configuration file");
             }
             String text = withoutMark(StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)));
             int tooDeep = Nesting.tooDeepAt(text);
@@ -72,8 +71,7 @@ public final class ConfigurationFile {
             }
             TomlParseResult toml = Toml.parse(text);
             if (!toml.hasErrors() && toml.isEmpty()) {
-                return invalid(
-                        MessageCode.CONFIGURATION_MISSING_KEY, "the file is empty or contains only comments");
+                return invalid(MessageCode.CONFIGURATION_MISSING_KEY, "the file is empty or contains only comments");
             }
             return reading(toml, text, file, tables);
         } catch (NoSuchFileException e) {

@@ -18,8 +18,8 @@ public record HttpSettings(SocketAddressText listen) {
                     + " have no authentication, so use a loopback address or a firewall. If the default port is in"
                     + " use, the member selects a free port and logs it.");
 
-    static final Table TABLE = new Table("[http]",
-            "The HTTP server for the web UI, health checks, metrics and status.", List.of(LISTEN));
+    static final Table TABLE =
+            new Table("[http]", "The HTTP server for the web UI, health checks, metrics and status.", List.of(LISTEN));
 
     static Optional<HttpSettings> read(Section section) {
         section.read(LISTEN)

@@ -391,8 +391,9 @@ public sealed interface KeySettings {
                 ValueTypes.matching("1-200 letters, digits, dots, hyphens and underscores", "[A-Za-z0-9_.-]{1,200}");
 
         static final Key<URI> ADDRESS = Key.required(
-                "address", HttpAddress.TYPE,
-                        "Address of the server. TLS is required unless the server is on the same host.");
+                "address",
+                HttpAddress.TYPE,
+                "Address of the server. TLS is required unless the server is on the same host.");
         static final Key<String> MOUNT = Key.optional(
                 "mount",
                 ValueTypes.matching("path", "[A-Za-z0-9_.-]+(/[A-Za-z0-9_.-]+)*"),
@@ -412,13 +413,12 @@ public sealed interface KeySettings {
                 "the host's CAs",
                 "PEM certificate of the CA that issued the server's certificate.");
         static final Key<Path> CLIENT_CERT = Key.unset(
-                "client_cert",
+                "client_cert", ValueTypes.path(), "none", "PEM client certificate, if the server requires one.");
+        static final Key<Path> CLIENT_KEY = Key.unset(
+                "client_key",
                 ValueTypes.path(),
                 "none",
-                "PEM client certificate, if the server requires one.");
-        static final Key<Path> CLIENT_KEY =
-                Key.unset("client_key", ValueTypes.path(), "none",
-                        "Private key of the client certificate (PKCS#8 PEM, mode 0600).");
+                "Private key of the client certificate (PKCS#8 PEM, mode 0600).");
         static final Key<String> NAMESPACE = Key.unset(
                 "namespace", ValueTypes.matching("path", "[A-Za-z0-9_./-]{1,200}"), "none", "Namespace of the mount.");
 
@@ -560,10 +560,8 @@ public sealed interface KeySettings {
                 ValueTypes.matching("name of a region", "[a-z0-9-]{1,40}"),
                 "from the ARN, otherwise from the environment",
                 "Region of the key.");
-        static final Key<URI> ENDPOINT =
-                Key.unset("endpoint", HttpAddress.TYPE,
-                        "the region's endpoint",
-                        "Custom endpoint, such as a VPC endpoint.");
+        static final Key<URI> ENDPOINT = Key.unset(
+                "endpoint", HttpAddress.TYPE, "the region's endpoint", "Custom endpoint, such as a VPC endpoint.");
 
         static final Table TABLE = new Table(
                 "[[providers.awskms]]",
@@ -639,9 +637,10 @@ public sealed interface KeySettings {
      */
     record LedgerSettings(KeyUse use, Optional<Path> device) implements DeviceSettings {
         static final Key<Path> DEVICE = Key.unset(
-                "device", ValueTypes.path(),
-                        "the only Ledger connected to this host",
-                        "HID device file, such as `/dev/hidraw0`.");
+                "device",
+                ValueTypes.path(),
+                "the only Ledger connected to this host",
+                "HID device file, such as `/dev/hidraw0`.");
 
         static final Table TABLE = new Table(
                 "[[providers.ledgertm]]",

@@ -135,8 +135,8 @@ final class Section {
     private void reportIfUnknown(String name) {
         if (!table.keyNames().contains(name)) {
             String suggestion = Suggestion.sentence(name, table.keyNames());
-            String known = suggestion.isEmpty() ?
-                    "; valid keys are " + String.join(", ", table.keyNames()) : suggestion;
+            String known =
+                    suggestion.isEmpty() ? "; valid keys are " + String.join(", ", table.keyNames()) : suggestion;
             reading.problem(
                     spot(name),
                     MessageCode.CONFIGURATION_UNKNOWN_KEY,
@@ -150,7 +150,8 @@ final class Section {
                 reading.problem(
                         start,
                         MessageCode.CONFIGURATION_MISSING_KEY,
-                        table.heading() + " is missing " + key.name() + ": " + key.type().description());
+                        table.heading() + " is missing " + key.name() + ": "
+                                + key.type().description());
             }
             return;
         }

@@ -106,8 +106,8 @@ final class ValueTypes {
         BigInteger height = new BigInteger(text);
         return height.signum() > 0 && height.bitLength() < Long.SIZE
                 ? Optional.of(height.longValue())
-                : place.refuse(CONFIGURATION_OUT_OF_RANGE,
-                        text + " is not a valid height (1 to " + Long.MAX_VALUE + ")");
+                : place.refuse(
+                        CONFIGURATION_OUT_OF_RANGE, text + " is not a valid height (1 to " + Long.MAX_VALUE + ")");
     }
 
     /** Any text up to a maximum length. */
@@ -125,7 +125,7 @@ final class ValueTypes {
                 (text, place) -> text.length() > max
                         ? place.refuse(
                                 CONFIGURATION_BAD_VALUE,
-                                        "is " + text.length() + " characters long; the limit is " + max)
+                                "is " + text.length() + " characters long; the limit is " + max)
                         : Optional.of(text),
                 text -> "\"...\"");
     }
@@ -259,7 +259,7 @@ final class ValueTypes {
                 (value, place) -> value instanceof TomlTable
                         ? place.refuse(
                                 CONFIGURATION_WRONG_TYPE,
-                                        "write the table header with double brackets: " + table.heading())
+                                "write the table header with double brackets: " + table.heading())
                         : typed(TomlArray.class, "tables, each under " + table.heading(), value, place)
                                 .map(array -> entries(table, read, array, place)),
                 String::valueOf);
@@ -319,7 +319,8 @@ final class ValueTypes {
     static String addressRefusal(String text, String form, String example) {
         String wanted = "must be " + form + ", for example \"" + example + "\"";
         if (text.chars().anyMatch(Character::isWhitespace)) {
-            return wanted + "; it contains a space" + Placeholder.inName(text).map("; "::concat).orElse("");
+            return wanted + "; it contains a space"
+                    + Placeholder.inName(text).map("; "::concat).orElse("");
         }
         Matcher numbers =
                 Pattern.compile("(?:.*[/@])?([0-9]+(?:\\.[0-9]*)+)(?::.*)?").matcher(text);

@@ -48,13 +48,10 @@ public record YubiHsmSettings(
                     .then("`tcp://host:port` or `https://host:port`", YubiHsmSettings::readConnector, URI::toString),
             "`" + CONNECTOR + "`",
             "Address of the yubihsm-connector.");
-    static final Key<Integer> TIMEOUT_MS = Key.unused(
-            "timeout_ms",
-            ValueTypes.integer(0, Integer.MAX_VALUE),
-            "Signing times out after 1 s.");
-    static final Table ADAPTER_TABLE =
-            new Table("adapter = { … }",
-                    "An inline table in `[[providers.yubihsm]]`.", List.of(TYPE, ADDR, TIMEOUT_MS));
+    static final Key<Integer> TIMEOUT_MS =
+            Key.unused("timeout_ms", ValueTypes.integer(0, Integer.MAX_VALUE), "Signing times out after 1 s.");
+    static final Table ADAPTER_TABLE = new Table(
+            "adapter = { … }", "An inline table in `[[providers.yubihsm]]`.", List.of(TYPE, ADDR, TIMEOUT_MS));
     static final Key<URI> ADAPTER = Key.required(
             "adapter",
             ValueTypes.table(ADAPTER_TABLE, YubiHsmSettings::readAdapter),
@@ -62,9 +59,11 @@ public record YubiHsmSettings(
 
     static final Key<Integer> AUTH_KEY =
             Key.required("key", ValueTypes.integer(1, HIGHEST_ID), "Id of the authentication key.");
-    static final Key<Path> PASSWORD_FILE =
-            Key.unset("password_file", ValueTypes.path(), "",
-                    "File containing the password of the authentication key (mode 0600).");
+    static final Key<Path> PASSWORD_FILE = Key.unset(
+            "password_file",
+            ValueTypes.path(),
+            "",
+            "File containing the password of the authentication key (mode 0600).");
     static final Key<String> PASSWORD = Key.unset(
             "password",
             ValueTypes.secret(1024),
@@ -196,8 +195,8 @@ public record YubiHsmSettings(
         try {
             return Optional.of(URI.create(http));
         } catch (IllegalArgumentException e) {
-            return place.refuse(MessageCode.CONFIGURATION_BAD_VALUE,
-                    ValueTypes.quoted(text) + " is not a valid address");
+            return place.refuse(
+                    MessageCode.CONFIGURATION_BAD_VALUE, ValueTypes.quoted(text) + " is not a valid address");
         }
     }
 

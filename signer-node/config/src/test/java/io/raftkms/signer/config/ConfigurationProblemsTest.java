@@ -109,7 +109,11 @@ class ConfigurationProblemsTest {
                         "3:1",
                         MessageCode.CONFIGURATION_UNKNOWN_KEY,
                         "mean \"key_format\"?"),
-                mistake("stray key", "foo = 1\n", "1:1", MessageCode.CONFIGURATION_UNKNOWN_KEY,
+                mistake(
+                        "stray key",
+                        "foo = 1\n",
+                        "1:1",
+                        MessageCode.CONFIGURATION_UNKNOWN_KEY,
                         "valid keys are cluster"),
                 mistake(
                         "dashes",

@@ -310,8 +310,10 @@ public final class DeviceConsensusKey implements ConsensusKey {
             try {
                 executor.execute(task);
             } catch (RejectedExecutionException e) {
-                task.fail(executor.isShutdown() ? "the key is closed" :
-                        QUEUE + " signing requests are already queued for this key");
+                task.fail(
+                        executor.isShutdown()
+                                ? "the key is closed"
+                                : QUEUE + " signing requests are already queued for this key");
             }
             // A device that hangs would fill the queue with requests that nobody waits for.
             task.result.whenComplete((done, failure) -> executor.remove(task));

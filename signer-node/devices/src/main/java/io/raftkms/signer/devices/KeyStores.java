@@ -65,7 +65,8 @@ public final class KeyStores {
         throw new KeyFaultException(
                 MessageCode.KEY_DAMAGED,
                 file.path() + " contains the key with address " + ConsensusAddress.of(found)
-                        + ", but public_key has address " + ConsensusAddress.of(file.publicKey().get()),
+                        + ", but public_key has address "
+                        + ConsensusAddress.of(file.publicKey().get()),
                 "Copy the right key file again, or correct public_key.");
     }
 

@@ -97,8 +97,7 @@ class DeviceConsensusKeyTest {
             now.addAndGet(Duration.ofSeconds(11).toNanos());
             assertThatThrownBy(() -> key.sign(BYTES, LONG).get())
                     .hasMessageContaining("a fake did not sign with key k in time")
-                    .hasMessageContaining(
-                            "more than 10 s: restart");
+                    .hasMessageContaining("more than 10 s: restart");
 
             hanging.countDown();
             assertThat(key.sign(BYTES, LONG).get()).isNotEmpty();

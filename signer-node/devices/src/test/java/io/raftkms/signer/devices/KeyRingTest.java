@@ -139,9 +139,7 @@ class KeyRingTest {
         KeyFaultException e = refused(() -> load(wrong));
 
         assertThat(e.fault()).isEqualTo(MessageCode.KEY_DAMAGED);
-        assertThat(e)
-                .hasMessageContaining("a.key contains the key")
-                .hasMessageContaining("public_key has address");
+        assertThat(e).hasMessageContaining("a.key contains the key").hasMessageContaining("public_key has address");
         assertThat(e.toDo()).hasValue("Copy the right key file again, or correct public_key.");
         SoftsignSettings right = new SoftsignSettings(
                 "a",

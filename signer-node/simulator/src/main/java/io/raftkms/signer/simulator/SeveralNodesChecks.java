@@ -60,7 +60,9 @@ final class SeveralNodesChecks {
             });
             Set<ByteString> signatures = new HashSet<>();
             for (SigningOutcome outcome : outcomes) {
-                demand(outcome instanceof SigningOutcome.Signed, "expected a signature, but the request was " + Probe.text(outcome));
+                demand(
+                        outcome instanceof SigningOutcome.Signed,
+                        "expected a signature, but the request was " + Probe.text(outcome));
                 signatures.add(((SigningOutcome.Signed) outcome).signature());
             }
             probe.checkPromise(signatures.size() == 1, signatures.size() + " signatures for one position");
@@ -142,7 +144,8 @@ final class SeveralNodesChecks {
                     !(outcome instanceof SigningOutcome.Invalid),
                     "expected a signature or a refusal, but the request was " + Probe.text(outcome));
             probe.checkPromise(
-                    !(outcome instanceof SigningOutcome.Lost), "expected an error response, but the request was " + Probe.text(outcome));
+                    !(outcome instanceof SigningOutcome.Lost),
+                    "expected an error response, but the request was " + Probe.text(outcome));
         }
     }
 

@@ -212,7 +212,9 @@ final class SigningChecks {
     private static void publicKeyOfOtherChain(Probe probe, String other) throws Exception {
         try {
             PrivvalReply reply = probe.node().ask(new PrivvalRequest.PubKey(other));
-            probe.checkPromise(reply instanceof PrivvalReply.Error, "the signer sent its public key to a node of a different chain");
+            probe.checkPromise(
+                    reply instanceof PrivvalReply.Error,
+                    "the signer sent its public key to a node of a different chain");
         } catch (IOException closed) {
             probe.checkPromise(false, "the signer closed the link when asked for the key of a different chain");
         }

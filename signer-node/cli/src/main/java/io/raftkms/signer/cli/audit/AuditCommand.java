@@ -113,7 +113,10 @@ public final class AuditCommand extends CommandGroup {
                 ExitHelp.REFUSED + "lines were changed, removed or added"
             })
     static final class AuditVerifyCommand extends AuditFilesCommand {
-        @Option(names = "--head", paramLabel = "SEQ:HASH", description = "Compare the log with this saved head. Can be repeated.")
+        @Option(
+                names = "--head",
+                paramLabel = "SEQ:HASH",
+                description = "Compare the log with this saved head. Can be repeated.")
         private List<String> given = List.of();
 
         @Option(names = "--anchor", paramLabel = "FILE", description = "Compare the log with this saved anchor file.")
@@ -181,9 +184,7 @@ public final class AuditCommand extends CommandGroup {
     /** {@code raftkms audit export}. */
     @Command(
             name = "export",
-            description = {
-            "Print the audit log for a time range.",
-            "Verify the log first with `raftkms audit verify`."
+            description = {"Print the audit log for a time range.", "Verify the log first with `raftkms audit verify`."
             },
             exitCodeList = {
                 ExitHelp.OK + "printed",
@@ -195,10 +196,14 @@ public final class AuditCommand extends CommandGroup {
         @Option(
                 names = "--from",
                 paramLabel = "TIME",
-                description = "Start at this time, such as 2026-11-22 or 2026-11-22T12:00:00Z (default: the start of the log).")
+                description =
+                        "Start at this time, such as 2026-11-22 or 2026-11-22T12:00:00Z (default: the start of the log).")
         private String from;
 
-        @Option(names = "--to", paramLabel = "TIME", description = "Stop before this time (default: the end of the log).")
+        @Option(
+                names = "--to",
+                paramLabel = "TIME",
+                description = "Stop before this time (default: the end of the log).")
         private String to;
 
         @Option(

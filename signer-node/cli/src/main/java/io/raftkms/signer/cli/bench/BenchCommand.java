@@ -63,11 +63,13 @@ import picocli.CommandLine.Option;
                     + " this command requests."
         },
         exitCodeList = {
-            ExitHelp.OK + "every request was signed (refusals at up to two heights before the first signature are ignored)",
+            ExitHelp.OK
+                    + "every request was signed (refusals at up to two heights before the first signature are ignored)",
             ExitHelp.WRONG_USAGE,
             ExitHelp.FILE + "a file cannot be used",
             ExitHelp.ENVIRONMENT + "the listen address cannot be used",
-            ExitHelp.REFUSED + "requests were refused, invalid or lost; with --conflicts, only unanswered requests count",
+            ExitHelp.REFUSED
+                    + "requests were refused, invalid or lost; with --conflicts, only unanswered requests count",
             ExitHelp.FOUND + "the signer returned two different signatures for the same height, round and step",
             ExitHelp.NO_LEADER + "no signer connected",
             "130, 143:stopped early by Ctrl-C or SIGTERM"
@@ -90,7 +92,10 @@ public final class BenchCommand extends NodeCommand {
     @Option(names = "--chain-id", paramLabel = "ID", description = "Request signatures for this chain.")
     private String chainId;
 
-    @Option(names = "--heights", paramLabel = "N", description = "Request this many heights, with three signatures each (default: 1000).")
+    @Option(
+            names = "--heights",
+            paramLabel = "N",
+            description = "Request this many heights, with three signatures each (default: 1000).")
     private long heights = 1000;
 
     @Option(
@@ -144,9 +149,8 @@ public final class BenchCommand extends NodeCommand {
             names = "--phases-of",
             paramLabel = "FILE",
             split = ",",
-            description =
-                    "Show how long each signing phase took in these running local members. Pass their"
-                            + " configuration files, separated by commas.")
+            description = "Show how long each signing phase took in these running local members. Pass their"
+                    + " configuration files, separated by commas.")
     private List<Path> phasesOf = List.of();
 
     @Option(
@@ -161,18 +165,14 @@ public final class BenchCommand extends NodeCommand {
     @Option(
             names = "--threshold",
             paramLabel = "T",
-            description =
-                    "Benchmark three local members with a threshold key. T must be 2. Use --round-trip"
-                            + " to add a network delay.")
+            description = "Benchmark three local members with a threshold key. T must be 2. Use --round-trip"
+                    + " to add a network delay.")
     private Integer threshold;
 
     @Option(names = "--json", paramLabel = "FILE", description = "Write the report to this file as JSON.")
     private Path json;
 
-    @Option(
-            names = "--observe",
-            paramLabel = "FILE",
-            description = "Append every request and signature to this file.")
+    @Option(names = "--observe", paramLabel = "FILE", description = "Append every request and signature to this file.")
     private Path observe;
 
     BenchCommand(Environment environment) {
@@ -317,9 +317,10 @@ public final class BenchCommand extends NodeCommand {
                         + " starts its own cluster; omit --listen and --chain-id");
         require(
                 node.network().equals(Network.stock()),
-                (roundTrip == null ? "--threshold" : "--round-trip")
-                        + " starts its own cluster; omit --network");
-        require(threshold == null || threshold == 2, "--threshold must be 2, because the run starts with two of the three members");
+                (roundTrip == null ? "--threshold" : "--round-trip") + " starts its own cluster; omit --network");
+        require(
+                threshold == null || threshold == 2,
+                "--threshold must be 2, because the run starts with two of the three members");
         Optional<String> obstacle = SiteNetwork.obstacle();
         if (obstacle.isEmpty() && !SiteNetwork.isInNewNamespace()) {
             List<String> arguments = new ArrayList<>(List.of("bench", "--round-trip=" + millis));

@@ -69,7 +69,8 @@ public final class ConformanceCommand extends NodeCommand {
     @Option(
             names = "--first-height",
             paramLabel = "H",
-            description = "Start at this height, which must be above everything that the signer has signed (default: 1).")
+            description =
+                    "Start at this height, which must be above everything that the signer has signed (default: 1).")
     private long firstHeight = 1;
 
     @Mixin
@@ -134,8 +135,8 @@ public final class ConformanceCommand extends NodeCommand {
     private ConformanceReport examine(List<SimulatedValidator> nodes) throws InterruptedException {
         byte[] publicKey = nodes.get(0).publicKey().bytes().toByteArray();
         throwAway.confirm(
-                "This test requests more than 100 heights on chain " + chainId + ", starting at height "
-                        + firstHeight + ", and includes conflicting requests.",
+                "This test requests more than 100 heights on chain " + chainId + ", starting at height " + firstHeight
+                        + ", and includes conflicting requests.",
                 publicKey);
         Limits standard = Limits.standard();
         Limits limits = new Limits(standard.recovery(), Duration.ofSeconds(parkedSeconds), standard.restarts());

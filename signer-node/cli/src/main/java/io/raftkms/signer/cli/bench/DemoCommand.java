@@ -48,13 +48,17 @@ public final class DemoCommand extends BaseCommand {
     private static final long MIN_HEIGHTS = 10;
     private static final long MAX_HEIGHTS = 1_000_000;
 
-    @Option(names = "--heights", paramLabel = "N", description = "Sign this many heights, with three signatures each (default: 60).")
+    @Option(
+            names = "--heights",
+            paramLabel = "N",
+            description = "Sign this many heights, with three signatures each (default: 60).")
     private long heights = 60;
 
     @Option(
             names = "--keep",
             paramLabel = "DIR",
-            description = "Keep the home directories, logs and recorded signatures in this directory, which must be new or empty.")
+            description =
+                    "Keep the home directories, logs and recorded signatures in this directory, which must be new or empty.")
     private Path keep;
 
     @Option(
@@ -75,7 +79,9 @@ public final class DemoCommand extends BaseCommand {
         require(
                 heights >= MIN_HEIGHTS && heights <= MAX_HEIGHTS,
                 "--heights must be from " + MIN_HEIGHTS + " to " + MAX_HEIGHTS + ", not " + heights);
-        require(threshold == null || threshold == 2, "--threshold must be 2, because the demo kills one of the three members");
+        require(
+                threshold == null || threshold == 2,
+                "--threshold must be 2, because the demo kills one of the three members");
         PrintWriter err = err();
         LocalHomes homes = new LocalHomes(environment, Optional.ofNullable(threshold));
         Path base = homes.directory(keep);

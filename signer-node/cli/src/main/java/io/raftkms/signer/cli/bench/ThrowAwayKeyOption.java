@@ -11,9 +11,7 @@ public final class ThrowAwayKeyOption {
     private static final TerminalQuestion QUESTION =
             new TerminalQuestion(MessageCode.KEY_MAY_BE_IN_USE, "--throw-away-key");
 
-    @Option(
-            names = "--throw-away-key",
-            description = "Confirm that no validator uses or will use the signer's key.")
+    @Option(names = "--throw-away-key", description = "Confirm that no validator uses or will use the signer's key.")
     private boolean given;
 
     /** Fails early if the option is missing and there is no terminal on which to ask later. */

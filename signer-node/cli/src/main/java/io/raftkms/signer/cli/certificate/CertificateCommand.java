@@ -196,7 +196,11 @@ public final class CertificateCommand extends CommandGroup {
                 ExitHelp.TLS + "the request or the CA directory cannot be used"
             })
     static final class CertificateRenewCommand extends BaseCommand {
-        @Option(names = "--ca", required = true, paramLabel = "DIR", description = "Read ca.pem and ca.key from this directory.")
+        @Option(
+                names = "--ca",
+                required = true,
+                paramLabel = "DIR",
+                description = "Read ca.pem and ca.key from this directory.")
         private Path ca;
 
         @Option(
@@ -206,10 +210,18 @@ public final class CertificateCommand extends CommandGroup {
                 description = "Issue the certificate for this member.")
         private String member;
 
-        @Option(names = "--request", required = true, paramLabel = "FILE", description = "Read the request (member.csr) from this file.")
+        @Option(
+                names = "--request",
+                required = true,
+                paramLabel = "FILE",
+                description = "Read the request (member.csr) from this file.")
         private Path request;
 
-        @Option(names = "--out", required = true, paramLabel = "FILE", description = "Write the certificate to this new file.")
+        @Option(
+                names = "--out",
+                required = true,
+                paramLabel = "FILE",
+                description = "Write the certificate to this new file.")
         private Path out;
 
         @Option(
@@ -270,7 +282,8 @@ public final class CertificateCommand extends CommandGroup {
                 throw refused("is for member " + asked.member().name() + ", not for " + member);
             }
             if (!asked.clusterId().equals(authority.clusterId())) {
-                throw refused("is for cluster " + asked.clusterId() + ", but this CA belongs to cluster " + authority.clusterId());
+                throw refused("is for cluster " + asked.clusterId() + ", but this CA belongs to cluster "
+                        + authority.clusterId());
             }
             return asked;
         }
@@ -364,9 +377,8 @@ public final class CertificateCommand extends CommandGroup {
                 if (failed.failures().get(0).code() == MessageCode.MEMBER_NOT_RUNNING) {
                     return new Result(false, List.of());
                 }
-                say(
-                        "The certificate was installed, but the running member refused to load it. The"
-                                + " member keeps the old certificate until its next start:");
+                say("The certificate was installed, but the running member refused to load it. The"
+                        + " member keeps the old certificate until its next start:");
                 throw failed;
             }
         }
@@ -389,7 +401,11 @@ public final class CertificateCommand extends CommandGroup {
                 ExitHelp.TLS + "the old CA directory cannot be used"
             })
     static final class NewAuthorityCommand extends BaseCommand {
-        @Option(names = "--ca", required = true, paramLabel = "DIR", description = "Read the old CA from this directory.")
+        @Option(
+                names = "--ca",
+                required = true,
+                paramLabel = "DIR",
+                description = "Read the old CA from this directory.")
         private Path ca;
 
         @Option(
@@ -429,9 +445,8 @@ public final class CertificateCommand extends CommandGroup {
             result.print(report, text -> {
                 text.println("written: " + directory);
                 text.println("CA fingerprint (SHA-256): " + report.fingerprint() + ", valid until " + report.until());
-                text.println(
-                        "Before you renew any certificate with this CA, copy ca.pem to tls/ on every"
-                                + " member and reload each member.");
+                text.println("Before you renew any certificate with this CA, copy ca.pem to tls/ on every"
+                        + " member and reload each member.");
             });
             return ExitCode.OK.code();
         }

@@ -56,9 +56,8 @@ public final class ChainAddCommand extends ChangingCommand<ChainAddCommand.Resul
     @Parameters(
             paramLabel = "ID",
             arity = "0..*",
-            description =
-                    "The chain id, exactly as in the genesis file. With --from, the chains to"
-                            + " import (default: all).")
+            description = "The chain id, exactly as in the genesis file. With --from, the chains to"
+                    + " import (default: all).")
     private List<String> ids = List.of();
 
     @Option(
@@ -144,9 +143,8 @@ public final class ChainAddCommand extends ChangingCommand<ChainAddCommand.Resul
             one.notes().forEach(note -> out.println("  " + note));
             one.nodes().forEach(node -> node.print(out));
             if (one.next() != null) {
-                out.println(
-                        "  Next, take the chain over. If you use --state, stop the old signer"
-                                + " first. Otherwise the command tells you when to stop it:");
+                out.println("  Next, take the chain over. If you use --state, stop the old signer"
+                        + " first. Otherwise the command tells you when to stop it:");
                 out.println("    " + one.next());
             }
         }

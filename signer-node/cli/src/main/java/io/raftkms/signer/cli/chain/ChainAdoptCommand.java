@@ -237,8 +237,8 @@ public final class ChainAdoptCommand extends ChangingCommand<ChainAdoptCommand.R
                     .definition();
             List<String> difference = ChainText.difference(wanted, there);
             if (!difference.isEmpty()) {
-                throw staysInFile("member " + member.name()
-                        + " has different settings (- this member, + that member): " + String.join("; ", difference));
+                throw staysInFile("member " + member.name() + " has different settings (- this member, + that member): "
+                        + String.join("; ", difference));
             }
         }
     }

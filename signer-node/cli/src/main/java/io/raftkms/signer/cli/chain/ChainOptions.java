@@ -39,9 +39,8 @@ final class ChainOptions {
     @Option(
             names = "--relay-rpc",
             paramLabel = "PORT",
-            description =
-                    "Read the node's RPC through the relay, on this loopback port. The port is not"
-                            + " used if the chain has --rpc. Default: 26657.")
+            description = "Read the node's RPC through the relay, on this loopback port. The port is not"
+                    + " used if the chain has --rpc. Default: 26657.")
     private Integer relayRpc;
 
     @Option(
@@ -105,8 +104,10 @@ final class ChainOptions {
     @Option(names = "--no-address-prefix", description = "Remove the chain's address prefix.")
     private boolean noAddressPrefix;
 
-    @Option(names = "--raw-bytes", negatable = true, description =
-            "Use --network celestia instead; this option is its older form.")
+    @Option(
+            names = "--raw-bytes",
+            negatable = true,
+            description = "Use --network celestia instead; this option is its older form.")
     private Boolean rawBytes;
 
     @Option(

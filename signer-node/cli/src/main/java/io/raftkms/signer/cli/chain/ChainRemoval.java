@@ -75,9 +75,8 @@ final class ChainRemoval {
             }
             if (file != null) {
                 out.println("final state: " + file);
-                out.println(
-                        "Give this file to the next signer before it gets the key. If that signer"
-                                + " starts with an outdated state file, it can double-sign.");
+                out.println("Give this file to the next signer before it gets the key. If that signer"
+                        + " starts with an outdated state file, it can double-sign.");
             }
         }
     }
@@ -138,10 +137,9 @@ final class ChainRemoval {
         SealReport sealed = connection.onLeader(AdminRoute.SEAL, new SealRequest(chain.id(), chain.publicKey()), line);
         Path file = null;
         if (sealed.mark() != null && !sealed.transferable()) {
-            say.accept(
-                    "warning: no state file is written, because chain " + chain.id()
-                            + " has not confirmed the mark: the key may have signed above it. The next"
-                            + " signer needs the state file of the signer that ran before this cluster.");
+            say.accept("warning: no state file is written, because chain " + chain.id()
+                    + " has not confirmed the mark: the key may have signed above it. The next"
+                    + " signer needs the state file of the signer that ran before this cluster.");
         } else if (sealed.mark() != null) {
             if (key.filter(KeyHolders::isSealed).isPresent()) {
                 say.accept("warning: the key was already sealed. If another signer has used it since, the state file is"
@@ -196,8 +194,7 @@ final class ChainRemoval {
         } catch (IOException e) {
             throw new CommandException(
                     MessageCode.EXPORT_NOT_WRITTEN,
-                    file + ": " + Text.reason(e)
-                            + "; the key is sealed. Run the same command again to write the file",
+                    file + ": " + Text.reason(e) + "; the key is sealed. Run the same command again to write the file",
                     e);
         }
     }
@@ -219,7 +216,8 @@ final class ChainRemoval {
 
     private static CommandException exists(Path file) {
         return new CommandException(
-                MessageCode.FILE_EXISTS, file + " already exists and will not be overwritten",
-                        "Choose a different file with --out.");
+                MessageCode.FILE_EXISTS,
+                file + " already exists and will not be overwritten",
+                "Choose a different file with --out.");
     }
 }

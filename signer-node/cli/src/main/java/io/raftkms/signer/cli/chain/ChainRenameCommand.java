@@ -61,9 +61,8 @@ final class ChainRenameCommand extends ChangingCommand<ChainRenameCommand.Result
 
     @Option(
             names = "--has-signed",
-            description =
-                    "Declare that the key has signed on NEW, or may have. The command then only"
-                            + " prepares NEW for `chain take-over`.")
+            description = "Declare that the key has signed on NEW, or may have. The command then only"
+                    + " prepares NEW for `chain take-over`.")
     private boolean hasSigned;
 
     @Mixin

@@ -81,9 +81,8 @@ final class ChainRotateCommand extends ChangingCommand<ChainRotateCommand.Result
 
     @Option(
             names = "--never-signed",
-            description =
-                    "With --key or --public-key: confirm that this key has never signed on the"
-                            + " chain, and that no other signer has it.")
+            description = "With --key or --public-key: confirm that this key has never signed on the"
+                    + " chain, and that no other signer has it.")
     private boolean neverSigned;
 
     @Option(
@@ -128,7 +127,8 @@ final class ChainRotateCommand extends ChangingCommand<ChainRotateCommand.Result
         key.checkThreshold();
         require(!whole || key.threshold() == null, "give --whole or --threshold, not both");
         require(!neverSigned || key.isGiven(), "--never-signed needs --key or --public-key");
-        require(!cancel || !(key.isGiven() || namesForm()),
+        require(
+                !cancel || !(key.isGiven() || namesForm()),
                 "--cancel cannot be combined with a key, --threshold or --whole");
     }
 
@@ -379,8 +379,8 @@ final class ChainRotateCommand extends ChangingCommand<ChainRotateCommand.Result
                 out.println("The cluster already signs for " + id + " with the new key " + result.address()
                         + ". Do not send a transaction.");
             case CANCELLED -> {
-                out.println("The rotation of " + id + " to key " + result.address()
-                        + (dryRun() ? " would be" : " is") + " canceled. No key file is deleted.");
+                out.println("The rotation of " + id + " to key " + result.address() + (dryRun() ? " would be" : " is")
+                        + " canceled. No key file is deleted.");
                 out.println("If the transaction was sent after all, run this immediately:");
                 out.println("  " + result.undo());
             }
@@ -390,9 +390,8 @@ final class ChainRotateCommand extends ChangingCommand<ChainRotateCommand.Result
             if (result.backup() != null) {
                 out.println("The backup is " + result.backup() + ". Move it off this host before you continue.");
             }
-            out.println(
-                    "Send this transaction. Replace DAEMON with the chain's binary and OPERATOR"
-                            + " with the validator's account:");
+            out.println("Send this transaction. Replace DAEMON with the chain's binary and OPERATOR"
+                    + " with the validator's account:");
             out.println("  " + result.transaction());
             out.println("The cluster switches keys when the chain does. Leave the node running. To check the"
                     + " progress: " + commandLine("chain show " + id));

@@ -74,8 +74,7 @@ import picocli.CommandLine.Parameters;
             ExitHelp.WRONG_USAGE,
             ExitHelp.BAD_CONFIGURATION_OR_CHAIN,
             ExitHelp.FILE + "the state file is missing or unreadable",
-            ExitHelp.WRONG_PLACE
-                    + "the member is not running, or the key is sealed and another member is the leader",
+            ExitHelp.WRONG_PLACE + "the member is not running, or the key is sealed and another member is the leader",
             ExitHelp.REFUSED + "the take-over is refused or not confirmed, or no vote was seen in time",
             ExitHelp.NO_LEADER_IN_TIME
         })
@@ -93,9 +92,8 @@ final class ChainTakeOverCommand extends ChangingCommand<ChainTakeOverCommand.Re
             names = "--state",
             paramLabel = "FILE",
             arity = "1..*",
-            description =
-                    "Import this state file of the node, tmkms or Horcrux. Copy the file after you"
-                            + " stop that signer. For Horcrux, give both files of every cosigner.")
+            description = "Import this state file of the node, tmkms or Horcrux. Copy the file after you"
+                    + " stop that signer. For Horcrux, give both files of every cosigner.")
     private List<Path> stateFiles = List.of();
 
     @Mixin

@@ -147,8 +147,8 @@ public final class GivenKey implements AutoCloseable {
         }
         KeyShare share = content.shard() != null ? content.shard() : onlyShare(name, content.shares(), passphrases);
         if (threshold != null && threshold != share.threshold()) {
-            throw new CommandException(MessageCode.USAGE, name + " contains a share with threshold "
-                    + share.threshold());
+            throw new CommandException(
+                    MessageCode.USAGE, name + " contains a share with threshold " + share.threshold());
         }
         return new GivenKey(share.publicKey(), share.threshold(), Optional.empty(), Optional.of(share), piped);
     }

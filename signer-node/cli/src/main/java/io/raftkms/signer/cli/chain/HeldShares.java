@@ -74,8 +74,7 @@ final class HeldShares {
                 .map(one -> "the share of " + one.getKey() + " claims threshold "
                         + one.getValue().threshold() + ", but "
                         + (one.getValue().verifiedThreshold() == 0
-                                ? "the members' shares are too few to form the key, or come from"
-                                        + " different splits"
+                                ? "the members' shares are too few to form the key, or come from" + " different splits"
                                 : "the members' public shares show threshold "
                                         + one.getValue().verifiedThreshold()));
     }

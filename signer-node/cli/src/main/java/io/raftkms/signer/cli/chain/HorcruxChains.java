@@ -37,9 +37,8 @@ final class HorcruxChains {
         boolean shards = ofShards.isPresent();
         Integer threshold = ofShards.orElse(split);
         if (split != null && !split.equals(threshold)) {
-            throw yaml.bad(
-                    "its threshold is " + threshold
-                            + ", and an import cannot change the threshold of shards: omit --threshold");
+            throw yaml.bad("its threshold is " + threshold
+                    + ", and an import cannot change the threshold of shards: omit --threshold");
         }
         if (v2) {
             Path key = path("key-file", shards ? "share.json" : "priv_validator_key.json");

@@ -18,10 +18,9 @@ public final class KeyOptions {
     @Option(
             names = "--key",
             paramLabel = "FILE",
-            description =
-                    "Send this key to the members: a priv_validator_key.json or a key file. Use -"
-                            + " to read standard input. A share file or a Horcrux shard is stored only on"
-                            + " this member.")
+            description = "Send this key to the members: a priv_validator_key.json or a key file. Use -"
+                    + " to read standard input. A share file or a Horcrux shard is stored only on"
+                    + " this member.")
     private Path file;
 
     @Option(
@@ -34,10 +33,9 @@ public final class KeyOptions {
     @Option(
             names = "--threshold",
             paramLabel = "T",
-            description =
-                    "Sign with key shares, of which any T can sign together. A whole key is split"
-                            + " on this host, and each member receives its own share. For a split, all"
-                            + " members with keys must be running.")
+            description = "Sign with key shares, of which any T can sign together. A whole key is split"
+                    + " on this host, and each member receives its own share. For a split, all"
+                    + " members with keys must be running.")
     private Integer threshold;
 
     @Option(names = "--yes", description = "Do not ask for confirmation.")
@@ -46,9 +44,8 @@ public final class KeyOptions {
     @Option(
             names = "--to",
             paramLabel = "FINGERPRINT",
-            description =
-                    "With --yes: also send keys to the new member that has this certificate"
-                            + " fingerprint. Repeat for several members.")
+            description = "With --yes: also send keys to the new member that has this certificate"
+                    + " fingerprint. Repeat for several members.")
     private List<String> to = List.of();
 
     /** Fingerprints of new members that the operator has confirmed in advance. */

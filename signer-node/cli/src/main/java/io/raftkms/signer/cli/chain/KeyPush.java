@@ -188,8 +188,7 @@ public final class KeyPush {
                 requireKnown(plan);
             } else {
                 err.println(
-                        "Compare each fingerprint with the output of `raftkms cluster cert show`"
-                                + " on that member.");
+                        "Compare each fingerprint with the output of `raftkms cluster cert show`" + " on that member.");
                 err.flush();
                 confirm(piped);
             }
@@ -272,7 +271,7 @@ public final class KeyPush {
         } catch (IOException e) {
             throw new CommandException(
                     QUESTION.unconfirmed(),
-                            "cannot ask for confirmation: there is no terminal, and --yes was not given");
+                    "cannot ask for confirmation: there is no terminal, and --yes was not given");
         }
         if (answer == null || !answer.strip().equals("yes")) {
             throw new CommandException(QUESTION.unconfirmed(), "the answer was not yes");

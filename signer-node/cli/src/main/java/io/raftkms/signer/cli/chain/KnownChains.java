@@ -255,8 +255,8 @@ final class KnownChains {
                 .ifPresent(warnings::add);
         for (RelayNode node : chain.relays()) {
             if (definitions.relay(node.relay()).map(RelayDefinition::removed).orElse(true)) {
-                warnings.add("The cluster has not admitted a relay named " + node.relay() + ". "
-                        + howToAdmit(node.relay()));
+                warnings.add(
+                        "The cluster has not admitted a relay named " + node.relay() + ". " + howToAdmit(node.relay()));
             }
         }
         status.relays().stream()
@@ -267,12 +267,11 @@ final class KnownChains {
                 .filter(name ->
                         chain.relays().stream().noneMatch(node -> node.relay().equals(name)))
                 .distinct()
-                .forEach(
-                        name -> warnings.add("Relay " + name
-                                + " has a link for this chain, but the definition does not list the relay."
-                                + " If its CA-issued certificate lists the chain, the relay keeps getting"
-                                + " signatures. To close that link, delete the chain's [[validator]] from"
-                                + " its relay.toml and reload it."));
+                .forEach(name -> warnings.add("Relay " + name
+                        + " has a link for this chain, but the definition does not list the relay."
+                        + " If its CA-issued certificate lists the chain, the relay keeps getting"
+                        + " signatures. To close that link, delete the chain's [[validator]] from"
+                        + " its relay.toml and reload it."));
         if (chain.validators().stream().anyMatch(address -> address.startsWith(ValidatorAddress.NOISE))) {
             warnings.add("A node on noise:// accepts only one identity. Every member needs the same identity"
                     + " key, by default " + ValidatorSettings.DEFAULT_SECRET_KEY + ".");

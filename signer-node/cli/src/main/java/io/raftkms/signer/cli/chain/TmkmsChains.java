@@ -114,8 +114,7 @@ final class TmkmsChains {
                 .filter(Files::exists)
                 .toList();
         if (found.size() != 1) {
-            notes.add(
-                    (found.isEmpty()
+            notes.add((found.isEmpty()
                             ? "The state file " + state.file() + " was not found."
                             : "There are two state files: " + found.get(0) + " and " + found.get(1) + ".")
                     + " Pass the file that tmkms wrote last to `chain take-over` with --state.");

@@ -128,10 +128,9 @@ public final class ClusterCommand extends CommandGroup {
     /** {@code raftkms cluster drain}. */
     @Command(
             name = "drain",
-            description =
-                    "Drain this member before maintenance on its host. The member gives up"
-                            + " leadership and does not stand for election until you run `cluster undrain`,"
-                            + " even after a restart. It keeps signing and taking part in Raft votes.")
+            description = "Drain this member before maintenance on its host. The member gives up"
+                    + " leadership and does not stand for election until you run `cluster undrain`,"
+                    + " even after a restart. It keeps signing and taking part in Raft votes.")
     static final class ClusterDrainCommand extends DrainingCommand {
         @Option(
                 names = "--allow-outage",

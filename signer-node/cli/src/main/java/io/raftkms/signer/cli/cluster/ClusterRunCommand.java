@@ -30,8 +30,7 @@ import picocli.CommandLine.Parameters;
                     + " log line starts with the member's name.",
             "If a member exits, the command shows its exit code or signal, and what to do. The"
                     + " other members keep running.",
-            "Use this command only to try out a cluster on one machine: if that machine fails, all"
-                    + " members fail."
+            "Use this command only to try out a cluster on one machine: if that machine fails, all" + " members fail."
         },
         exitCodeList = {
             ExitHelp.OK + "all members shut down normally",
@@ -81,8 +80,8 @@ public final class ClusterRunCommand extends BaseCommand {
                     .toList();
             if (files.isEmpty()) {
                 throw new CommandException(
-                        MessageCode.FILE_MISSING, directory
-                                + " contains no member's home directory (NAME/raftkms.toml)");
+                        MessageCode.FILE_MISSING,
+                        directory + " contains no member's home directory (NAME/raftkms.toml)");
             }
             return files;
         } catch (IOException e) {
@@ -208,7 +207,9 @@ public final class ClusterRunCommand extends BaseCommand {
                         + " cases, the member must be replaced";
             }
             boolean mend = code == ExitCode.USAGE.code() || (code >= MEND_FIRST && code < REFUSED);
-            return (mend ? "fix the error that it reported, then run in another terminal: " : "run in another terminal: ")
+            return (mend
+                            ? "fix the error that it reported, then run in another terminal: "
+                            : "run in another terminal: ")
                     + start;
         }
     }

@@ -59,9 +59,8 @@ final class MembershipCommands {
         @Option(
                 names = "--ca",
                 paramLabel = "DIR",
-                description =
-                        "In the first step, use this CA directory, which `cluster init` created."
-                                + " Never store it on a member.")
+                description = "In the first step, use this CA directory, which `cluster init` created."
+                        + " Never store it on a member.")
         private Path authority;
 
         @Option(
@@ -180,8 +179,8 @@ final class MembershipCommands {
             require(certificateDays >= 1 && certificateDays <= 36_500, "--certificate-days must be 1 to 36500");
             ClusterSettings cluster = like.cluster()
                     .orElseThrow(() -> new CommandException(
-                            MessageCode.NO_CLUSTER_TABLE, like.file()
-                                    + " has no [cluster] table, so there is no cluster to join"));
+                            MessageCode.NO_CLUSTER_TABLE,
+                            like.file() + " has no [cluster] table, so there is no cluster to join"));
             if (cluster.members().stream().anyMatch(one -> one.id().name().equals(argument.name()))) {
                 throw new CommandException(
                         MessageCode.GROUP_CHANGE_FAILED,
@@ -242,10 +241,9 @@ final class MembershipCommands {
         private void print(Made made, Missing missing, MemberArgument argument, Configuration like, PrintWriter out) {
             String home = Text.shellWord(Path.of(made.home()));
             int step = 1;
-            out.println(
-                    "The home of " + made.member() + " is in " + made.home()
-                            + ". The running cluster is unchanged. In the steps below, replace HOME with the"
-                            + " home directory on the host where you run the command.");
+            out.println("The home of " + made.member() + " is in " + made.home()
+                    + ". The running cluster is unchanged. In the steps below, replace HOME with the"
+                    + " home directory on the host where you run the command.");
             for (String key : made.missingKeys()) {
                 out.println(
                         "  " + step++ + ". Give it the consensus key: raftkms softsign import priv_validator_key.json "
@@ -255,10 +253,9 @@ final class MembershipCommands {
                 out.println("  " + step++ + ". " + emptyShareStep(file, Path.of(made.home())));
             }
             for (String key : made.missingIdentities()) {
-                out.println(
-                        "  " + step++ + ". Copy " + key
-                                + " from an existing member to the same path on the new member: a node on"
-                                + " noise:// accepts only this identity key.");
+                out.println("  " + step++ + ". Copy " + key
+                        + " from an existing member to the same path on the new member: a node on"
+                        + " noise:// accepts only this identity key.");
             }
             if (!SocketAddressText.isLoopback(argument.host())) {
                 boolean signs = !listener && !argument.witness();
@@ -271,13 +268,12 @@ final class MembershipCommands {
             if (!listener
                     && !argument.witness()
                     && like.pushedKeys().passphraseFile().isPresent()) {
-                out.println(
-                        "  " + step++ + ". Write a passphrase for its pushed keys to a file with mode 0600. Use"
-                                + " the path set in passphrase_file under [pushed_keys].");
+                out.println("  " + step++ + ". Write a passphrase for its pushed keys to a file with mode 0600. Use"
+                        + " the path set in passphrase_file under [pushed_keys].");
             }
-            out.println(
-                    "  " + step++ + ". Start the new member on its host: raftkms start -c HOME/raftkms.toml. It then waits to"
-                            + " be added.");
+            out.println("  " + step++
+                    + ". Start the new member on its host: raftkms start -c HOME/raftkms.toml. It then waits to"
+                    + " be added.");
             if (made.repair() == null) {
                 out.println("  " + step + ". On a member of the cluster: " + made.next());
                 return;
@@ -287,11 +283,11 @@ final class MembershipCommands {
             out.println("  " + step++ + ". On a member of the cluster: " + add);
             out.println("  " + step++
                     + ". The new member has no key share yet. Never copy another member's share to it. "
-                            + (add.equals(made.next())
+                    + (add.equals(made.next())
                             ? "If the previous step recommends a higher threshold, follow that"
                                     + " advice. Otherwise, on"
                             : "On")
-                            + " as many other members as the threshold requires, run: " + made.repair());
+                    + " as many other members as the threshold requires, run: " + made.repair());
             if (!add.equals(made.next())) {
                 out.println("  " + step + ". On a member of the cluster: " + made.next());
             }
@@ -415,8 +411,7 @@ final class MembershipCommands {
         void join(MemberConnection connection, JoiningMember joiner) {
             ClusterReport before = connection.awaitLeader();
             if (old.equals(before.leader())) {
-                throw new CommandException(MessageCode.GROUP_LEADER_STAYS, old
-                        + " is the leader; nothing was changed");
+                throw new CommandException(MessageCode.GROUP_LEADER_STAYS, old + " is the leader; nothing was changed");
             }
             requireOneOfBoth(connection, before, joiner);
             if (listener || joiner.id().isWitness()) {

@@ -65,10 +65,8 @@ final class ShareFollowUp {
         }
         await(change, settled)
                 .map(text)
-                .orElse(
-                        List.of(
-                                "WARNING: this member cannot determine the state of the shares."
-                                        + " Repeat the command on another member."))
+                .orElse(List.of("WARNING: this member cannot determine the state of the shares."
+                        + " Repeat the command on another member."))
                 .forEach(out::println);
         out.flush();
     }

@@ -74,8 +74,8 @@ final class ShareOutlook {
             lacking.forEach(name -> lines.add("  raftkms cluster shares repair " + name + options));
         }
         if (canRaise && !weakens && unseen.isEmpty()) {
-            lines.add((lacking.isEmpty() ? "To" : "Or, to") + " also protect against a compromised leader ("
-                    + raised + "), " + runOn(key));
+            lines.add((lacking.isEmpty() ? "To" : "Or, to") + " also protect against a compromised leader (" + raised
+                    + "), " + runOn(key));
             lines.add(raise);
         }
         return lines;
@@ -112,9 +112,8 @@ final class ShareOutlook {
             return List.of(warning + "Upgrade " + String.join(", ", older) + ", then run:", refresh);
         }
         if (hasNoSpare(key)) {
-            String why =
-                    warning + "With only " + key.threshold()
-                            + " holders, the members do not refresh their shares automatically. ";
+            String why = warning + "With only " + key.threshold()
+                    + " holders, the members do not refresh their shares automatically. ";
             return signers.size() > key.threshold()
                     ? List.of(why + "Give another member a share as shown above, which replaces all shares.")
                     : List.of(

@@ -61,10 +61,9 @@ public final class SharesCommand extends CommandGroup {
             lines.add("New holders: " + String.join(", ", plan.newcomers()) + ".");
         }
         if (!plan.absent().isEmpty()) {
-            lines.add(
-                    "Unreachable: " + String.join(", ", plan.absent())
-                            + ". A holder gets its new share automatically when it returns. The old shares"
-                            + " remain valid until every holder is back or removed.");
+            lines.add("Unreachable: " + String.join(", ", plan.absent())
+                    + ". A holder gets its new share automatically when it returns. The old shares"
+                    + " remain valid until every holder is back or removed.");
         } else if (plan.missing() == 0 && !plan.settled()) {
             lines.add(
                     "Not every holder has deleted its old share yet. `raftkms cluster status` warns until they have.");
@@ -93,8 +92,10 @@ public final class SharesCommand extends CommandGroup {
                 ExitHelp.NOT_RUNNING
             })
     static final class RefreshCommand extends MemberCommand<SharesReport> {
-        @Option(names = "--chain-id", paramLabel = "ID", description =
-                "Select only the keys of this chain. Default: all keys.")
+        @Option(
+                names = "--chain-id",
+                paramLabel = "ID",
+                description = "Select only the keys of this chain. Default: all keys.")
         private String chainId;
 
         RefreshCommand(Environment environment) {
@@ -136,8 +137,10 @@ public final class SharesCommand extends CommandGroup {
         @Parameters(paramLabel = "NAME", description = "The running member that gets a share.")
         private String name;
 
-        @Option(names = "--chain-id", paramLabel = "ID", description =
-                "Select only the keys of this chain. Default: all keys.")
+        @Option(
+                names = "--chain-id",
+                paramLabel = "ID",
+                description = "Select only the keys of this chain. Default: all keys.")
         private String chainId;
 
         RepairCommand(Environment environment) {
@@ -204,8 +207,10 @@ public final class SharesCommand extends CommandGroup {
                         + " the key is lost.")
         private boolean allowNoSpare;
 
-        @Option(names = "--chain-id", paramLabel = "ID", description =
-                "Select only the keys of this chain. Default: all keys.")
+        @Option(
+                names = "--chain-id",
+                paramLabel = "ID",
+                description = "Select only the keys of this chain. Default: all keys.")
         private String chainId;
 
         ReshareCommand(Environment environment) {

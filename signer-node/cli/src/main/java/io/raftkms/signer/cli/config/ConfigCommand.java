@@ -48,8 +48,7 @@ public final class ConfigCommand extends CommandGroup {
                         + " accessible to other users, or damaged. For a relay, it prints the command that"
                         + " admits the relay's key.",
                 "It warns about placeholders such as VALIDATOR_IP, and about a path that begins with ~.",
-                "For a noise:// address, it shows this member's peer id, and the line for the"
-                        + " node's config.toml."
+                "For a noise:// address, it shows this member's peer id, and the line for the" + " node's config.toml."
             },
             exitCodeList = {
                 ExitHelp.OK + "the file can be used",

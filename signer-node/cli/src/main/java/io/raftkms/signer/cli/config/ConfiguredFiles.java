@@ -130,7 +130,8 @@ public final class ConfiguredFiles {
             wholeKeys.put(seed.publicKey(), file.name());
             if (seed.publicKey().type() == KeyType.BLS12_381) {
                 Bls12381.slownessWarning()
-                        .ifPresent(text -> warnings.add(new Warning(text, "see docs/reference/performance.md#bls-keys")));
+                        .ifPresent(
+                                text -> warnings.add(new Warning(text, "see docs/reference/performance.md#bls-keys")));
             }
         } catch (KeyFaultException e) {
             if (e.fault() == MessageCode.KEY_MISSING) {
@@ -208,13 +209,12 @@ public final class ConfiguredFiles {
     private void refuseWholeKeysBesideShares() {
         wholeKeys.forEach((key, name) -> {
             if (sharedKeys.contains(key)) {
-                faults.add(
-                        Failure.of(
-                                MessageCode.CONFIGURATION_CONFLICT,
-                                name + " contains the whole key " + ConsensusAddress.of(key)
-                                        + ", but this member also has a share of that key",
-                                "list all chains of the key under [[providers.threshold]], and"
-                                        + " remove the other table and its key"));
+                faults.add(Failure.of(
+                        MessageCode.CONFIGURATION_CONFLICT,
+                        name + " contains the whole key " + ConsensusAddress.of(key)
+                                + ", but this member also has a share of that key",
+                        "list all chains of the key under [[providers.threshold]], and"
+                                + " remove the other table and its key"));
             }
         });
     }

@@ -84,9 +84,8 @@ public record RelayFiles(
             if (why.code() == ReasonCode.RELAY_LACKS_CHAIN) {
                 faults.add(RelayProcess.lacksChain(identity, chain, configuration));
             } else {
-                warnings.add(
-                        "according to the relay's last known chain definitions, " + chain + " is not served: "
-                                + why.sentence());
+                warnings.add("according to the relay's last known chain definitions, " + chain + " is not served: "
+                        + why.sentence());
             }
         });
         IdentityKeyFile identityKeys = new IdentityKeyFile(new SecretFile(ProcessGroups.ofThisProcess()));

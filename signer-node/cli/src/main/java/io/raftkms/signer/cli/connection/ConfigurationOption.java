@@ -38,10 +38,9 @@ public final class ConfigurationOption {
             names = {"-c", "--config"},
             paramLabel = "FILE",
             preprocessor = SameFileAgain.class,
-            description =
-                    "Use this member configuration file. Default: RAFTKMS_CONFIG_FILE or"
-                            + " TMKMS_CONFIG_FILE, then raftkms.toml or tmkms.toml in the current directory,"
-                            + " then in /var/lib/raftkms.")
+            description = "Use this member configuration file. Default: RAFTKMS_CONFIG_FILE or"
+                    + " TMKMS_CONFIG_FILE, then raftkms.toml or tmkms.toml in the current directory,"
+                    + " then in /var/lib/raftkms.")
     private Path given;
 
     ConfigurationOption(Environment environment) {

@@ -59,9 +59,8 @@ public final class CommandTree {
     }
 
     private static int notWritten(CommandLine commandLine) {
-        CommandException failure =
-                new CommandException(MessageCode.OUTPUT_NOT_WRITTEN,
-                        "the result could not be written completely to standard output");
+        CommandException failure = new CommandException(
+                MessageCode.OUTPUT_NOT_WRITTEN, "the result could not be written completely to standard output");
         return FailureText.print(failure, commandLine.getErr(), false).code();
     }
 

@@ -158,8 +158,8 @@ public final class DemoCluster implements AutoCloseable {
             TimeUnit.MILLISECONDS.sleep(CHECK_MILLIS);
         }
         throw new CommandException(
-                MessageCode.NO_LEADER, "no leader was elected within " + READY_SECONDS + " s; see " + directory
-                        + "/*.log");
+                MessageCode.NO_LEADER,
+                "no leader was elected within " + READY_SECONDS + " s; see " + directory + "/*.log");
     }
 
     private void requireAlive(String name) {

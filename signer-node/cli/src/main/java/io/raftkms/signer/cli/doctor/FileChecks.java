@@ -76,7 +76,8 @@ final class FileChecks {
                     KEYS,
                     configuration.isWitness() && configuration.keys().isEmpty()
                             ? "none: this member is a witness"
-                            : configuration.keys().size() + " consensus and " + configuration.identityFiles().size()
+                            : configuration.keys().size() + " consensus and "
+                                    + configuration.identityFiles().size()
                                     + " connection keys: intact, and readable only by this user"));
         }
         files.shares().forEach(text -> findings.add(Finding.pass("threshold", text)));
@@ -170,7 +171,8 @@ final class FileChecks {
             try {
                 return finding(data, Files.getOwner(data));
             } catch (IOException | UnsupportedOperationException e) {
-                String why = e instanceof IOException io ? Text.reason(io) : "its file system does not support file owners";
+                String why =
+                        e instanceof IOException io ? Text.reason(io) : "its file system does not support file owners";
                 return Finding.fail(
                         CHECK, data + " cannot be examined: " + why, "run this command as the member's user");
             }
@@ -260,7 +262,8 @@ final class FileChecks {
             String text = free / MEBIBYTE + " MiB are free for data/";
             if (free < limits.floorFree()) {
                 String floor = limits.floorFree() / MEBIBYTE + " MiB";
-                return Finding.fail(SPACE, text + "; the member gives up leadership below " + floor, "free up disk space");
+                return Finding.fail(
+                        SPACE, text + "; the member gives up leadership below " + floor, "free up disk space");
             }
             return free < limits.warnFree()
                     ? Finding.warn(SPACE, text, "free up disk space before the member has to give up leadership")
@@ -282,18 +285,21 @@ final class FileChecks {
                     Locale.ROOT, "%s, p50 %.2f ms, p99 %.2f ms", type, millis(disk.median()), millis(disk.p99()));
             if (IN_MEMORY.contains(type)) {
                 return Finding.fail(
-                        FSYNC, text + "; a reboot erases this file system, and the member must then be replaced", "put data/ on a disk");
+                        FSYNC,
+                        text + "; a reboot erases this file system, and the member must then be replaced",
+                        "put data/ on a disk");
             }
             if (OVER_THE_NETWORK.contains(type)) {
                 return Finding.fail(
-                        FSYNC,
-                        text + "; a network file system can lose fsynced data",
-                        "put data/ on a local disk");
+                        FSYNC, text + "; a network file system can lose fsynced data", "put data/ on a local disk");
             }
             boolean slow =
                     disk.median().compareTo(SLOW_MEDIAN) > 0 || disk.p99().compareTo(SLOW_P99) > 0;
             return slow
-                    ? Finding.warn(FSYNC, text + "; every signature waits for an fsync", "put data/ on a faster, dedicated disk")
+                    ? Finding.warn(
+                            FSYNC,
+                            text + "; every signature waits for an fsync",
+                            "put data/ on a faster, dedicated disk")
                     : Finding.pass(FSYNC, text);
         }
 
@@ -317,10 +323,7 @@ final class FileChecks {
             List<Finding> findings = new ArrayList<>();
             findings.add(signing(status));
             String showStatus = "raftkms cluster status -c " + Text.shellWord(configuration.file());
-            status.verdict()
-                    .warnings()
-                    .forEach(warning ->
-                            findings.add(Finding.warn("cluster", warning, showStatus)));
+            status.verdict().warnings().forEach(warning -> findings.add(Finding.warn("cluster", warning, showStatus)));
             // The status covers the chains that the cluster defines. For them, a sealed key can be as intended.
             AcceptedDefinitions defined = AcceptedDefinitions.read(new DataDirectory(configuration.dataDirectory()));
             keys().filter(key -> defined.chain(key.chainId()).isEmpty())
@@ -369,7 +372,8 @@ final class FileChecks {
             String text = "key " + key.address() + " is " + key.state() + " on chain " + key.chainId()
                     + ", last position " + Text.mark(key.mark());
             return switch (key.state()) {
-                case "sealed" -> Finding.fail(CHECK, text, "to use a sealed key again, see docs/operate/chains/move-out.md");
+                case "sealed" ->
+                    Finding.fail(CHECK, text, "to use a sealed key again, see docs/operate/chains/move-out.md");
                 case "paused" -> Finding.warn(CHECK, text, "raftkms resume" + options);
                 default -> Finding.pass(CHECK, text);
             };

@@ -100,8 +100,7 @@ final class MachineChecks {
                     .flatMap(ClockCheck::ofChrony)
                     .or(() -> programs.apply(List.of("timedatectl", "show", "--property=NTPSynchronized", "--value"))
                             .flatMap(ClockCheck::ofSystemd))
-                    .orElseGet(() -> Finding.warn(
-                            CHECK, "cannot check the clock with chronyc or timedatectl", FIX));
+                    .orElseGet(() -> Finding.warn(CHECK, "cannot check the clock with chronyc or timedatectl", FIX));
         }
 
         private static Optional<Finding> ofChrony(String line) {
@@ -110,7 +109,8 @@ final class MachineChecks {
                 return Optional.empty();
             }
             if (columns[STATE].startsWith("Not")) {
-                return Optional.of(Finding.warn(CHECK, "chrony is not synchronized to a time source", "chronyc sources"));
+                return Optional.of(
+                        Finding.warn(CHECK, "chrony is not synchronized to a time source", "chronyc sources"));
             }
             double seconds = Math.abs(Double.parseDouble(columns[OFFSET]));
             String text = String.format(Locale.ROOT, "%.3f ms offset, according to chrony", seconds * 1000);
@@ -123,7 +123,8 @@ final class MachineChecks {
         private static Optional<Finding> ofSystemd(String answer) {
             return switch (answer) {
                 case "yes" -> Optional.of(Finding.pass(CHECK, "synchronized with NTP, according to timedatectl"));
-                case "no" -> Optional.of(Finding.warn(CHECK, "not synchronized with NTP, according to timedatectl", FIX));
+                case "no" ->
+                    Optional.of(Finding.warn(CHECK, "not synchronized with NTP, according to timedatectl", FIX));
                 default -> Optional.empty();
             };
         }

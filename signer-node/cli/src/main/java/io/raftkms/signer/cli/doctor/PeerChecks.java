@@ -126,7 +126,8 @@ final class PeerChecks {
                     ? withTls(check, text, member, tls)
                     : Finding.warn(
                             check,
-                            text + "; connection refused on port " + (raft.open() ? member.peerPort() : member.raftPort()),
+                            text + "; connection refused on port "
+                                    + (raft.open() ? member.peerPort() : member.raftPort()),
                             "start that member on its host with systemctl start raftkms or raftkms"
                                     + " start; all members must be running for the first start of a cluster");
         } catch (IOException e) {

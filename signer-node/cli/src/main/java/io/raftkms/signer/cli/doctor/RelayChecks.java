@@ -98,7 +98,8 @@ final class RelayChecks {
 
     private static String advice(RelayIdentity own) {
         return own.selfSigned()
-                ? "if you have not revoked the relay, admit it by running this command on a member: " + own.admittingCommand()
+                ? "if you have not revoked the relay, admit it by running this command on a member: "
+                        + own.admittingCommand()
                 : "check that member's log";
     }
 

@@ -71,8 +71,7 @@ public final class DrillCommand extends CommandGroup {
         @Option(
                 names = "--recover-within",
                 paramLabel = "SECONDS",
-                description =
-                        "Wait this long after a failure for every member to become ready (default: 120).")
+                description = "Wait this long after a failure for every member to become ready (default: 120).")
         long recoverSeconds = 120;
 
         @Option(
@@ -88,7 +87,10 @@ public final class DrillCommand extends CommandGroup {
                         + " Use this only if no validator uses the cluster yet. Requires --chain-id.")
         String address;
 
-        @Option(names = "--chain-id", paramLabel = "ID", description = "Request the signatures of --load for this chain.")
+        @Option(
+                names = "--chain-id",
+                paramLabel = "ID",
+                description = "Request the signatures of --load for this chain.")
         String chainId;
 
         @Mixin
@@ -100,7 +102,8 @@ public final class DrillCommand extends CommandGroup {
         @Option(
                 names = "--report",
                 paramLabel = "FILE",
-                description = "Write the JSON report to this file (default: raftkms-drill-TIME.json in the current directory).")
+                description =
+                        "Write the JSON report to this file (default: raftkms-drill-TIME.json in the current directory).")
         Path reportFile;
 
         @Mixin
@@ -166,8 +169,8 @@ public final class DrillCommand extends CommandGroup {
 
         /** Says what will happen, and asks for confirmation unless an option gives it. */
         final void confirm(ClusterReport before, LocalMembers members, String... plan) {
-            say("Cluster " + before.clusterId() + " has " + before.members().size() + " members, and "
-                    + before.leader() + " is the leader. Members on this host: " + String.join(", ", members.names()) + ".");
+            say("Cluster " + before.clusterId() + " has " + before.members().size() + " members, and " + before.leader()
+                    + " is the leader. Members on this host: " + String.join(", ", members.names()) + ".");
             List.of(plan).forEach(this::say);
             if (!yes) {
                 new TerminalQuestion(MessageCode.DRILL_NOT_CONFIRMED, "--yes")
@@ -233,7 +236,8 @@ public final class DrillCommand extends CommandGroup {
                 ExitHelp.REFUSED
                         + "a member is down or not ready, no node is requesting votes, or the drill was not confirmed",
                 ExitHelp.FOUND + "the cluster recovered from every round, but votes were late, unanswered or lost",
-                ExitHelp.NO_LEADER + "the cluster did not recover, or the printed command was not run on the leader's host"
+                ExitHelp.NO_LEADER
+                        + "the cluster did not recover, or the printed command was not run on the leader's host"
             })
     static final class DrillFailoverCommand extends LiveDrill {
         private static final int MOST_ROUNDS = 1000;
@@ -241,9 +245,8 @@ public final class DrillCommand extends CommandGroup {
         @Option(
                 names = "--kind",
                 paramLabel = "KIND",
-                description =
-                        "Choose the kind of failover: transfer, step-down or kill (default: transfer)."
-                                + " After a kill, the service manager must restart the member.")
+                description = "Choose the kind of failover: transfer, step-down or kill (default: transfer)."
+                        + " After a kill, the service manager must restart the member.")
         private String kindWord = FailoverKind.TRANSFER.toString();
 
         @Option(names = "--rounds", paramLabel = "N", description = "Run this many rounds (default: 3).")
@@ -349,7 +352,7 @@ public final class DrillCommand extends CommandGroup {
                 ExitHelp.NOT_RUNNING,
                 ExitHelp.REFUSED
                         + "a member is down or not ready, the remaining members could not sign, another"
-                                + " drill is running, no node is requesting votes, or the drill was not confirmed",
+                        + " drill is running, no node is requesting votes, or the drill was not confirmed",
                 ExitHelp.FOUND + "the site is back, but votes were late or were not signed during the drill",
                 ExitHelp.NO_LEADER + "the cluster did not fully recover in time"
             })
@@ -380,8 +383,8 @@ public final class DrillCommand extends CommandGroup {
             try (LocalMembers members = new LocalMembers(configuration);
                     DrillLoad load = node == null ? null : new DrillLoad(node, chainId, environment.clock())) {
                 ClusterReport before = members.status()
-                        .orElseThrow(
-                                () -> new CommandException(MessageCode.DRILL_REFUSED, "no member is reachable anymore"));
+                        .orElseThrow(() ->
+                                new CommandException(MessageCode.DRILL_REFUSED, "no member is reachable anymore"));
                 SiteDrill drill = new SiteDrill(members, before, site, this::say);
                 FailoverDrill checks = drill(members, FailoverKind.TRANSFER);
                 checks.requireEveryMemberReady();
@@ -389,9 +392,10 @@ public final class DrillCommand extends CommandGroup {
                 confirm(
                         before,
                         members,
-                        "The drill will disconnect site " + site + " for " + seconds + " s. Its members are: " + String.join(", ", drill.away())
+                        "The drill will disconnect site " + site + " for " + seconds + " s. Its members are: "
+                                + String.join(", ", drill.away())
                                 + ". If another member fails during that time, signing may stop until the"
-                                        + " site is back.",
+                                + " site is back.",
                         "Afterward, the drill waits up to " + recoverSeconds
                                 + " s for all members to be ready. The report is written to " + file + ".");
                 begin(load, members, checks);

@@ -67,7 +67,8 @@ final class FailoverDrill {
         if (report.voters().size() < needed) {
             throw new CommandException(
                     MessageCode.DRILL_REFUSED,
-                    "a cluster of " + report.voters().size() + " is too small to elect a different leader after a " + settings.kind(),
+                    "a cluster of " + report.voters().size() + " is too small to elect a different leader after a "
+                            + settings.kind(),
                     "Run the drill on a cluster of three or more members.");
         }
         if (report.members().stream().filter(ClusterReport.Member::witness).count() + 1
@@ -207,8 +208,8 @@ final class FailoverDrill {
             pause();
         }
         throw new CommandException(
-                MessageCode.DRILL_NOT_DONE, before.leader() + " is still the leader after " + BY_HAND.toMinutes()
-                        + " minutes");
+                MessageCode.DRILL_NOT_DONE,
+                before.leader() + " is still the leader after " + BY_HAND.toMinutes() + " minutes");
     }
 
     private DrillReport.Round watch(int number, ClusterReport before, long began, Duration usual, boolean byHand)
@@ -312,9 +313,7 @@ final class FailoverDrill {
         /** Leadership is handed to another member while the leader goes on serving. */
         TRANSFER("transfer", "transfer leadership to another member, as in planned maintenance"),
         /** The leader steps down without naming a successor, so there is an election. */
-        STEP_DOWN(
-                "step-down",
-                "make the leader step down, which triggers an election while all members keep running"),
+        STEP_DOWN("step-down", "make the leader step down, which triggers an election while all members keep running"),
         /** The leader's process is killed. */
         KILL("kill", "kill the leader with SIGKILL; the service manager must restart it");
 

@@ -101,8 +101,8 @@ final class SiteDrill {
                         case DrillReport.HELD ->
                             "HELD: votes were signed without site " + site + ", and none was late.";
                         case DrillReport.LATE ->
-                            "LATE: votes were signed without site " + site + ", but the node waited more than "
-                                    + lateMs + " ms or had to retry.";
+                            "LATE: votes were signed without site " + site + ", but the node waited more than " + lateMs
+                                    + " ms or had to retry.";
                         case STOPPED -> "STOPPED: nothing was signed while site " + site + " was disconnected.";
                         default -> "NOT RECOVERED: the drill is over, but the cluster has not fully recovered.";
                     });
@@ -260,8 +260,9 @@ final class SiteDrill {
     private void tellChanges(List<String> silent, Set<String> seenSilent) {
         for (String name : silent) {
             if (!away.contains(name) && told.add(name)) {
-                say.accept("member " + name
-                        + " is also unreachable; if signing has stopped, end the drill by restarting " + String.join(", ", away));
+                say.accept(
+                        "member " + name + " is also unreachable; if signing has stopped, end the drill by restarting "
+                                + String.join(", ", away));
             }
         }
         for (String name : away) {

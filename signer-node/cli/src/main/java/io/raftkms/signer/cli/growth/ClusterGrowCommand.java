@@ -89,7 +89,8 @@ public final class ClusterGrowCommand extends BaseCommand {
 
     @Option(
             names = "--never-used-elsewhere",
-            description = "Also move keys that are already sealed, and confirm that no other signer has ever used them.")
+            description =
+                    "Also move keys that are already sealed, and confirm that no other signer has ever used them.")
     private boolean neverUsedElsewhere;
 
     @Option(names = "--yes", description = "Seal the keys without asking for confirmation.")
@@ -115,8 +116,7 @@ public final class ClusterGrowCommand extends BaseCommand {
         if (!configuration.shareFiles().isEmpty()) {
             throw new CommandException(
                     MessageCode.GROWTH_REFUSED,
-                    configuration.file()
-                            + " configures a key share, and a share is never copied to other members",
+                    configuration.file() + " configures a key share, and a share is never copied to other members",
                     "To add members to this cluster, use `raftkms cluster add`.");
         }
         GrowthHomes homes = new GrowthHomes(environment, configuration, plans, newAddresses());
@@ -155,9 +155,7 @@ public final class ClusterGrowCommand extends BaseCommand {
             return handover.handedOver();
         } catch (IOException | IllegalArgumentException e) {
             throw new CommandException(
-                    MessageCode.GROWTH_OTHER_DIRECTORY,
-                    "the handover record cannot be read: " + e.getMessage(),
-                    e);
+                    MessageCode.GROWTH_OTHER_DIRECTORY, "the handover record cannot be read: " + e.getMessage(), e);
         }
     }
 
@@ -211,8 +209,8 @@ public final class ClusterGrowCommand extends BaseCommand {
         if (old.members().size() != 1) {
             throw new CommandException(
                     MessageCode.GROWTH_REFUSED,
-                    "cluster " + old.clusterId() + " already has " + old.members().size()
-                            + " members; to add a member, use `raftkms cluster add`");
+                    "cluster " + old.clusterId() + " already has "
+                            + old.members().size() + " members; to add a member, use `raftkms cluster add`");
         }
         if (old.members().get(0).facts() == null) {
             throw new CommandException(MessageCode.GROWTH_REFUSED, "the member does not report its keys");
@@ -267,15 +265,15 @@ public final class ClusterGrowCommand extends BaseCommand {
         void print(PrintWriter out) {
             homes().printHomes(out);
             growth.keysElsewhere()
-                    .forEach(path -> out.println("Also copy this key file to the same path on every new host: " + path));
+                    .forEach(
+                            path -> out.println("Also copy this key file to the same path on every new host: " + path));
             out.println();
             String name = growth.fromMember().substring(0, growth.fromMember().indexOf('#'));
             if (sealed.isEmpty()) {
-                out.println(
-                        "Member " + name
-                                + " keeps signing. Copy the home directories as shown above, but do not start any"
-                                + " new member yet. Then run the same command without --prepare to seal the keys"
-                                + " and see the next steps.");
+                out.println("Member " + name
+                        + " keeps signing. Copy the home directories as shown above, but do not start any"
+                        + " new member yet. Then run the same command without --prepare to seal the keys"
+                        + " and see the next steps.");
                 return;
             }
             sealed.get()
@@ -294,9 +292,8 @@ public final class ClusterGrowCommand extends BaseCommand {
             out.println("  4. Within one day, go to the directory that contains the copy on that member, and run:");
             lines(sealed.get()).forEach(line -> out.println("       " + line));
             if (sealed.get().chains() != null) {
-                out.println(
-                        "     The first import also defines the old cluster's chains. You must admit the"
-                                + " relays again.");
+                out.println("     The first import also defines the old cluster's chains. You must admit the"
+                        + " relays again.");
             }
             out.println("  5. Check that the cluster is READY: raftkms cluster status -c HOME/raftkms.toml");
             out.println("  6. Shred the old member's home directory, unless a new raftkms.toml refers to keys in it."

@@ -64,9 +64,8 @@ public final class AuthorityDirectory {
                 return new AuthorityDirectory(file, authority, certificates);
             }
         }
-        throw new UnusableMaterialException(
-                directory.resolve(KEY) + " does not match any certificate in " + file
-                        + "; check that both files belong to the same CA");
+        throw new UnusableMaterialException(directory.resolve(KEY) + " does not match any certificate in " + file
+                + "; check that both files belong to the same CA");
     }
 
     public CertificateAuthority authority() {
@@ -142,8 +141,9 @@ public final class AuthorityDirectory {
             certificate.checkValidity(Date.from(clock.instant()));
         } catch (GeneralSecurityException e) {
             throw new UnusableMaterialException(
-                    "the certificate in " + file + " is valid only from " + certificate.getNotBefore().toInstant()
-                            + " until " + certificate.getNotAfter().toInstant(),
+                    "the certificate in " + file + " is valid only from "
+                            + certificate.getNotBefore().toInstant() + " until "
+                            + certificate.getNotAfter().toInstant(),
                     e);
         }
     }

@@ -57,8 +57,7 @@ public final class CertificateRenewal {
         if (!Files.exists(pendingKey())) {
             throw new MemberFaultException(
                     MessageCode.TLS_MISSING,
-                    pendingKey()
-                            + " does not exist: no request is pending, or its certificate is already installed.",
+                    pendingKey() + " does not exist: no request is pending, or its certificate is already installed.",
                     null);
         }
         MemberTls.requireUsable(settings, new MemberSettings.Tls(files.ca(), certificate, pendingKey()), host(), clock);

@@ -40,12 +40,10 @@ public record NetworkChoice(Optional<Network> network, List<String> notes) {
         if (shown.isPresent()) {
             String title = shown.get().title();
             if (named.isPresent()) {
-                throw new IllegalArgumentException("the key is for " + title + ", and does not work with "
-                        + NetworkSetting.line(named.get()));
+                throw new IllegalArgumentException(
+                        "the key is for " + title + ", and does not work with " + NetworkSetting.line(named.get()));
             }
-            String sign =
-                    key.flatMap(Network::ofKey).isPresent() ? "The key is for " : chainId
-                            + " is a chain id of ";
+            String sign = key.flatMap(Network::ofKey).isPresent() ? "The key is for " : chainId + " is a chain id of ";
             notes.add(sign + title + ", so the chain is configured with " + NetworkSetting.line(shown.get()) + ".");
         }
         named.filter(Network::needsSetting)

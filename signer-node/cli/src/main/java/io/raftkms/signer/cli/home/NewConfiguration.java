@@ -57,7 +57,7 @@ public final class NewConfiguration {
         appendCluster(toml, cluster.clusterId(), cluster.members(), self, cluster.allowEven());
         if (cluster.chainId() == null) {
             return toml.append(
-                    "# Chains are defined in the cluster, not in this file. See docs/operate/chains/add.md.\n")
+                            "# Chains are defined in the cluster, not in this file. See docs/operate/chains/add.md.\n")
                     .toString();
         }
         if (self.id().isWitness()) {
@@ -116,9 +116,8 @@ public final class NewConfiguration {
             StringBuilder toml, String clusterId, List<MemberPlan> members, MemberPlan self, boolean allowEven) {
         toml.append("# raftkms, member ")
                 .append(self.id().name())
-                .append(
-                        ". See docs/reference/configuration.md for all settings. Check changes"
-                                + " with \"raftkms config check raftkms.toml\".\n\n");
+                .append(". See docs/reference/configuration.md for all settings. Check changes"
+                        + " with \"raftkms config check raftkms.toml\".\n\n");
         toml.append("[cluster]\n");
         append(toml, "id", clusterId);
         append(toml, "self", self.id().name());

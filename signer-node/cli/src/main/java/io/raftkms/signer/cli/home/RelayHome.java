@@ -83,10 +83,9 @@ public final class RelayHome {
     private static void writeSettings(
             Path home, String name, List<SocketAddressText> members, List<Node> nodes, SecureRandom random)
             throws IOException {
-        StringBuilder toml = new StringBuilder("# raftkms, relay " + name
-                + ". See docs/operate/relays/set-up.md.\n\n");
+        StringBuilder toml = new StringBuilder("# raftkms, relay " + name + ". See docs/operate/relays/set-up.md.\n\n");
         toml.append("[relay]\n# Peer addresses of members. The relay discovers the remaining members through"
-                + " them.\n")
+                        + " them.\n")
                 .append(members.stream()
                         .map(member -> "\"" + member + "\"")
                         .collect(Collectors.joining(", ", "members = [", "]\n")));

@@ -73,8 +73,10 @@ public final class InitCommand extends BaseCommand {
                     + " irishub, sentinelhub, osmosis, core.")
     private List<String> networkNames = List.of();
 
-    @Option(names = "--chain-id", paramLabel = "ID", description =
-            "Configure a new home for this chain, if -n does not list it.")
+    @Option(
+            names = "--chain-id",
+            paramLabel = "ID",
+            description = "Configure a new home for this chain, if -n does not list it.")
     private String chainId;
 
     @Option(names = "--network", paramLabel = "NAME", description = NetworkChoice.HELP)
@@ -118,8 +120,8 @@ public final class InitCommand extends BaseCommand {
                 ConfigurationLocation.inHome(home).map(file -> ConfigurationOption.read(environment, file));
         existing.ifPresent(InitCommand::requireNoCluster);
         existing.ifPresent(kept -> require(
-                chainId == null, "--chain-id and --network apply only to a new home; edit " + kept.file()
-                        + " instead"));
+                chainId == null,
+                "--chain-id and --network apply only to a new home; edit " + kept.file() + " instead"));
         List.of(HomeLayout.CA, HomeLayout.CERTIFICATE, HomeLayout.CERTIFICATE_KEY)
                 .forEach(file -> requireNeverAMember(home.resolve(file)));
         byte[] suffix = new byte[4];
@@ -181,8 +183,8 @@ public final class InitCommand extends BaseCommand {
 
     private static void requireNoCluster(Configuration configuration) {
         configuration.cluster().ifPresent(cluster -> {
-            String detail = configuration.file() + " belongs to member " + cluster.self().id().name()
-                    + " of cluster " + cluster.id() + ".";
+            String detail = configuration.file() + " belongs to member "
+                    + cluster.self().id().name() + " of cluster " + cluster.id() + ".";
             throw cluster.members().size() == 1
                     ? new CommandException(MessageCode.HOME_OF_A_MEMBER, detail, DATA_LOST)
                     : new CommandException(MessageCode.HOME_OF_A_MEMBER, detail);

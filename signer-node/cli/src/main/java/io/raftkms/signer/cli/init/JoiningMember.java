@@ -20,9 +20,8 @@ public record JoiningMember(MemberId id, MemberArgument address) {
     public static JoiningMember parse(String text) {
         int equals = text.indexOf('=');
         if (equals < 0 || text.indexOf('#') < 0 || text.indexOf('#') > equals) {
-            throw new IllegalArgumentException(
-                    "\"" + text + "\" does not have the form " + FORM
-                            + "; use the value that `cluster add --out` printed");
+            throw new IllegalArgumentException("\"" + text + "\" does not have the form " + FORM
+                    + "; use the value that `cluster add --out` printed");
         }
         MemberId id = MemberId.parse(text.substring(0, equals));
         MemberArgument address = MemberArgument.parse(id.name() + text.substring(equals));

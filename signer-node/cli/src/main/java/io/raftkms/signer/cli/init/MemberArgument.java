@@ -47,8 +47,9 @@ public record MemberArgument(
         int equals = text.indexOf('=');
         require(equals > 0, "\"" + text + "\" does not have the form " + FORM);
         String name = text.substring(0, equals);
-        require(name.matches("[a-z0-9-]{1,32}"), "\"" + name
-                + "\" is not a member name: use 1-32 lower-case letters, digits and hyphens");
+        require(
+                name.matches("[a-z0-9-]{1,32}"),
+                "\"" + name + "\" is not a member name: use 1-32 lower-case letters, digits and hyphens");
         require(!name.equals("ca"), "a member cannot be called ca: the CA's own directory has that name");
         List<String> parts = List.of(text.substring(equals + 1).split(",", -1));
         SocketAddressText address = address(parts.get(0));
@@ -73,8 +74,9 @@ public record MemberArgument(
                 peerPort = port(part);
             }
         }
-        require(peerPort <= 65535, "there is no port after " + address.port()
-                + " to use as the peer port; give the peer port explicitly");
+        require(
+                peerPort <= 65535,
+                "there is no port after " + address.port() + " to use as the peer port; give the peer port explicitly");
         require(peerPort != address.port(), "the Raft port and the peer port of " + name + " are both " + peerPort);
         return new MemberArgument(name, address.host(), address.port(), peerPort, bind, httpPort, site, witness);
     }
@@ -100,8 +102,7 @@ public record MemberArgument(
     private static int port(String text) {
         require(
                 text.matches("[0-9]{1,5}"),
-                "\"" + text + "\" is not a port, " + LISTEN + "BIND, " + HTTP + "PORT, " + SITE + "SITE or "
-                        + WITNESS);
+                "\"" + text + "\" is not a port, " + LISTEN + "BIND, " + HTTP + "PORT, " + SITE + "SITE or " + WITNESS);
         int port = Integer.parseInt(text);
         require(port >= 1 && port <= 65535, port + " is not a port: use 1 to 65535");
         return port;

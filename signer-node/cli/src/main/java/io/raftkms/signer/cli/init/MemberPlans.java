@@ -46,7 +46,7 @@ public final class MemberPlans {
     public List<MemberPlan> plan(List<MemberArgument> members) {
         MemberArgument.require(
                 !members.stream().allMatch(MemberArgument::witness),
-                        "all members are witnesses, so no member could sign");
+                "all members are witnesses, so no member could sign");
         if (members.size() > 1) {
             members.forEach(MemberPlans::requireReachable);
         }

@@ -50,9 +50,8 @@ public abstract class NewClusterCommand extends BaseCommand {
     @Option(
             names = "--chain-id",
             paramLabel = "ID",
-            description =
-                    "Sign for this chain. With `cluster init`, you can omit this option and add"
-                            + " chains later with `chain add`.")
+            description = "Sign for this chain. With `cluster init`, you can omit this option and add"
+                    + " chains later with `chain add`.")
     private String chainId;
 
     @Option(names = "--network", paramLabel = "NAME", description = NetworkChoice.HELP)
@@ -62,11 +61,10 @@ public abstract class NewClusterCommand extends BaseCommand {
             names = "--member",
             required = true,
             paramLabel = MemberArgument.FORM,
-            description =
-                    "Define a member; repeat for each member. HOST is its advertised address. The"
-                            + " ports default to 26670 (RAFT) and RAFT+1 (PEER). BIND is the address to"
-                            + " listen on, if it differs from HOST. SITE names its data center, for drills."
-                            + " A witness takes part in Raft votes, but has no key and no link to a node.")
+            description = "Define a member; repeat for each member. HOST is its advertised address. The"
+                    + " ports default to 26670 (RAFT) and RAFT+1 (PEER). BIND is the address to"
+                    + " listen on, if it differs from HOST. SITE names its data center, for drills."
+                    + " A witness takes part in Raft votes, but has no key and no link to a node.")
     private List<String> members;
 
     @Option(
@@ -86,9 +84,8 @@ public abstract class NewClusterCommand extends BaseCommand {
     @Option(
             names = "--key",
             paramLabel = "FILE",
-            description =
-                    "Import this key into the home of every member except witnesses. Use a"
-                            + " priv_validator_key.json or a tmkms softsign key file.")
+            description = "Import this key into the home of every member except witnesses. Use a"
+                    + " priv_validator_key.json or a tmkms softsign key file.")
     private Path key;
 
     @Mixin

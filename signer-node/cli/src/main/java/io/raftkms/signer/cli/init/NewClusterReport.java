@@ -138,9 +138,8 @@ public record NewClusterReport(
                 + "/tls/ca.pem -noout -fingerprint -sha256");
         out.println("          must print " + fingerprint);
         out.println("          raftkms config check " + target + "/raftkms.toml");
-        out.println(
-                "  shred   on this machine, once the member is running: find " + home
-                        + " -type f -exec shred -u {} + && rm -r " + home);
+        out.println("  shred   on this machine, once the member is running: find " + home
+                + " -type f -exec shred -u {} + && rm -r " + home);
     }
 
     private void printMovingIn(PrintWriter out) {

@@ -30,10 +30,9 @@ public final class ThresholdOptions {
     @Option(
             names = "--public-key",
             paramLabel = "KEY",
-            description =
-                    "With --threshold: use existing shares of this public key (hexadecimal, base64"
-                            + " or JSON). Each home gets an empty share file. Fill it with `softsign import`"
-                            + " on the member's own host.")
+            description = "With --threshold: use existing shares of this public key (hexadecimal, base64"
+                    + " or JSON). Each home gets an empty share file. Fill it with `softsign import`"
+                    + " on the member's own host.")
     private String publicKey;
 
     @Mixin
@@ -53,19 +52,17 @@ public final class ThresholdOptions {
                         + " its host:");
                 out.println("  raftkms softsign import --threshold " + quorum.threshold()
                         + (encrypted ? " --encrypt" : "") + " FILE HOME/" + plan.sharePath());
-                out.println(
-                        "  FILE is that host's Horcrux shard (CHAIN_shard.json) or a share file,"
-                                + " and HOME is the member's home directory. Never put two shares on one host.");
+                out.println("  FILE is that host's Horcrux shard (CHAIN_shard.json) or a share file,"
+                        + " and HOME is the member's home directory. Never put two shares on one host.");
             }
             if (encrypted) {
                 out.println("The shares are encrypted. Set passphrase_file under [[providers.threshold]], or give the"
                         + " service the credential " + plan.chainId() + "-consensus.share.pass.");
             }
             if (inHomes) {
-                out.println(
-                        "Shares do not protect the key while an attacker can reach a copy of the"
-                                + " whole key or of these homes. Take the key file offline once the cluster"
-                                + " signs.");
+                out.println("Shares do not protect the key while an attacker can reach a copy of the"
+                        + " whole key or of these homes. Take the key file offline once the cluster"
+                        + " signs.");
             }
         }
     }

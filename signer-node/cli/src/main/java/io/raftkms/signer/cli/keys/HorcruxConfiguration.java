@@ -79,8 +79,8 @@ public final class HorcruxConfiguration {
             return Optional.empty();
         }
         if (values.size() != 1 || !values.get(0).matches("[2-9]|[1-9][0-9]")) {
-            throw bad("it must contain exactly one line \"threshold: T\" under " + (isVersion2() ? "cosigner" : "thresholdMode")
-                    + ", where T is at least 2");
+            throw bad("it must contain exactly one line \"threshold: T\" under "
+                    + (isVersion2() ? "cosigner" : "thresholdMode") + ", where T is at least 2");
         }
         return Optional.of(Integer.valueOf(values.get(0)));
     }

@@ -20,10 +20,7 @@ import picocli.CommandLine.Option;
 /** {@code ledger}, the parent of its subcommand, which has the name that it has in tmkms. */
 @Command(
         name = "ledger",
-        description = {
-        "Set up a Ledger device.",
-        "The device is configured in [[providers.ledgertm]]."
-        },
+        description = {"Set up a Ledger device.", "The device is configured in [[providers.ledgertm]]."},
         subcommands = LedgerDeviceCommand.LedgerInitCommand.class)
 public final class LedgerDeviceCommand extends CommandGroup {
 

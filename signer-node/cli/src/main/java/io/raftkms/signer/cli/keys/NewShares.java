@@ -84,8 +84,8 @@ public final class NewShares {
         ConsensusPublicKey key = PublicKeyArgument.parse(spec, text);
         if (key.type() != KeyType.ED25519) {
             throw new ParameterException(
-                    spec.commandLine(), "--public-key is a " + key.type()
-                            + " key, but only Ed25519 keys can have shares");
+                    spec.commandLine(),
+                    "--public-key is a " + key.type() + " key, but only Ed25519 keys can have shares");
         }
         return key;
     }

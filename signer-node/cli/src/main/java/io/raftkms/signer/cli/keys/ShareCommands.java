@@ -110,7 +110,10 @@ final class ShareCommands {
         @Mixin
         private KeyOutput output;
 
-        @Parameters(index = "0", paramLabel = "IN", description = "The key file, in any format that `softsign import` accepts.")
+        @Parameters(
+                index = "0",
+                paramLabel = "IN",
+                description = "The key file, in any format that `softsign import` accepts.")
         private Path in;
 
         @Parameters(index = "1", paramLabel = "DIR", description = "The output directory, which must be new or empty.")
@@ -123,7 +126,9 @@ final class ShareCommands {
         @Override
         public Integer call() throws KeyFaultException {
             output.requireUsablePrefix();
-            require(count >= 2 && count <= KeyShare.HIGHEST_INDEX, "--shares must be from 2 to " + KeyShare.HIGHEST_INDEX);
+            require(
+                    count >= 2 && count <= KeyShare.HIGHEST_INDEX,
+                    "--shares must be from 2 to " + KeyShare.HIGHEST_INDEX);
             require(threshold >= 2 && threshold <= count, "--threshold must be from 2 to the value of --shares");
             Optional<String> exposure = SecretFile.ofThisProcess().accessProblem(in);
             try (SecretSeed key = SoftsignCommand.files().readToImport(in, false)) {
@@ -156,8 +161,8 @@ final class ShareCommands {
     @Command(
             name = "empty-share",
             description = {
-            "Create an empty share file.",
-            "Use it for a member that will receive its key share through `cluster shares repair`."
+                "Create an empty share file.",
+                "Use it for a member that will receive its key share through `cluster shares repair`."
             })
     static final class EmptyShareCommand extends BaseCommand {
         @Option(
@@ -355,7 +360,8 @@ final class ShareCommands {
         @Option(
                 names = "--passphrase-file",
                 paramLabel = "FILE",
-                description = "Read the passphrase of the encrypted shares from this file (default: prompt for each share).")
+                description =
+                        "Read the passphrase of the encrypted shares from this file (default: prompt for each share).")
         private Path passphraseFile;
 
         @Mixin
@@ -392,8 +398,8 @@ final class ShareCommands {
                                     ? ". Only tmkms can read this file, with key_format = \"base64\""
                                     : "")
                             + ". Two signers with the same key can double-sign. Before another signer uses"
-                                    + " the key, run raftkms state export --final and give that signer the"
-                                    + " exported state file",
+                            + " the key, run raftkms state export --final and give that signer the"
+                            + " exported state file",
                     out,
                     first.publicKey());
             return 0;
@@ -465,8 +471,8 @@ final class ShareCommands {
         private byte[] encode(Combined key) {
             if (format == Form.EXPANDED) {
                 return ExpandedKey.encode(key.scalar())
-                        .orElseThrow(
-                                () -> refusal("this key was not generated from a seed, so tmkms would read it as a different key"));
+                        .orElseThrow(() -> refusal(
+                                "this key was not generated from a seed, so tmkms would read it as a different key"));
             }
             byte[] bytes = key.seed()
                     .orElseThrow(() -> new CommandException(

@@ -45,11 +45,7 @@ import picocli.CommandLine.Spec;
  */
 @Command(
         name = "softsign",
-        description =
-                {
-                "Manage key files and key shares.",
-                "These commands never overwrite a key."
-                },
+        description = {"Manage key files and key shares.", "These commands never overwrite a key."},
         subcommands = {
             SoftsignCommand.KeygenCommand.class,
             SoftsignCommand.ImportCommand.class,
@@ -129,9 +125,8 @@ public final class SoftsignCommand extends CommandGroup {
         @Option(
                 names = "--algorithm",
                 defaultValue = "ed25519",
-                description =
-                        "Use this algorithm: ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}). The"
-                                + " chain must allow the algorithm for validator keys.")
+                description = "Use this algorithm: ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}). The"
+                        + " chain must allow the algorithm for validator keys.")
         private KeyType algorithm;
 
         @Mixin
@@ -196,9 +191,8 @@ public final class SoftsignCommand extends CommandGroup {
 
         @Option(
                 names = "--algorithm",
-                description =
-                        "Set the key type if IN contains only the 32 key bytes in base64 or hexadecimal:"
-                                + " ${COMPLETION-CANDIDATES} (default: ed25519).")
+                description = "Set the key type if IN contains only the 32 key bytes in base64 or hexadecimal:"
+                        + " ${COMPLETION-CANDIDATES} (default: ed25519).")
         private KeyType algorithm;
 
         @Option(
@@ -406,9 +400,7 @@ public final class SoftsignCommand extends CommandGroup {
     }
 
     /** {@code softsign decrypt IN OUT [--passphrase-file FILE]}. */
-    @Command(
-            name = "decrypt",
-            description = "Write a decrypted copy of a key or share file (mode 0600).")
+    @Command(name = "decrypt", description = "Write a decrypted copy of a key or share file (mode 0600).")
     public static final class DecryptCommand extends BaseCommand {
         @Option(
                 names = "--passphrase-file",
@@ -451,11 +443,10 @@ public final class SoftsignCommand extends CommandGroup {
     /** {@code softsign show [-f base64|json] PATH}. */
     @Command(
             name = "show",
-            description =
-                    {
-                    "Show the public key and address of a key file.",
-                    "The command also accepts share files and Horcrux shards. It never prints a secret."
-                    })
+            description = {
+                "Show the public key and address of a key file.",
+                "The command also accepts share files and Horcrux shards. It never prints a secret."
+            })
     public static final class ShowCommand extends BaseCommand {
         @Option(
                 names = {"-f", "--format"},

@@ -36,10 +36,7 @@ import picocli.CommandLine.TypeConversionException;
 /** {@code yubihsm}, the parent of its subcommands, which have the names that they have in tmkms. */
 @Command(
         name = "yubihsm",
-        description = {
-        "Set up a YubiHSM 2 and manage its keys.",
-        "The device is configured in [[providers.yubihsm]]."
-        },
+        description = {"Set up a YubiHSM 2 and manage its keys.", "The device is configured in [[providers.yubihsm]]."},
         subcommands = {
             YubiHsmCommand.DetectCommand.class,
             YubiHsmSetupCommand.class,
@@ -47,10 +44,9 @@ import picocli.CommandLine.TypeConversionException;
             YubiHsmKeysCommand.class
         })
 public final class YubiHsmCommand extends CommandGroup {
-    @Command(name = "detect", description = {
-    "Show the YubiHSM 2 at the configured connector.",
-    "No password is needed."
-    })
+    @Command(
+            name = "detect",
+            description = {"Show the YubiHSM 2 at the configured connector.", "No password is needed."})
     static final class DetectCommand extends BaseCommand {
         @Mixin
         private ConfigurationOption configuration;
@@ -85,11 +81,10 @@ public final class YubiHsmCommand extends CommandGroup {
     /** {@code yubihsm test}. */
     @Command(
             name = "test",
-            description =
-                    {
-                    "Test a key and measure its signing time.",
-                    "The command signs a test message several times, and verifies each signature."
-                    })
+            description = {
+                "Test a key and measure its signing time.",
+                "The command signs a test message several times, and verifies each signature."
+            })
     static final class TestCommand extends BaseCommand {
         private static final int MOST = 100_000;
         private static final double NANOS = 1_000_000.0;
@@ -141,7 +136,8 @@ public final class YubiHsmCommand extends CommandGroup {
         private int configuredKey() {
             return device.settings(environment).keys().stream()
                     .findFirst()
-                    .orElseThrow(() -> usage("the configuration lists no key; specify a key id, for example: raftkms yubihsm test 1"));
+                    .orElseThrow(() -> usage(
+                            "the configuration lists no key; specify a key id, for example: raftkms yubihsm test 1"));
         }
 
         private long[] signed(YubiHsm session, int id) throws KeyUnusableException {
@@ -178,7 +174,8 @@ public final class YubiHsmCommand extends CommandGroup {
         @Option(
                 names = "--password-file",
                 paramLabel = "FILE",
-                description = "Read the authentication key's password from this file (default: the configured password).")
+                description =
+                        "Read the authentication key's password from this file (default: the configured password).")
         private Path passwordFile;
 
         /** Work in a session. */

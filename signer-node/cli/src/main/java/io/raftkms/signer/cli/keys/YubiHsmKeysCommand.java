@@ -41,10 +41,7 @@ import picocli.CommandLine.Spec;
 /** {@code yubihsm keys}, the parent of its subcommands. */
 @Command(
         name = "keys",
-        description = {
-        "Manage the consensus keys in a YubiHSM 2.",
-        "These commands never overwrite a key or a file."
-        },
+        description = {"Manage the consensus keys in a YubiHSM 2.", "These commands never overwrite a key or a file."},
         subcommands = {
             YubiHsmKeysCommand.ListCommand.class,
             YubiHsmKeysCommand.GenerateCommand.class,
@@ -130,8 +127,7 @@ final class YubiHsmKeysCommand extends CommandGroup {
 
         @Option(
                 names = "--non-exportable",
-                description =
-                        "Prevent any export of the key, including backups. If the device fails, the key is lost.")
+                description = "Prevent any export of the key, including backups. If the device fails, the key is lost.")
         private boolean nonExportable;
 
         /** The only type of tmkms that a signer uses. */
@@ -237,12 +233,11 @@ final class YubiHsmKeysCommand extends CommandGroup {
     /** {@code yubihsm keys import}. */
     @Command(
             name = "import",
-            description =
-                    {
-                    "Import a validator key into the device.",
-                    "The source can be a priv_validator_key.json, any key file that `softsign import`"
-                            + " accepts, or a backup."
-                    })
+            description = {
+                "Import a validator key into the device.",
+                "The source can be a priv_validator_key.json, any key file that `softsign import`"
+                        + " accepts, or a backup."
+            })
     static final class ImportCommand extends BaseCommand {
         @Mixin
         private DeviceOptions device;
@@ -268,17 +263,17 @@ final class YubiHsmKeysCommand extends CommandGroup {
         @Option(
                 names = {"-t", "--type"},
                 paramLabel = "TYPE",
-                description =
-                        "Set the file type: `wrap` for a backup from `keys export`, or `json` or"
-                                + " `base64` for a key file. By default, FILE is read as a key file if you pass"
-                                + " --id or if it is a priv_validator_key.json, and as a backup otherwise.")
+                description = "Set the file type: `wrap` for a backup from `keys export`, or `json` or"
+                        + " `base64` for a key file. By default, FILE is read as a key file if you pass"
+                        + " --id or if it is a priv_validator_key.json, and as a backup otherwise.")
         private Form form;
 
         @Option(
                 names = {"-i", "--id"},
                 paramLabel = "ID",
                 converter = ObjectId.class,
-                description = "Store the key under this unused id. Omit this option for a backup, which contains its own id.")
+                description =
+                        "Store the key under this unused id. Omit this option for a backup, which contains its own id.")
         private Integer key;
 
         @Option(
@@ -434,8 +429,8 @@ final class YubiHsmKeysCommand extends CommandGroup {
         /** The label, which fits into the device. */
         String text() {
             if (label.getBytes(StandardCharsets.UTF_8).length > YubiHsm.LABEL) {
-                throw new ParameterException(command.commandLine(), "--label must be at most " + YubiHsm.LABEL
-                        + " bytes");
+                throw new ParameterException(
+                        command.commandLine(), "--label must be at most " + YubiHsm.LABEL + " bytes");
             }
             return label;
         }

@@ -54,9 +54,8 @@ final class YubiHsmSetupCommand extends BaseCommand {
             names = "--out",
             defaultValue = "",
             paramLabel = "DIR",
-            description =
-                    "Store yubihsm-admin.password and yubihsm-wrap.key in this directory (default: the"
-                            + " current directory). Members do not need these files, so keep them offline.")
+            description = "Store yubihsm-admin.password and yubihsm-wrap.key in this directory (default: the"
+                    + " current directory). Members do not need these files, so keep them offline.")
     private Path directory;
 
     @Option(
@@ -91,9 +90,8 @@ final class YubiHsmSetupCommand extends BaseCommand {
         }
         Path signer = settings.password()
                 .file()
-                .orElseThrow(() ->
-                        usage("set password_file instead of password in `auth` of [[providers.yubihsm]]; the"
-                                + " member's new password is written to that file"));
+                .orElseThrow(() -> usage("set password_file instead of password in `auth` of [[providers.yubihsm]]; the"
+                        + " member's new password is written to that file"));
         Path out = environment.directory().resolve(directory).normalize();
         Places places = new Places(out.resolve("yubihsm-admin.password"), signer, out.resolve("yubihsm-wrap.key"));
         if (restore) {
@@ -152,8 +150,8 @@ final class YubiHsmSetupCommand extends BaseCommand {
         PrintWriter err = err();
         err.println("This changes the YubiHSM 2 with serial number " + info.serial() + ", at " + settings.connector()
                 + ":");
-        err.println("1. Writes new secrets to these files, or reuses the files if they exist: " + places.admin()
-                + ", " + places.signer() + ", " + places.wrapKey());
+        err.println("1. Writes new secrets to these files, or reuses the files if they exist: " + places.admin() + ", "
+                + places.signer() + ", " + places.wrapKey());
         err.println("2. Stores authentication key " + adminKey + ", which has all permissions.");
         err.println("3. Removes the factory authentication key " + YubiHsm.FACTORY_KEY
                 + ". If you lose yubihsm-admin.password after this, you can regain admin access only by resetting"

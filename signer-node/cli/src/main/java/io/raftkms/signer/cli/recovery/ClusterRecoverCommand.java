@@ -71,7 +71,7 @@ import picocli.CommandLine.Option;
             ExitHelp.TLS + "the CA certificate cannot be used",
             ExitHelp.REFUSED
                     + "a source is unusable or contains no key, the margin is too small, --fenced or"
-                            + " --sealed-since is missing, or another signer was detected",
+                    + " --sealed-since is missing, or another signer was detected",
             ExitHelp.UNSAFE + "an old member is still running"
         })
 public final class ClusterRecoverCommand extends NewClusterCommand {
@@ -93,7 +93,8 @@ public final class ClusterRecoverCommand extends NewClusterCommand {
     @Option(
             names = "--bundle",
             paramLabel = "FILE",
-            description = "Read this bundle from `state export`. Repeat for every bundle that you have. Requires --bundle-ca.")
+            description =
+                    "Read this bundle from `state export`. Repeat for every bundle that you have. Requires --bundle-ca.")
     private List<Path> bundles = List.of();
 
     @Option(
@@ -142,15 +143,15 @@ public final class ClusterRecoverCommand extends NewClusterCommand {
     @Option(
             names = "--fenced",
             paramLabel = "NAME=TEXT",
-            description = "Record how this old member was destroyed or fenced. The command prompts for each member that you omit.")
+            description =
+                    "Record how this old member was destroyed or fenced. The command prompts for each member that you omit.")
     private List<String> fenced = List.of();
 
     @Option(
             names = "--chain-waits",
-            description =
-                    "Confirm that the chain is halted and waiting for this validator, and add no margin"
-                            + " for its keys. You also confirm that the key has signed nothing beyond the votes in"
-                            + " the sources and on the RPC node. Requires --rpc and --chain-id.")
+            description = "Confirm that the chain is halted and waiting for this validator, and add no margin"
+                    + " for its keys. You also confirm that the key has signed nothing beyond the votes in"
+                    + " the sources and on the RPC node. Requires --rpc and --chain-id.")
     private boolean chainWaits;
 
     @Mixin
@@ -167,7 +168,9 @@ public final class ClusterRecoverCommand extends NewClusterCommand {
                 "--margin must be from 1 to " + Floors.MAX_MARGIN + " heights, not " + margin);
         List<OldMember> named = namedMembers();
         watch.check(this);
-        require(!watch.watches() || !chainWaits, "--watch-blocks cannot be combined with --chain-waits, because a halted chain produces no blocks");
+        require(
+                !watch.watches() || !chainWaits,
+                "--watch-blocks cannot be combined with --chain-waits, because a halted chain produces no blocks");
         require(!chainWaits || !watch.addresses().isEmpty(), "--chain-waits needs --rpc");
         require(chainHeight == null || chainHeight >= 1, "--chain-height must be at least 1, not " + chainHeight);
         ClusterPlan plan = plan();
@@ -317,12 +320,13 @@ public final class ClusterRecoverCommand extends NewClusterCommand {
         if (offered.isEmpty() || withoutDefinitions) {
             return SalvagedDefinitions.NONE;
         }
-        String next =
-                "Pass your own copy of the lost cluster's CA certificate with --old-ca. To recover only"
-                        + " the marks, add --without-definitions.";
+        String next = "Pass your own copy of the lost cluster's CA certificate with --old-ca. To recover only"
+                + " the marks, add --without-definitions.";
         if (authority == null) {
             throw new CommandException(
-                    MessageCode.RECOVERY_SOURCE_UNUSABLE, "the sources contain chain definitions, which must be verified", next);
+                    MessageCode.RECOVERY_SOURCE_UNUSABLE,
+                    "the sources contain chain definitions, which must be verified",
+                    next);
         }
         SalvagedDefinitions found = SalvagedDefinitions.of(
                 offered, sources.get(0).clusterId(), RecoverySource.newestMembers(sources), authorities());
@@ -337,7 +341,9 @@ public final class ClusterRecoverCommand extends NewClusterCommand {
         found.refused().forEach(why -> say("warning: " + why));
         if (found.chains().isEmpty() && !found.refused().isEmpty()) {
             throw new CommandException(
-                    MessageCode.RECOVERY_SOURCE_UNUSABLE, "no chain definition could be verified with " + authority, next);
+                    MessageCode.RECOVERY_SOURCE_UNUSABLE,
+                    "no chain definition could be verified with " + authority,
+                    next);
         }
         return found;
     }
@@ -531,9 +537,11 @@ public final class ClusterRecoverCommand extends NewClusterCommand {
                 .distinct()
                 .collect(Collectors.joining(", "));
         if (!others.isEmpty()) {
-            out.println((chainId == null ? "The home directories have no chain configured" : "The home directories are configured for chain " + chainId)
+            out.println((chainId == null
+                            ? "The home directories have no chain configured"
+                            : "The home directories are configured for chain " + chainId)
                     + ". Before you start the members, add the [[chain]], [[validator]] and [providers] tables for "
-                            + others + " to each raftkms.toml.");
+                    + others + " to each raftkms.toml.");
         }
         out.println();
         homes.printHomes(out);

@@ -52,7 +52,8 @@ public record Floors(List<RecoveredKey> keys, List<RecoverySource.UnnamedMark> u
      */
     public static Floors of(List<RecoverySource> sources, long margin) {
         if (margin < 1 || margin > MAX_MARGIN) {
-            throw new IllegalArgumentException("the margin must be from 1 to " + MAX_MARGIN + " heights, not " + margin);
+            throw new IllegalArgumentException(
+                    "the margin must be from 1 to " + MAX_MARGIN + " heights, not " + margin);
         }
         requireOneCluster(sources);
         Map<KeyId, Highest> highest = new TreeMap<>();
@@ -66,8 +67,7 @@ public record Floors(List<RecoveredKey> keys, List<RecoverySource.UnnamedMark> u
         if (highest.isEmpty()) {
             throw new CommandException(
                     MessageCode.RECOVERY_NOTHING_FOUND,
-                    "no source contains a key; " + unnamed.size()
-                            + " watermark records could not be matched to a key");
+                    "no source contains a key; " + unnamed.size() + " watermark records could not be matched to a key");
         }
         return new Floors(
                 highest.values().stream().map(one -> recovered(one, margin)).toList(), unnamed);
@@ -107,7 +107,8 @@ public record Floors(List<RecoveredKey> keys, List<RecoverySource.UnnamedMark> u
                 throw new CommandException(
                         MessageCode.CHAIN_NOT_WAITING,
                         "chain " + chainId + " cannot be waiting for this key at height " + waitsAt + ", because "
-                                + key.highestFrom() + " already has the mark " + key.highest().asMark());
+                                + key.highestFrom() + " already has the mark "
+                                + key.highest().asMark());
             }
             List<HeightRoundStep> known = new ArrayList<>(seen.apply(key.key()));
             known.addAll(List.of(key.highest(), HeightRoundStep.endOf(waitsAt - 1)));
@@ -215,8 +216,8 @@ public record Floors(List<RecoveredKey> keys, List<RecoverySource.UnnamedMark> u
         if (at.height() > Long.MAX_VALUE - margin) {
             throw new CommandException(
                     MessageCode.RECOVERY_FLOOR_OVERFLOW,
-                    "the key of chain " + key.key().chainId() + " is at height " + at.height() + " in "
-                            + highest.from() + "; adding " + margin + " heights would exceed the maximum height");
+                    "the key of chain " + key.key().chainId() + " is at height " + at.height() + " in " + highest.from()
+                            + "; adding " + margin + " heights would exceed the maximum height");
         }
         return new RecoveredKey(
                 key.key(), at, highest.from(), HeightRoundStep.endOf(at.height() + margin), key.sealed(), key.paused());

@@ -174,7 +174,8 @@ public record RecoverySource(
                             data,
                             state.identity()
                                     .damage()
-                                    .orElse("it is not a member's data directory, because it contains no identity.json"),
+                                    .orElse(
+                                            "it is not a member's data directory, because it contains no identity.json"),
                             null));
             if (state.holder().isPresent()) {
                 throw new CommandException(

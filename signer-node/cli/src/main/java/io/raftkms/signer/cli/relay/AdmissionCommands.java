@@ -41,8 +41,7 @@ final class AdmissionCommands {
                 ExitHelp.NOT_RUNNING
             })
     static final class RelayInviteCommand extends MemberCommand<Invitation> {
-        @Parameters(paramLabel = "NAME", description =
-                "The relay's name: 1-32 lower-case letters, digits and hyphens.")
+        @Parameters(paramLabel = "NAME", description = "The relay's name: 1-32 lower-case letters, digits and hyphens.")
         private String name;
 
         RelayInviteCommand(Environment environment) {
@@ -63,9 +62,8 @@ final class AdmissionCommands {
 
         @Override
         protected void print(Invitation invitation, PrintWriter out) {
-            out.println(
-                    "Open the member ports below to the node's host. Then run this command on that"
-                            + " host (as root if you use the packaged service):");
+            out.println("Open the member ports below to the node's host. Then run this command on that"
+                    + " host (as root if you use the packaged service):");
             out.println("  " + invitation.command());
         }
     }
@@ -128,8 +126,7 @@ final class AdmissionCommands {
             out.println("relay " + report.name() + " " + state + " admitted with key " + report.fingerprint());
             out.println(
                     report.chains().isEmpty()
-                            ? "No chain uses this relay yet: pass --relay " + report.name()
-                                    + " to `raftkms chain add`."
+                            ? "No chain uses this relay yet: pass --relay " + report.name() + " to `raftkms chain add`."
                             : "Its chains: " + String.join(", ", report.chains()));
         }
     }

@@ -43,8 +43,11 @@ final class RelayCommands {
 
     /** What the commands have in common that issue a relay's certificate. */
     abstract static class IssuingCommand extends BaseCommand {
-        @Option(names = "--ca", required = true, paramLabel = "DIR", description =
-                "Use the CA in this directory (ca.pem and ca.key).")
+        @Option(
+                names = "--ca",
+                required = true,
+                paramLabel = "DIR",
+                description = "Use the CA in this directory (ca.pem and ca.key).")
         protected Path ca;
 
         @Option(
@@ -94,35 +97,31 @@ final class RelayCommands {
                 ExitHelp.TLS + "the CA directory cannot be used"
             })
     static final class RelayAddCommand extends IssuingCommand {
-        @Parameters(paramLabel = "NAME", description =
-                "The relay's name: 1-32 lower-case letters, digits and hyphens.")
+        @Parameters(paramLabel = "NAME", description = "The relay's name: 1-32 lower-case letters, digits and hyphens.")
         private String name;
 
         @Option(
                 names = "--member",
                 required = true,
                 paramLabel = "HOST[:PEER]",
-                description =
-                        "Connect to this member. The peer port defaults to 26671. Repeat for each"
-                                + " member except witnesses.")
+                description = "Connect to this member. The peer port defaults to 26671. Repeat for each"
+                        + " member except witnesses.")
         private List<String> members;
 
         @Option(
                 names = "--chain-id",
                 required = true,
                 paramLabel = "ID",
-                description =
-                        "Serve this chain. For several chains, give one --chain-id for each"
-                                + " --validator, in the same order.")
+                description = "Serve this chain. For several chains, give one --chain-id for each"
+                        + " --validator, in the same order.")
         private List<String> chains;
 
         @Option(
                 names = "--validator",
                 required = true,
                 paramLabel = "ADDRESS",
-                description =
-                        "Connect to this priv_validator_laddr of a node, such as"
-                                + " tcp://127.0.0.1:26658 or unix:///path. May be repeated.")
+                description = "Connect to this priv_validator_laddr of a node, such as"
+                        + " tcp://127.0.0.1:26658 or unix:///path. May be repeated.")
         private List<String> validators;
 
         RelayAddCommand(Environment environment) {
@@ -219,13 +218,11 @@ final class RelayCommands {
             String admit = renewed.admittingCommand() + " --replace";
             result.print(new Renewed(relay, directory.toString(), renewed.chains(), admit), text -> {
                 text.println("written: " + directory.resolve(HomeLayout.TLS) + ", valid until " + renewed.until());
-                text.println(
-                        "Copy these files to tls/ in the relay's home, make them readable only by"
-                                + " the relay's user, and restart the relay.");
-                text.println(
-                        "This is a new key. If the old key is admitted, the restarted relay loses"
-                                + " access to the chains that depend on that admission. To keep access, run"
-                                + " this on a member with keys when you restart the relay:");
+                text.println("Copy these files to tls/ in the relay's home, make them readable only by"
+                        + " the relay's user, and restart the relay.");
+                text.println("This is a new key. If the old key is admitted, the restarted relay loses"
+                        + " access to the chains that depend on that admission. To keep access, run"
+                        + " this on a member with keys when you restart the relay:");
                 text.println("  " + admit);
             });
             return ExitCode.OK.code();
@@ -236,9 +233,8 @@ final class RelayCommands {
         return SocketAddressText.parse(member)
                 .or(() -> SocketAddressText.parse(member + ":" + PEER_PORT))
                 .filter(address -> address.port() > 0)
-                .orElseThrow(() -> command.usage(
-                        "--member " + member
-                                + " must have the form HOST[:PEER], such as 10.0.0.11 or [fd00::11]:26671"));
+                .orElseThrow(() -> command.usage("--member " + member
+                        + " must have the form HOST[:PEER], such as 10.0.0.11 or [fd00::11]:26671"));
     }
 
     /** Takes a SHA-256 fingerprint with or without colons, and returns it in lower-case hex. */

@@ -126,8 +126,8 @@ public final class ChainReading {
         try {
             return tryRepeatedly(read);
         } catch (IOException e) {
-            say.accept("note: the mark could not be checked against chain " + chain.orElseThrow().chainId() + ": "
-                    + e.getMessage());
+            say.accept("note: the mark could not be checked against chain "
+                    + chain.orElseThrow().chainId() + ": " + e.getMessage());
             return Optional.empty();
         }
     }

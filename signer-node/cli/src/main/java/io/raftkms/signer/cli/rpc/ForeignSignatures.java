@@ -80,8 +80,7 @@ public final class ForeignSignatures {
             long end = next + blocks;
             while (next < end) {
                 if (nanoTime.getAsLong() - began > limit.toNanos()) {
-                    throw notDone("after " + limit.toSeconds() + " s, " + (end - next)
-                            + " blocks were still missing");
+                    throw notDone("after " + limit.toSeconds() + " s, " + (end - next) + " blocks were still missing");
                 }
                 switch (watched.check(address, next)) {
                     case SIGNED -> throw foreign(address, next);

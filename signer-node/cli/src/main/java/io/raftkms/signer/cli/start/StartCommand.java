@@ -31,8 +31,7 @@ import sun.misc.Signal;
         description = {
             "Run a member until it receives SIGTERM or SIGINT. SIGHUP reloads its configuration,"
                     + " like `raftkms reload`.",
-            "A tmkms.toml without [cluster] runs as a single member. Run `raftkms init` on its"
-                    + " directory first."
+            "A tmkms.toml without [cluster] runs as a single member. Run `raftkms init` on its" + " directory first."
         },
         exitCodeList = {
             ExitHelp.OK + "shut down normally",

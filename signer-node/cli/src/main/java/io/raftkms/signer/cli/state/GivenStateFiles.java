@@ -130,10 +130,9 @@ final class GivenStateFiles {
     /** A warning if the files are those of Horcrux, and none has a signature by the key. */
     Optional<String> unproven(String chainId, ConsensusPublicKey key) {
         return files.stream().anyMatch(GivenStateFiles::isOfHorcrux) && !provesKey(chainId, key)
-                ? Optional.of(
-                        "none of these files contains a signature by this key, so they may belong"
-                                + " to a different validator. Also give the files named"
-                                + " CHAIN_priv_validator_state.json")
+                ? Optional.of("none of these files contains a signature by this key, so they may belong"
+                        + " to a different validator. Also give the files named"
+                        + " CHAIN_priv_validator_state.json")
                 : Optional.empty();
     }
 

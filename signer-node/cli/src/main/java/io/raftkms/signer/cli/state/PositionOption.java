@@ -20,8 +20,10 @@ public final class PositionOption {
     @Option(names = "--round", paramLabel = "R", description = "Set the round of the mark. Requires --step.")
     private Integer round;
 
-    @Option(names = "--step", paramLabel = "STEP", description =
-            "Set the step of the mark: proposal, prevote or precommit. Requires --round.")
+    @Option(
+            names = "--step",
+            paramLabel = "STEP",
+            description = "Set the step of the mark: proposal, prevote or precommit. Requires --round.")
     private String step;
 
     public long height() {

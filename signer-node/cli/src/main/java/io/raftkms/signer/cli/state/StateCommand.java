@@ -137,8 +137,10 @@ public final class StateCommand extends CommandGroup {
 
         /** A chain on which the key has never signed. */
         static final class NewChain {
-            @Option(names = "--new-chain", required = true, description =
-                    "Confirm that the key has never signed on this chain.")
+            @Option(
+                    names = "--new-chain",
+                    required = true,
+                    description = "Confirm that the key has never signed on this chain.")
             private boolean newChain;
 
             @Option(
@@ -154,9 +156,8 @@ public final class StateCommand extends CommandGroup {
                     names = "--height",
                     required = true,
                     paramLabel = "H",
-                    description =
-                            "Never sign at or below this height, in any round. With --round and"
-                                    + " --step, never sign at or below that position.")
+                    description = "Never sign at or below this height, in any round. With --round and"
+                            + " --step, never sign at or below that position.")
             private long height;
 
             @Option(names = "--round", paramLabel = "R", description = "Set the round of the mark. Requires --step.")
@@ -217,7 +218,8 @@ public final class StateCommand extends CommandGroup {
             if (start.newChain != null) {
                 return new EnrolRequest(key.chainId(), key.publicKey(), start.newChain.initialHeight, null, null, null);
             }
-            require((start.floor.round == null) == (start.floor.step == null),
+            require(
+                    (start.floor.round == null) == (start.floor.step == null),
                     "--round and --step must be used together");
             return new EnrolRequest(
                     key.chainId(), key.publicKey(), null, start.floor.height, start.floor.round, start.floor.step);
@@ -260,9 +262,8 @@ public final class StateCommand extends CommandGroup {
 
         @Option(
                 names = "--forget-recent",
-                description =
-                        "Also forget what was signed above the new mark. The key can then sign"
-                                + " conflicting messages at those positions.")
+                description = "Also forget what was signed above the new mark. The key can then sign"
+                        + " conflicting messages at those positions.")
         private boolean forgetRecent;
 
         StateLowerCommand(Environment environment) {
@@ -301,8 +302,8 @@ public final class StateCommand extends CommandGroup {
 
         @Override
         protected void print(MarkReport report, PrintWriter out) {
-            out.println("the high-water mark on chain " + report.chainId() + " is " + Text.mark(report.mark())
-                    + "; " + report.binding() + " reservations above the mark still apply");
+            out.println("the high-water mark on chain " + report.chainId() + " is " + Text.mark(report.mark()) + "; "
+                    + report.binding() + " reservations above the mark still apply");
         }
 
         /** Asks the operator for the reason. There is no option for it, so that no script can lower a mark. */

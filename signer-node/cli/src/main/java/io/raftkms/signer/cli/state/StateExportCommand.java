@@ -74,8 +74,9 @@ final class StateExportCommand extends BaseCommand {
                     + " --final, otherwise bundle.")
     private String format;
 
-    @Option(names = "--final", description =
-            "Seal the key permanently before the export. It can then no longer sign in this cluster.")
+    @Option(
+            names = "--final",
+            description = "Seal the key permanently before the export. It can then no longer sign in this cluster.")
     private boolean last;
 
     @Option(names = "--yes", description = "Seal the key without asking.")
@@ -177,8 +178,8 @@ final class StateExportCommand extends BaseCommand {
             throw new CommandException(MessageCode.FILE_EXISTS, file + " already exists and will not be overwritten");
         }
         if (file.getParent() == null || !Files.isWritable(file.getParent())) {
-            throw new CommandException(MessageCode.EXPORT_NOT_WRITTEN, file.getParent()
-                    + " is not a writable directory");
+            throw new CommandException(
+                    MessageCode.EXPORT_NOT_WRITTEN, file.getParent() + " is not a writable directory");
         }
     }
 
@@ -191,8 +192,8 @@ final class StateExportCommand extends BaseCommand {
                         meant.isEmpty() || one.publicKey().equals(meant.get().publicKey()))
                 .filter(one ->
                         one.chainId().equals(key.chainId()) && one.state().equals("sealed"))
-                .forEach(one -> say("warning: key " + one.address() + " is already sealed, at "
-                        + Text.mark(one.mark()) + ". Never give its exported state to more than one signer"));
+                .forEach(one -> say("warning: key " + one.address() + " is already sealed, at " + Text.mark(one.mark())
+                        + ". Never give its exported state to more than one signer"));
         if (yes) {
             return;
         }
@@ -208,7 +209,8 @@ final class StateExportCommand extends BaseCommand {
         try {
             DurableFiles.create(file, report.content());
         } catch (FileAlreadyExistsException e) {
-            throw new CommandException(MessageCode.FILE_EXISTS, file + " already exists and will not be overwritten", e);
+            throw new CommandException(
+                    MessageCode.FILE_EXISTS, file + " already exists and will not be overwritten", e);
         } catch (IOException e) {
             try {
                 Files.deleteIfExists(file);
@@ -232,10 +234,9 @@ final class StateExportCommand extends BaseCommand {
                 && ExportFormat.named(report.format())
                         .filter(ExportFormat::isNodeFile)
                         .isPresent()) {
-            to.println(
-                    "Replace the node's data/priv_validator_state.json with this file before the"
-                            + " node gets the key. The node's own state file is outdated. If the node starts"
-                            + " with that file, it can double-sign.");
+            to.println("Replace the node's data/priv_validator_state.json with this file before the"
+                    + " node gets the key. The node's own state file is outdated. If the node starts"
+                    + " with that file, it can double-sign.");
         }
         if (report.note() != null) {
             to.println("note: " + report.note());
@@ -256,9 +257,8 @@ final class StateExportCommand extends BaseCommand {
     /** {@code raftkms state verify}. */
     @Command(
             name = "verify",
-            description =
-                    "Verify a bundle from `state export` against the cluster's CA certificate, and"
-                            + " show its contents. This command works offline.",
+            description = "Verify a bundle from `state export` against the cluster's CA certificate, and"
+                    + " show its contents. This command works offline.",
             exitCodeList = {
                 ExitHelp.OK + "the bundle is intact, and was signed by a member of the cluster",
                 ExitHelp.WRONG_USAGE,
@@ -270,8 +270,11 @@ final class StateExportCommand extends BaseCommand {
         @Parameters(paramLabel = "BUNDLE", description = "The file written by `state export --format bundle`.")
         private Path bundle;
 
-        @Option(names = "--ca", required = true, paramLabel = "CA.pem", description =
-                "Verify against this CA certificate.")
+        @Option(
+                names = "--ca",
+                required = true,
+                paramLabel = "CA.pem",
+                description = "Verify against this CA certificate.")
         private Path ca;
 
         @Mixin
@@ -317,8 +320,8 @@ final class StateExportCommand extends BaseCommand {
         }
 
         private static void print(Verified bundle, PrintWriter out) {
-            out.println("bundle of member " + bundle.member() + " of cluster " + bundle.clusterId()
-                    + ", created at " + bundle.madeAt());
+            out.println("bundle of member " + bundle.member() + " of cluster " + bundle.clusterId() + ", created at "
+                    + bundle.madeAt());
             out.println("ledger at index " + bundle.index() + ", hash " + bundle.ledgerHash());
             for (Bundle.Key key : bundle.keys()) {
                 out.println("chain " + key.chainId() + ", key " + key.address() + ", mark " + key.mark() + ": "

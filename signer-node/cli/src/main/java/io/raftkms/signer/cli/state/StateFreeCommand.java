@@ -60,11 +60,12 @@ final class StateFreeCommand extends MemberCommand<FreeReport> {
         if (open) {
             TerminalQuestion question = new TerminalQuestion(MessageCode.FREE_REFUSED, null);
             Console console = question.console();
-            console.printf(
-                    "If this member's disk was ever restored from a backup, or copied, the key can"
-                            + " double-sign.%n");
-            question.require("never",
-                    "Type \"never\" if the disk was neither restored nor copied since the member failed: ", "\"never\"");
+            console.printf("If this member's disk was ever restored from a backup, or copied, the key can"
+                    + " double-sign.%n");
+            question.require(
+                    "never",
+                    "Type \"never\" if the disk was neither restored nor copied since the member failed: ",
+                    "\"never\"");
         }
         return connection.call(AdminRoute.FREE, new FreeRequest(key.chainId(), key.publicKey()));
     }

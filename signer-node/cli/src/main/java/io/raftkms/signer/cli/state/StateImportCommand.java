@@ -38,8 +38,7 @@ import picocli.CommandLine.Parameters;
             ExitHelp.WRONG_USAGE,
             ExitHelp.BAD_CONFIGURATION_OR_CHAIN,
             ExitHelp.FILE + "the file is missing or unreadable",
-            ExitHelp.WRONG_PLACE
-                    + "the member is not running, or the key is sealed and another member is the leader",
+            ExitHelp.WRONG_PLACE + "the member is not running, or the key is sealed and another member is the leader",
             ExitHelp.REFUSED + "the file or the enrollment was refused, you did not confirm that the old signer is"
                     + " stopped, or the old signer still signs",
             ExitHelp.NO_LEADER_IN_TIME
@@ -67,8 +66,7 @@ final class StateImportCommand extends BaseCommand {
                     + " signer ever had the key.")
     private boolean neverUsedElsewhere;
 
-    @Option(names = "--dry-run", description =
-            "Show what would be done, but change nothing. This works on any member.")
+    @Option(names = "--dry-run", description = "Show what would be done, but change nothing. This works on any member.")
     private boolean dryRun;
 
     @Mixin
@@ -80,9 +78,8 @@ final class StateImportCommand extends BaseCommand {
     @Parameters(
             paramLabel = "STATE.json",
             arity = "1..*",
-            description =
-                    "The old signer's state file, copied after that signer was stopped. For"
-                            + " Horcrux, give both files of every cosigner: the highest position is imported.")
+            description = "The old signer's state file, copied after that signer was stopped. For"
+                    + " Horcrux, give both files of every cosigner: the highest position is imported.")
     private List<Path> given;
 
     @Mixin
@@ -141,7 +138,8 @@ final class StateImportCommand extends BaseCommand {
                             ? "The chain has confirmed the mark."
                             : "The leader is waiting to confirm the mark: " + answer.waiting());
         } catch (CommandException refused) {
-            say("note: the mark cannot be confirmed through --rpc: " + refused.failures().get(0).detail());
+            say("note: the mark cannot be confirmed through --rpc: "
+                    + refused.failures().get(0).detail());
         }
         return report;
     }

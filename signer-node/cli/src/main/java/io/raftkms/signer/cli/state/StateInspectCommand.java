@@ -69,8 +69,8 @@ public final class StateInspectCommand extends BaseCommand {
 
     private static void print(StateInspection found, PrintWriter out) {
         out.println("directory    " + found.directory());
-        out.println("in use       "
-                + found.holder().map(pid -> "by process " + pid).orElse("not by any visible process"));
+        out.println(
+                "in use       " + found.holder().map(pid -> "by process " + pid).orElse("not by any visible process"));
         print(
                 "identity",
                 found.identity(),

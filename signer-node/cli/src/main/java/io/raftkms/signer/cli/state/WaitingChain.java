@@ -123,9 +123,8 @@ final class WaitingChain {
             return;
         }
         if (newest.get() >= height) {
-            throw notWaiting(
-                    "chain " + key.chainId() + " is not halted at height " + height + ": it already has block "
-                            + newest.get());
+            throw notWaiting("chain " + key.chainId() + " is not halted at height " + height + ": it already has block "
+                    + newest.get());
         }
         chain.haltedUpTo(floor.height())
                 .filter(halted -> halted.isClosedBy(floor))
@@ -137,11 +136,10 @@ final class WaitingChain {
                 Collections.max(List.of(floor, mark)),
                 address,
                 true,
-                last ->
-                        "import the state file of the signer that signed last, with --chain-waits."
-                                + " If that file is lost, make sure that the key is enrolled and that this"
-                                + " vote was its last. Then run: "
-                                + line(Text.shellWord(connection.configuration().file()), last));
+                last -> "import the state file of the signer that signed last, with --chain-waits."
+                        + " If that file is lost, make sure that the key is enrolled and that this"
+                        + " vote was its last. Then run: "
+                        + line(Text.shellWord(connection.configuration().file()), last));
     }
 
     /** Lets the key sign right above a floor, or right above its mark if that is in the same height. */

@@ -104,10 +104,9 @@ final class StatusText {
         }
         // Enrolled keys that no member signs with. Nothing depends on them.
         for (UnusedKey key : report.unusedKeys()) {
-            lines.add(
-                    "UNUSED: key " + key.address() + " is enrolled on chain " + key.chainId()
-                            + ", but no reachable member has it. If the chain has ended or has a new id,"
-                            + " retire the key on that chain:");
+            lines.add("UNUSED: key " + key.address() + " is enrolled on chain " + key.chainId()
+                    + ", but no reachable member has it. If the chain has ended or has a new id,"
+                    + " retire the key on that chain:");
             lines.add("  " + key.retirement("FILE"));
         }
         return lines;

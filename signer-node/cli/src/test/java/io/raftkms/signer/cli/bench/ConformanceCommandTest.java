@@ -76,8 +76,7 @@ class ConformanceCommandTest {
     @Test
     void asksWhetherTheKeyIsAThrowAwayKey() throws Exception {
         assertThat(run("conformance", addresses(1))).isEqualTo(22);
-        assertThat(err.toString())
-                .contains("RK-2781", "no terminal", "--throw-away-key");
+        assertThat(err.toString()).contains("RK-2781", "no terminal", "--throw-away-key");
     }
 
     @ParameterizedTest

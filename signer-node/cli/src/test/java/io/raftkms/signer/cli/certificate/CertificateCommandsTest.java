@@ -43,8 +43,7 @@ class CertificateCommandsTest {
             CommandRun installed = install(0, name, name + ".pem");
 
             assertThat(renewed.out()).contains("member " + name + "#", "serial number");
-            assertThat(installed.out())
-                    .contains("not running", "next start");
+            assertThat(installed.out()).contains("not running", "next start");
             assertThat(Files.readString(tls.resolve("member.pem"))).isNotEqualTo(before);
             assertThat(Files.readString(tls.resolve("member.key"))).isEqualTo(secret);
             assertThat(key).doesNotExist();

@@ -37,8 +37,7 @@ class WrongHostCheckTest {
     void homeOnTheHostOfAnotherMemberIsAFault() {
         assertThat(WrongHostCheck.finding(HOME_OF_B, "10.0.0.1"::equals)).hasValueSatisfying(finding -> {
             assertThat(finding.level()).isEqualTo(Finding.Level.FAIL);
-            assertThat(finding.text())
-                    .contains("member b at 10.0.0.2", "member a, 10.0.0.1");
+            assertThat(finding.text()).contains("member b at 10.0.0.2", "member a, 10.0.0.1");
         });
     }
 

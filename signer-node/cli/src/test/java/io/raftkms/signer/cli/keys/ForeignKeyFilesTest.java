@@ -85,8 +85,7 @@ class ForeignKeyFilesTest {
         scene.works("softsign import --threshold 2 @/share.json @/v2");
         scene.works("softsign import --threshold 2 " + ShareScene.shard(2) + " @/v3");
 
-        assertThat(scene.works("softsign show @/share.json"))
-                .contains("Horcrux shard", ShareScene.HORCRUX_ADDRESS);
+        assertThat(scene.works("softsign show @/share.json")).contains("Horcrux shard", ShareScene.HORCRUX_ADDRESS);
         assertThat(scene.file("v2")).hasSameBinaryContentAs(scene.file("v3"));
     }
 

@@ -168,9 +168,7 @@ class YubiHsmCommandsTest {
     void setupChangesNothingWithoutConfirmationNorOnAUsedDevice() {
         CommandRun asked = run("setup --out .");
         assertThat(asked.exitCode()).isEqualTo(2);
-        assertThat(asked.err())
-                .contains("factory authentication key 1")
-                .contains("nothing was changed");
+        assertThat(asked.err()).contains("factory authentication key 1").contains("nothing was changed");
         assertThat(directory.resolve("member.password")).doesNotExist();
 
         hsm.store(new FakeYubiHsm.Stored(FakeYubiHsm.AUTH_KEY, 4, "other", 1, 0, 38, new byte[32]));

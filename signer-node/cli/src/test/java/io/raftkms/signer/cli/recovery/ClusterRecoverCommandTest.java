@@ -51,7 +51,8 @@ class ClusterRecoverCommandTest {
                 "b=machine in the safe, no network");
 
         assertThat(run.exitCode()).as(run.err()).isZero();
-        assertThat(run.out()).contains("nothing at or below height 170", "SEALED", RecoveryRecord.WARNING, "raftkms state recover");
+        assertThat(run.out())
+                .contains("nothing at or below height 170", "SEALED", RecoveryRecord.WARNING, "raftkms state recover");
         RecoveryRecord record = RecoveryFile.decode(Files.readAllBytes(directory.resolve("new/recovery.json")));
         assertThat(record.oldClusterId()).isEqualTo("old-1");
         assertThat(record.newClusterId()).startsWith("chain-1-").isNotEqualTo("old-1");
@@ -184,12 +185,7 @@ class ClusterRecoverCommandTest {
                 "RK-2561",
                 "chain-1 is at height 141",
                 "--margin 51 or more");
-        assertRefused(
-                recover("--from", "a", "--chain-id", "chain-7"),
-                22,
-                "RK-2557",
-                "chain chain-7",
-                "chain-1");
+        assertRefused(recover("--from", "a", "--chain-id", "chain-7"), 22, "RK-2557", "chain chain-7", "chain-1");
     }
 
     @Test

@@ -98,8 +98,7 @@ class RelayCommandsTest {
                 key = "secrets/c-1.key"
                 """);
 
-        assertThat(run(10, "relay").err())
-                .contains("relay.toml:2:", "host:port", "relay.toml:6:", "by its address");
+        assertThat(run(10, "relay").err()).contains("relay.toml:2:", "host:port", "relay.toml:6:", "by its address");
     }
 
     @Test

@@ -53,7 +53,8 @@ class SignaturesAboveTest {
 
         assertThatThrownBy(() -> refuse(50, silent, node))
                 .isInstanceOf(CommandException.class)
-                .hasMessageContaining("RK-2516 the commit of block 90 on chain chain-1 contains a signature from " + address)
+                .hasMessageContaining(
+                        "RK-2516 the commit of block 90 on chain chain-1 contains a signature from " + address)
                 .hasMessageContaining("above height 50");
         assertThat(notes).isEmpty();
     }

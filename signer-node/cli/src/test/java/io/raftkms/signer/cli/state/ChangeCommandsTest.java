@@ -68,7 +68,8 @@ class ChangeCommandsTest {
         CommandRun run = run("cluster replace d c#000000000000000c=10.0.0.13:26670,26671");
 
         assertThat(run.exitCode()).as(run.err()).isZero();
-        assertThat(run.out()).startsWith("c is already a member, and no member is named d: nothing to replace. Voters: a, b, c");
+        assertThat(run.out())
+                .startsWith("c is already a member, and no member is named d: nothing to replace. Voters: a, b, c");
     }
 
     @Test
@@ -82,7 +83,8 @@ class ChangeCommandsTest {
         assertThat(run.err())
                 .startsWith("RK-2701 ")
                 .contains("no member is named bb; nothing was changed")
-                .contains("raftkms cluster add 'e#000000000000000e=10.0.0.14:26670,26671' -c " + directory.resolve("cluster/a/raftkms.toml"));
+                .contains("raftkms cluster add 'e#000000000000000e=10.0.0.14:26670,26671' -c "
+                        + directory.resolve("cluster/a/raftkms.toml"));
     }
 
     @Test

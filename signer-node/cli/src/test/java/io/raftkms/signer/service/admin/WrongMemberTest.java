@@ -45,10 +45,7 @@ class WrongMemberTest {
             assertThat(exitCode).as(err.toString()).isEqualTo(15);
             assertThat(err.toString())
                     .startsWith("RK-1502 ")
-                    .contains(
-                            "member b is the leader",
-                            "on b: raftkms state init -c ",
-                            "homes/b/raftkms.toml")
+                    .contains("member b is the leader", "on b: raftkms state init -c ", "homes/b/raftkms.toml")
                     .contains(" --chain-id chain-1 --new-chain");
             assertThat(admin.member.submitted).isEmpty();
         }

@@ -80,8 +80,8 @@ class ChainCommandsTest {
                 .orElseThrow());
         assertThat(works("chain show two")).contains("guess_votes = true", "max_height = \"9\"");
         onlyTheSelectedChainsAreReported();
-        assertThat(refused("chain add two --public-key " + KEY_1, 22)).contains("RK-2520",
-                "cannot change a chain's key");
+        assertThat(refused("chain add two --public-key " + KEY_1, 22))
+                .contains("RK-2520", "cannot change a chain's key");
 
         giveBothKeys();
         String three = "chain add three --public-key " + KEY_1;
@@ -289,7 +289,8 @@ class ChainCommandsTest {
         soon().untilAsserted(() -> assertThat(works("chain show horcrux-1"))
                 .contains("validators = [\"tcp://127.0.0.1:4\"]")
                 .doesNotContain("unusable"));
-        scene.works(printed.substring(printed.lastIndexOf("chain take-over")).strip() + " --old-signer-stopped --no-wait");
+        scene.works(
+                printed.substring(printed.lastIndexOf("chain take-over")).strip() + " --old-signer-stopped --no-wait");
     }
 
     /** {@code --public-key} names only a key that a member has. */

@@ -111,8 +111,9 @@ class GroupRefusalsTest {
                         .allMatch(heard -> heard.orElse(Duration.ZERO).toMillis() > 1500));
 
         assertThat(refused("/v1/group/remove", new RemoveMemberRequest(follower(), null)))
-                .isEqualTo(MessageCode.GROUP_QUORUM
-                        + " the cluster would have 2 voters, and too few of them are up to date: c is behind or unreachable");
+                .isEqualTo(
+                        MessageCode.GROUP_QUORUM
+                                + " the cluster would have 2 voters, and too few of them are up to date: c is behind or unreachable");
     }
 
     /** A follower with the enrolled key; two members have this key. */

@@ -63,9 +63,7 @@ class RelayedRpcTest {
         assertThat(scene.works(onA("chain apply " + file))).contains("nothing to change");
         awaitRefusal("the relay is not connected");
         scene.startRelay();
-        assertThat(awaitRefusal("different chain"))
-                .contains("--relay-rpc PORT")
-                .doesNotContain("other-1");
+        assertThat(awaitRefusal("different chain")).contains("--relay-rpc PORT").doesNotContain("other-1");
 
         rpc.network(CHAIN);
         rpc.times(height -> Instant.now());

@@ -182,7 +182,8 @@ final class AwsFaults {
             return "is unreachable: cannot connect to " + host + "; check the network, firewall and endpoint";
         }
         if (has(failure, SSLException.class)) {
-            return "is unreachable: " + NoTrustStoreException.reasonOf(failure)
+            return "is unreachable: "
+                    + NoTrustStoreException.reasonOf(failure)
                             .orElse(host + " has no TLS certificate that this host trusts");
         }
         return "is unreachable: " + reason(failure);

@@ -284,7 +284,8 @@ public final class AwsKmsDevice implements KeyDevice {
             } catch (SdkClientException e) {
                 throw new KeyUnusableException(
                         "AWS KMS: no region is configured; set region = \"...\" in [[providers.awskms]], or"
-                                + " AWS_REGION", e);
+                                + " AWS_REGION",
+                        e);
             }
         }
     }

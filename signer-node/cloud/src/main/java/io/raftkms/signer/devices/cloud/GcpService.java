@@ -137,9 +137,9 @@ final class GcpService {
         }
         return switch (status) {
             case UNAUTHENTICATED ->
-                    "cannot be used: the access token was rejected; check the credentials and this host's clock";
+                "cannot be used: the access token was rejected; check the credentials and this host's clock";
             case FORBIDDEN ->
-                    "cannot be used: give the service account the role roles/cloudkms.signerVerifier on the key";
+                "cannot be used: give the service account the role roles/cloudkms.signerVerifier on the key";
             case NOT_FOUND -> "does not exist; check the resource name";
             case TOO_MANY ->
                 "is throttled: the project makes too many requests; find their source, or ask Google for a higher"
@@ -193,12 +193,10 @@ final class GcpService {
             } catch (ExecutionException e) {
                 refused = true;
                 // Without the text of the library, which can repeat what was sent and answered.
-                throw new KeyUnusableException(
-                        "Google Cloud KMS: cannot get an access token for these credentials; "
-                                + NoTrustStoreException.reasonOf(e)
-                                        .orElse(
-                                                "check that the service account key still exists and that this"
-                                                        + " host's clock is correct"));
+                throw new KeyUnusableException("Google Cloud KMS: cannot get an access token for these credentials; "
+                        + NoTrustStoreException.reasonOf(e)
+                                .orElse("check that the service account key still exists and that this"
+                                        + " host's clock is correct"));
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 throw new KeyUnusableException("Google Cloud KMS: interrupted while waiting for an access token");

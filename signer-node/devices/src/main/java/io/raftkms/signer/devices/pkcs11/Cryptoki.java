@@ -179,7 +179,8 @@ interface Cryptoki {
         DEVICE_REMOVED(0x32, "the device was disconnected: plug it in, or restore its connection"),
         FUNCTION_CANCELED(0x50, "the device canceled the operation: check whether another program is using it"),
         FUNCTION_NOT_SUPPORTED(
-                0x54, "the device does not support this operation: it needs CKM_EDDSA for Ed25519, or CKM_ECDSA"
+                0x54,
+                "the device does not support this operation: it needs CKM_EDDSA for Ed25519, or CKM_ECDSA"
                         + " for secp256k1"),
         KEY_HANDLE_INVALID(0x60, "the key no longer exists: check whether it was deleted"),
         KEY_SIZE_RANGE(0x62, "the key does not match `algorithm`: correct the setting, or create a new key"),
@@ -199,8 +200,8 @@ interface Cryptoki {
         SESSION_COUNT(0xB1, "the device has no free session: close other programs' sessions"),
         SESSION_HANDLE_INVALID(0xB3, "the session is no longer valid"),
         TOKEN_NOT_PRESENT(0xE0, "the token was disconnected: plug it in, or restore its connection"),
-        TOKEN_NOT_RECOGNIZED(0xE1,
-                "the module does not recognize this token: install the module from the token's vendor"),
+        TOKEN_NOT_RECOGNIZED(
+                0xE1, "the module does not recognize this token: install the module from the token's vendor"),
         USER_ALREADY_LOGGED_IN(0x100, "a user is already logged in"),
         USER_NOT_LOGGED_IN(
                 0x101,

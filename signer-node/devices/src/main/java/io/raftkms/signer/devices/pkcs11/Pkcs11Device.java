@@ -220,7 +220,8 @@ public final class Pkcs11Device implements KeyDevice {
             }
             if (curve.isPresent() && curve.get() != Curve.of(type)) {
                 throw new KeyUnusableException(noSignature(session, key, type) + "it uses the curve "
-                        + curve.get().label + ", but `algorithm` is \"" + type + "\"; " + curve.get().advice());
+                        + curve.get().label + ", but `algorithm` is \"" + type + "\"; "
+                        + curve.get().advice());
             }
         }
 

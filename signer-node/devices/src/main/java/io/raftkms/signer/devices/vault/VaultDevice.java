@@ -128,9 +128,8 @@ public final class VaultDevice implements KeyDevice {
             }
             int lowest = key.path("min_encryption_version").asInt();
             if (version < lowest) {
-                throw wrong(
-                        "cannot sign, because Vault allows only version " + lowest
-                                + " and later: set min_encryption_version to " + version);
+                throw wrong("cannot sign, because Vault allows only version " + lowest
+                        + " and later: set min_encryption_version to " + version);
             }
             try {
                 byte[] bytes =

@@ -105,8 +105,7 @@ class Pkcs11DeviceTest {
     void removedDeviceIsNamedAndUsedAgainOnceItIsBack() throws Exception {
         try (DeviceConsensusKey opened = DeviceConsensusKey.open("k", device(), Optional.empty())) {
             token.removed = true;
-            assertThatThrownBy(() -> opened.sign(BYTES, LONG).get())
-                    .hasMessageContaining("\"fake token\": no token");
+            assertThatThrownBy(() -> opened.sign(BYTES, LONG).get()).hasMessageContaining("\"fake token\": no token");
 
             token.removed = false;
             assertThat(opened.sign(BYTES, LONG).get()).isEqualTo(expected());
@@ -287,8 +286,7 @@ class Pkcs11DeviceTest {
     void severalKeysThatFitAreNamed() throws Exception {
         token.addPrivateKey(new RecordedKey(2), "validator", 0xAB);
 
-        assertThat(refusal(device()))
-                .contains("several keys", "\"validator\" (id 01), \"validator\" (id ab)");
+        assertThat(refusal(device())).contains("several keys", "\"validator\" (id 01), \"validator\" (id ab)");
         Pkcs11Device one =
                 device(Optional.of("validator"), Optional.of(ByteString.copyFrom(new byte[] {1})), Optional.empty());
         assertThat(one.open()).isEqualTo(key.publicKey());

@@ -147,8 +147,7 @@ class SoftHsmTest {
 
     @Test
     void curveThatDoesNotFitTheAlgorithmIsNamed() {
-        assertThat(refusal(device("secp256k1")))
-                .contains("curve secp256k1", "set `algorithm`", "\"secp256k1eth\"");
+        assertThat(refusal(device("secp256k1"))).contains("curve secp256k1", "set `algorithm`", "\"secp256k1eth\"");
         assertThat(refusal(device("generated", KeyType.SECP256K1_ETH)))
                 .contains("cannot create secp256k1", "curve Ed25519", "remove `algorithm`");
         assertThat(refusal(device("another type", KeyType.SECP256K1))).contains("curve P-256");

@@ -52,8 +52,8 @@ public final class ConfirmCommands implements RouteGroup {
         if (!member.ledger().hasConfirmations()) {
             throw new CommandException(
                     MessageCode.CONFIRMATION_REFUSED,
-                    "this cluster still writes log entries of version " + member.ledger().version()
-                            + ", so only the validator node can confirm a mark",
+                    "this cluster still writes log entries of version "
+                            + member.ledger().version() + ", so only the validator node can confirm a mark",
                     "Run `raftkms cluster finalize-upgrade`, then run this command again.");
         }
         List<String> given = request.rpc() == null ? List.of() : request.rpc();

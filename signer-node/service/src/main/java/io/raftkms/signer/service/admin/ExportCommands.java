@@ -111,9 +111,8 @@ public final class ExportCommands implements RouteGroup {
 
     private static ExportFormat format(ExportRequest request) {
         return ExportFormat.named(String.valueOf(request.format()))
-                .orElseThrow(
-                        () -> new CommandException(MessageCode.USAGE,
-                                "--format must be one of " + ExportFormat.names()));
+                .orElseThrow(() ->
+                        new CommandException(MessageCode.USAGE, "--format must be one of " + ExportFormat.names()));
     }
 
     /** Fails with {@link CommandException}. */

@@ -57,9 +57,8 @@ public final class GuessCommands implements RouteGroup {
         for (Guess guess : open) {
             String made = "the vote at " + guess.at() + " was guessed by member " + guess.member();
             if (guess.run() == run) {
-                throw refused(
-                        made + ", which returns the guess automatically within seconds unless it has signed the"
-                                + " vote; wait, then restart the validator node");
+                throw refused(made + ", which returns the guess automatically within seconds unless it has signed the"
+                        + " vote; wait, then restart the validator node");
             }
             if (!guess.member().equals(self)) {
                 throw refused(
@@ -70,9 +69,8 @@ public final class GuessCommands implements RouteGroup {
             }
         }
         if (!open.isEmpty() && member.leadership().role() != RaftRole.LEADER) {
-            throw refused(
-                    "this member is not the leader; transfer leadership to it, then repeat the command: raftkms"
-                            + " cluster transfer -c FILE --to " + member.self().name());
+            throw refused("this member is not the leader; transfer leadership to it, then repeat the command: raftkms"
+                    + " cluster transfer -c FILE --to " + member.self().name());
         }
         Map<Guess, CompletableFuture<Answer>> returned = new LinkedHashMap<>();
         open.forEach(guess -> returned.put(guess, ledger.submit(new Command.Return(key, guess))));

@@ -93,7 +93,7 @@ public final class LeadershipCommands implements RouteGroup {
         if (member.self().isWitness()) {
             throw new CommandException(
                     MessageCode.DRAIN_REFUSED,
-                            "a witness hands over leadership automatically: there is nothing to drain");
+                    "a witness hands over leadership automatically: there is nothing to drain");
         }
         if (member.group().listeners().contains(member.self())) {
             throw new CommandException(MessageCode.DRAIN_REFUSED, "a listener never leads: there is nothing to drain");

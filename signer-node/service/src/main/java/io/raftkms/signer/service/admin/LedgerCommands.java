@@ -454,9 +454,8 @@ public final class LedgerCommands implements RouteGroup {
                 .filter(one -> one.toString().equals(step))
                 .findFirst()
                 .map(one -> new HeightRoundStep(height, round, one))
-                .orElseThrow(
-                        () -> new IllegalArgumentException(
-                                "--step must be proposal, prevote or precommit, not " + step));
+                .orElseThrow(() ->
+                        new IllegalArgumentException("--step must be proposal, prevote or precommit, not " + step));
     }
 
     /** The value, or {@code USAGE} with the message of its {@link IllegalArgumentException}. */
@@ -507,7 +506,7 @@ public final class LedgerCommands implements RouteGroup {
         }
         throw new CommandException(
                 MessageCode.USAGE,
-                        "chain " + chainId + " has " + fitting.size() + " keys: select one with --public-key");
+                "chain " + chainId + " has " + fitting.size() + " keys: select one with --public-key");
     }
 
     private static boolean isMeant(KeyId key, String chainId, String publicKey) {

@@ -72,7 +72,8 @@ public record ChainDefinition(
         public RelayNode {
             RelayDefinition.requireName(relay);
             rpcPort = rpcPort == null ? Integer.valueOf(USUAL_RPC) : rpcPort;
-            require(port >= 1 && port <= 65_535 && rpcPort >= 0 && rpcPort <= 65_535,
+            require(
+                    port >= 1 && port <= 65_535 && rpcPort >= 0 && rpcPort <= 65_535,
                     "a port must be between 1 and 65535");
         }
 

@@ -301,7 +301,8 @@ final class AuditEvents {
             Optional<Proposed> kept = reserved.map(Reservation::signBytes).flatMap(Proposed::of);
             String difference = wanted.isEmpty() || kept.isEmpty()
                     ? "the difference is no longer known"
-                    : "differences (requested / reserved): " + String.join(", ", wanted.get().differences(kept.get()));
+                    : "differences (requested / reserved): "
+                            + String.join(", ", wanted.get().differences(kept.get()));
             return "chain " + key.chainId()
                     + validator.map(name -> ", validator " + name).orElse("") + ": at h/r/s "
                     + asked.at() + ", block " + block(wanted) + " was requested but block " + block(kept)

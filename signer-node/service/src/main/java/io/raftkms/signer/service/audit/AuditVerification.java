@@ -231,8 +231,8 @@ public final class AuditVerification {
                 findings(new AuditFinding(
                         file,
                         number,
-                        "the audit log ends with number " + end.seq() + ", but the saved head has number "
-                                + head.seq() + ": the last " + (head.seq() - end.seq()) + " lines are missing"));
+                        "the audit log ends with number " + end.seq() + ", but the saved head has number " + head.seq()
+                                + ": the last " + (head.seq() - end.seq()) + " lines are missing"));
             } else if (head.seq() < firstSeq) {
                 notes.add("the head " + head + " is older than the first line and cannot be compared");
             }

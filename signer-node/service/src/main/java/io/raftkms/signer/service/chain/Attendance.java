@@ -64,8 +64,9 @@ final class Attendance {
         }
         if (present) {
             count(Vote.PRESENT);
-            warning().ifPresent(before -> LOG.info(
-                    "{}; the commit of block {} contains the vote again", before, commit.height()));
+            warning()
+                    .ifPresent(before ->
+                            LOG.info("{}; the commit of block {} contains the vote again", before, commit.height()));
             endRow();
         } else {
             missed(commit.height(), result == CommitResult.LATE);

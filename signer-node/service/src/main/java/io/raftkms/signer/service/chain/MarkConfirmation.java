@@ -311,8 +311,8 @@ final class MarkConfirmation {
 
     private Progress raise(Precommit foreign) throws IOException, InterruptedException {
         ledger.raise(key, foreign.height());
-        String sentence = "the commit of block " + foreign.height() + " contains a signature from "
-                + signer(foreign) + " above the high-water mark; raised the mark to the end of that height";
+        String sentence = "the commit of block " + foreign.height() + " contains a signature from " + signer(foreign)
+                + " above the high-water mark; raised the mark to the end of that height";
         LOG.warn("chain {}: {}", key.chainId(), sentence);
         return Progress.waiting(sentence);
     }

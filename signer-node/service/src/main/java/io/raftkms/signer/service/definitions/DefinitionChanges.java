@@ -111,7 +111,8 @@ final class DefinitionChanges {
                 ? writer.signAgain(present.orElseThrow(), signer)
                 : writer.sign(present, next, signer);
         if (!wanted.statement().name().equals(name) || wanted.bytes().size() > Definition.MAX_BYTES) {
-            throw new CommandException(MessageCode.DEFINITION_REFUSED,
+            throw new CommandException(
+                    MessageCode.DEFINITION_REFUSED,
                     "the definition " + name + " is too long, or its name does not match");
         }
         // A definition that the members refuse would still replace the good one in the ledger.

@@ -143,7 +143,7 @@ public final class KeyReceiver {
         if (keyless || !member.group().isVoterWithKeys(member.self())) {
             throw new KeyFaultException(
                     MessageCode.KEY_NOT_STORED,
-                            "this member does not store keys, because it is a witness or is not a voter");
+                    "this member does not store keys, because it is a witness or is not a voter");
         }
         return store.writer();
     }
@@ -164,8 +164,8 @@ public final class KeyReceiver {
             if ((chain.threshold() == null) != (gift.threshold() == null)) {
                 throw refusal(
                         gift,
-                        "chain " + chain.id() + " uses it " + (chain.threshold() == null ? "whole" :
-                                "as a threshold key"));
+                        "chain " + chain.id() + " uses it "
+                                + (chain.threshold() == null ? "whole" : "as a threshold key"));
             }
         }
         if (gift.secret() == null && using.isEmpty()) {
@@ -200,8 +200,11 @@ public final class KeyReceiver {
         if (!same) {
             throw refusal(
                     gift,
-                    held.place() + " already holds " + (held.threshold() == null ? "the whole key" :
-                                    "a different share or is waiting for a repair") + ", and is never overwritten");
+                    held.place() + " already holds "
+                            + (held.threshold() == null
+                                    ? "the whole key"
+                                    : "a different share or is waiting for a repair")
+                            + ", and is never overwritten");
         }
         return false;
     }

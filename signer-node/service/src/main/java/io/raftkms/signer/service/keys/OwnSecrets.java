@@ -49,8 +49,8 @@ final class OwnSecrets implements AutoCloseable {
             }
         }
         if (!read.containsKey(key)) {
-            throw new KeyFaultException(MessageCode.KEY_MISSING,
-                    "the key is not in any of this member's files" + unreadable);
+            throw new KeyFaultException(
+                    MessageCode.KEY_MISSING, "the key is not in any of this member's files" + unreadable);
         }
         return KeyGift.whole(read.get(key));
     }

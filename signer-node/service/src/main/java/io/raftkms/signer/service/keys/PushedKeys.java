@@ -132,8 +132,8 @@ public final class PushedKeys {
                 .read(file, SoftsignKey.formatOf(key.type()), passphraseFile());
         if (!seed.publicKey().equals(key)) {
             seed.destroy();
-            throw new KeyFaultException(MessageCode.KEY_DAMAGED,
-                    "the key in " + file + " does not match the file name");
+            throw new KeyFaultException(
+                    MessageCode.KEY_DAMAGED, "the key in " + file + " does not match the file name");
         }
         return seed;
     }
@@ -315,8 +315,8 @@ public final class PushedKeys {
                 boolean damagedPush = e.fault() == MessageCode.KEY_DAMAGED && stored.contains(file);
                 if (e.fault() != MessageCode.KEY_MISSING && !damagedPush) {
                     throw new KeyFaultException(
-                            e.fault(), e.getMessage()
-                                    + "; it may be encrypted, so this member will not store an unencrypted key");
+                            e.fault(),
+                            e.getMessage() + "; it may be encrypted, so this member will not store an unencrypted key");
                 }
             }
         }

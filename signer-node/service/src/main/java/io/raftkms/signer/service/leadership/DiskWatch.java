@@ -180,7 +180,8 @@ public final class DiskWatch {
             case OK -> null;
             case LOW -> MessageCode.DISK_SPACE_LOW + " only " + free + " MB are free for the data directory";
             case FLOOR ->
-                MessageCode.DISK_SPACE_FLOOR + (now.space().roomForFiles()
+                MessageCode.DISK_SPACE_FLOOR
+                        + (now.space().roomForFiles()
                                 ? " only " + free + " MB are free for the data directory"
                                 : " no more files can be created in the data directory: no inodes or no space")
                         + "; this member leads only if no other member can";

@@ -213,7 +213,8 @@ public final class KeyWatch {
     /** @param elsewhere keys with which this leader cannot sign, and the members that could */
     private void lacking(Map<KeyId, List<String>> elsewhere) {
         tellUnsigned(elsewhere.entrySet().stream()
-                .map(one -> MessageCode.KEYS_APART + " nothing is signed on chain " + one.getKey().chainId()
+                .map(one -> MessageCode.KEYS_APART + " nothing is signed on chain "
+                        + one.getKey().chainId()
                         + ": its key works on " + String.join(", ", one.getValue()) + ", but not on the leader "
                         + member.self().name() + ", and no member holds more keys than the leader. Put the keys of"
                         + " all chains on at least one member, preferably on all")

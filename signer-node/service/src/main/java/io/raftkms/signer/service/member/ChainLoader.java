@@ -286,8 +286,10 @@ final class ChainLoader {
                     .filter(own -> Secp256k1.ofPoint(wanted.type(), own.bytes().toByteArray())
                             .equals(Optional.of(wanted)))
                     .findFirst()
-                    .map(own -> "this member loaded the chain's key as type " + own.type().wireName()
-                            + "; for a device, set algorithm = \"" + wanted.type().wireName()
+                    .map(own -> "this member loaded the chain's key as type "
+                            + own.type().wireName()
+                            + "; for a device, set algorithm = \""
+                            + wanted.type().wireName()
                             + "\" in its table under [providers], and reload");
         }
 

@@ -225,8 +225,7 @@ final class MemberGauges {
      */
     void ofRaftSpace(Supplier<RaftSpace> source, ScheduledExecutorService scheduler) {
         AtomicReference<RaftSpace> space = new AtomicReference<>(RaftSpace.NONE);
-        PeriodicCheck.startNow(
-                scheduler, SPACE_CHECK_INTERVAL, "the log size check", () -> space.set(source.get()));
+        PeriodicCheck.startNow(scheduler, SPACE_CHECK_INTERVAL, "the log size check", () -> space.set(source.get()));
         metrics.gauge(MetricFamily.LOG_SIZE.series(), () -> space.get().logBytes());
         metrics.gauge(MetricFamily.SNAPSHOT_SIZE.series(), () -> space.get().snapshotBytes());
     }

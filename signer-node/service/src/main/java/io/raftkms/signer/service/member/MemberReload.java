@@ -104,8 +104,8 @@ final class MemberReload {
         exchange(loaded.orElseThrow(), changed);
         tls.ifPresent(exchange -> {
             exchange.run();
-            changed.add(
-                    "TLS: certificate " + certificates.own().serial() + ", valid until " + certificates.own().until());
+            changed.add("TLS: certificate " + certificates.own().serial() + ", valid until "
+                    + certificates.own().until());
         });
         if (drills.useSite(next.cluster())) {
             changed.add(drills.site() == null ? "no site" : "site " + drills.site());

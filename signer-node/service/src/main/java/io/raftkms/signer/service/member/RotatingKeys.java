@@ -34,8 +34,7 @@ record RotatingKeys(ShownKeys shown, RotationWatch rotations) implements LinkKey
                         .changeChain(chainId, present -> present.orElseThrow().inEffect(member.ledger())),
                 threads,
                 System::nanoTime);
-        PeriodicCheck.start(
-                cluster.checks(), RotationWatch.CHECK_INTERVAL, "the key rotation check", rotations::check);
+        PeriodicCheck.start(cluster.checks(), RotationWatch.CHECK_INTERVAL, "the key rotation check", rotations::check);
         return new RotatingKeys(new ShownKeys(member, keys::offer), rotations);
     }
 

@@ -118,7 +118,9 @@ public enum MetricFamily {
             "raftkms_applied_index",
             "Index of the last log entry applied by this member; -1 if Raft is not running"),
     LINKS(MetricType.GAUGE, "raftkms_links", "Links to validator nodes"),
-    LINKS_ADMITTED(MetricType.GAUGE, "raftkms_links_admitted",
+    LINKS_ADMITTED(
+            MetricType.GAUGE,
+            "raftkms_links_admitted",
             "Links that a validator node is using to send requests to this member"),
     LINKS_BY_STATE(
             MetricType.GAUGE, "raftkms_links_by_state", "Links to validator nodes in each state", "chain", "state"),
@@ -177,10 +179,7 @@ public enum MetricFamily {
             MetricType.GAUGE,
             "raftkms_disk_at_floor",
             "1 if free space is so low that this member leads only if no other member can"),
-    LOG_SIZE(
-            MetricType.GAUGE,
-            "raftkms_log_bytes",
-            "Size of the Raft log, including preallocated space"),
+    LOG_SIZE(MetricType.GAUGE, "raftkms_log_bytes", "Size of the Raft log, including preallocated space"),
     SNAPSHOT_SIZE(MetricType.GAUGE, "raftkms_snapshot_bytes", "Size of the snapshots"),
     CERTIFICATE_LEFT(
             MetricType.GAUGE,
@@ -194,9 +193,7 @@ public enum MetricFamily {
     AUDIT_WAITING(MetricType.GAUGE, "raftkms_audit_waiting", "Events waiting to be written to the audit log"),
     AUDIT_LOST(MetricType.COUNTER, "raftkms_audit_lost_total", "Events missing from the audit log"),
     AUDIT_FAILURES(
-            MetricType.COUNTER,
-            "raftkms_audit_failures_total",
-            "Write failures and internal errors in the audit log"),
+            MetricType.COUNTER, "raftkms_audit_failures_total", "Write failures and internal errors in the audit log"),
     CONFLICTS(MetricType.COUNTER, "raftkms_conflicts_total", "Conflicting requests recorded in the audit log"),
     BUILD_INFO(
             MetricType.GAUGE,
@@ -204,7 +201,9 @@ public enum MetricFamily {
             "Always 1; the labels give the raftkms version and the runtime (native or jvm)",
             "version",
             "runtime"),
-    PROCESS_START(MetricType.GAUGE, "process_start_time_seconds",
+    PROCESS_START(
+            MetricType.GAUGE,
+            "process_start_time_seconds",
             "Start time of the process, in seconds since the Unix epoch"),
     CLOCK(MetricType.GAUGE, "raftkms_time_seconds", "Current time on this member, in seconds since the Unix epoch"),
 
@@ -230,8 +229,9 @@ public enum MetricFamily {
             "chain",
             "kind"),
     RELAY_SECOND_ASKS(
-            MetricType.COUNTER, "raftkms_relay_second_asks_total",
-                    "Requests that the relay sent to more than one member"),
+            MetricType.COUNTER,
+            "raftkms_relay_second_asks_total",
+            "Requests that the relay sent to more than one member"),
     RELAY_READY(MetricType.GAUGE, "raftkms_relay_ready", "1 if `/readyz` returns 200"),
     RELAY_CLUSTER_READY(
             MetricType.GAUGE, "raftkms_relay_cluster_ready", "1 if the relay can reach a member that has a leader"),
@@ -244,8 +244,9 @@ public enum MetricFamily {
     RELAY_MEMBERS(MetricType.GAUGE, "raftkms_relay_members_answering", "Members that the relay can reach"),
     RELAY_LINKS(MetricType.GAUGE, "raftkms_relay_links", "Links to validator nodes"),
     RELAY_LINKS_ADMITTED(
-            MetricType.GAUGE, "raftkms_relay_links_admitted",
-                    "Links that a validator node is using to send requests to the relay"),
+            MetricType.GAUGE,
+            "raftkms_relay_links_admitted",
+            "Links that a validator node is using to send requests to the relay"),
     RELAY_LINKS_BY_STATE(
             MetricType.GAUGE,
             "raftkms_relay_links_by_state",

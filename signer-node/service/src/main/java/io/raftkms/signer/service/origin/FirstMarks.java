@@ -80,7 +80,8 @@ public final class FirstMarks {
                     + " the home directories";
         }
         if (madeFor(key, HomeOrigin.GROW)) {
-            return "raftkms state import" + chain + " state/" + stateFile(
+            return "raftkms state import" + chain + " state/"
+                    + stateFile(
                             key.chainId(), ConsensusAddress.of(key.publicKey()).hex())
                     + ".json, using the state directory that cluster grow wrote next to the home directories";
         }

@@ -586,8 +586,8 @@ final class KnownMembers implements RelayTargets, AutoCloseable {
             }
             return content.members().stream()
                     .map(text -> SocketAddressText.parse(String.valueOf(text))
-                            .orElseThrow(() -> new IllegalArgumentException(
-                                    "a member address is not in the form host:port")))
+                            .orElseThrow(() ->
+                                    new IllegalArgumentException("a member address is not in the form host:port")))
                     .toList();
         }
 

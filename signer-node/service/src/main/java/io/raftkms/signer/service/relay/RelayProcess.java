@@ -149,7 +149,8 @@ public final class RelayProcess implements AutoCloseable {
                         + ", but a [[validator]] has chain " + chainId,
                 "correct its chain_id, or issue a certificate for all of the relay's chains by running this in the"
                         + " directory that contains the cluster's ca directory: raftkms cluster relay renew "
-                        + identity.name() + " --ca ca --out renewed" + configuration.validators().stream()
+                        + identity.name() + " --ca ca --out renewed"
+                        + configuration.validators().stream()
                                 .map(validator -> " --chain-id " + validator.chainId())
                                 .distinct()
                                 .collect(Collectors.joining()));

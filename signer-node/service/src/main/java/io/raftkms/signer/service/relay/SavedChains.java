@@ -48,7 +48,10 @@ record SavedChains(Path file) {
         try {
             DurableFiles.replace(file, AdminJson.bytes(new Content(chains)));
         } catch (IOException e) {
-            LOG.warn("cannot write {}; the relay will ask the members for the chains at its next start: {}", file, PlainCause.of(e));
+            LOG.warn(
+                    "cannot write {}; the relay will ask the members for the chains at its next start: {}",
+                    file,
+                    PlainCause.of(e));
         }
     }
 }

@@ -229,7 +229,8 @@ final class ChainJudge {
 
     /** For a fork that neither its key, its id nor its requests show. */
     private String ifFork() {
-        return "if the chain runs a fork of CometBFT, " + networks.olderHolder()
+        return "if the chain runs a fork of CometBFT, "
+                + networks.olderHolder()
                         .map(holder -> "upgrade " + holder + ", and ")
                         .orElse("") + "check its network setting (docs/reference/networks.md)";
     }

@@ -30,10 +30,9 @@ record DefinedTroubles(ClusterReport report, ChainEvidence chain) {
                 .anyMatch(share -> chain.held().stream()
                         .anyMatch(own -> own.key().publicKey().equals(share.publicKey())));
         return shared && chain.keys().isEmpty()
-                ? Optional.of(
-                        "give each of these members its own share (for a lost share, see raftkms chain push"
-                                + " --help); run this command, adding --from with the member's Horcrux home or"
-                                + " --key with its share file: " + on(lacking.get(0), "add"))
+                ? Optional.of("give each of these members its own share (for a lost share, see raftkms chain push"
+                        + " --help); run this command, adding --from with the member's Horcrux home or"
+                        + " --key with its share file: " + on(lacking.get(0), "add"))
                 : Optional.empty();
     }
 
@@ -44,7 +43,8 @@ record DefinedTroubles(ClusterReport report, ChainEvidence chain) {
         if (chain.nextKey().isEmpty() || lacking.isEmpty()) {
             return Optional.empty();
         }
-        return Optional.of("chain " + chain.id() + " is rotating to key " + chain.nextKey().get()
+        return Optional.of("chain " + chain.id() + " is rotating to key "
+                + chain.nextKey().get()
                 + ", which is missing or unusable on " + String.join(", ", lacking) + "; "
                 + holder(chain.heldNext())
                         .map(name -> "complete the rotation: " + on(name, "rotate"))

@@ -135,8 +135,8 @@ final class NetworkTroubles {
         return chain.links().stream()
                 .flatMap(link -> shownOn(link).stream())
                 .findFirst()
-                .map(network -> new Need(network,
-                        "its node sends requests in the format of " + network.title(), false));
+                .map(network ->
+                        new Need(network, "its node sends requests in the format of " + network.title(), false));
     }
 
     /** A link keeps what it has seen. If it refused a vote, and a later one was signed elsewhere, the node was replaced. */
@@ -191,7 +191,8 @@ final class NetworkTroubles {
     private String advice(Need need, List<Member> lacking) {
         List<String> steps = new ArrayList<>();
         if (need.onlyById()) {
-            steps.add("if the chain runs upstream CometBFT, use " + Network.stock().name() + " instead");
+            steps.add("if the chain runs upstream CometBFT, use "
+                    + Network.stock().name() + " instead");
         }
         if (chain.lastUnsigned().isPresent()) {
             steps.add("if the chain is waiting for the refused vote, restart the node afterwards");

@@ -120,7 +120,8 @@ final class NodeTroubles {
                 chain.observed().map(seen -> seen.halted()).isPresent()
                         ? "check catching_up in the node's /status"
                         : "check the node's /status to see whether the node is catching_up, the chain is halted,"
-                                + " or the validator is jailed; " + (chain.isDefined()
+                                + " or the validator is jailed; "
+                                + (chain.isDefined()
                                         ? chain.observed()
                                                         .map(seen -> seen.trouble())
                                                         .map(why -> "RPC cannot be read (" + why + "); ")

@@ -120,8 +120,8 @@ public record NotReady(String headline, String cause, String next) {
         }
         String cause = members.stream()
                 .map(one -> one.name() + " (" + one.address() + ")")
-                .collect(Collectors.joining(", ", NO_LEADER + ": a majority of ",
-                        " must be running and able to reach each other"));
+                .collect(Collectors.joining(
+                        ", ", NO_LEADER + ": a majority of ", " must be running and able to reach each other"));
         List<String> silent = members.stream()
                 .filter(one -> one.facts() == null)
                 .map(ClusterReport.Member::name)
@@ -167,8 +167,8 @@ public record NotReady(String headline, String cause, String next) {
         }
         Optional<NotReady> stopped = ofState(KeyReport.of(state.get()));
         return stopped.or(() -> ofLeader.filter(keys -> !keys.contains(MemberFacts.Key.of(key, true)))
-                .map(keys -> new NotReady("key of chain " + chain + " does not sign on the leader",
-                        "check the leader's log")));
+                .map(keys -> new NotReady(
+                        "key of chain " + chain + " does not sign on the leader", "check the leader's log")));
     }
 
     /** @param command enrols the key */

@@ -117,7 +117,8 @@ final class RequestTroubles {
                     String transfer = member.equals(report.leader())
                             ? ""
                             : "raftkms cluster transfer -c " + file + " --to " + member + " && ";
-                    return "the next vote is not affected; if the chain is waiting for this vote, " + (runs
+                    return "the next vote is not affected; if the chain is waiting for this vote, "
+                            + (runs
                                     ? "wait a few seconds until member " + member + " has returned its guess"
                                     : "start member " + member + ", which returns its guess")
                             + ", and restart the node; if the guess remains, run this on member " + member

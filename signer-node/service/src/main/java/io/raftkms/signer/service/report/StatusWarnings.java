@@ -145,20 +145,18 @@ final class StatusWarnings {
                                 .allMatch(key -> chain.heldBy(own.member(), key.publicKey())
                                         .isPresent()));
         if (secondKey) {
-            warnings.add(
-                    "another key of chain " + chain.id()
-                            + " is configured, but not enrolled; to identify it, run: raftkms doctor -c "
-                            + ConfigurationPaths.ofSelf(report));
+            warnings.add("another key of chain " + chain.id()
+                    + " is configured, but not enrolled; to identify it, run: raftkms doctor -c "
+                    + ConfigurationPaths.ofSelf(report));
         }
         RequestTroubles requests = new RequestTroubles(report, chain);
         for (HeldLink link : chain.links()) {
             String node = "node " + link.link().validator() + " of " + chain.id();
             if (link.signs() && link.link().answers().late() >= RequestTroubles.LOST) {
-                warnings.add(
-                        "the last " + link.link().answers().late() + " signatures for " + node
-                                + " took more than a second each, and may have missed their blocks; to measure the"
-                                + " leader's disk, run on its host: raftkms doctor -c "
-                                + ConfigurationPaths.of(report, String.valueOf(report.leader())));
+                warnings.add("the last " + link.link().answers().late() + " signatures for " + node
+                        + " took more than a second each, and may have missed their blocks; to measure the"
+                        + " leader's disk, run on its host: raftkms doctor -c "
+                        + ConfigurationPaths.of(report, String.valueOf(report.leader())));
             }
             link.unsigned()
                     .filter(last -> last.refused() && last.inRow() >= RequestTroubles.LOST)

@@ -127,7 +127,8 @@ public final class ChainSignatures {
                 MessageCode.MARK_BELOW_SIGNATURE,
                 "the commit of block " + signed.height() + " on chain " + key.chainId()
                         + " contains a signature from " + address + caveat(found.onlyClaimed())
-                        + ", but the key would " + (mark.equals(HeightRoundStep.ZERO)
+                        + ", but the key would "
+                        + (mark.equals(HeightRoundStep.ZERO)
                                 ? "start as if it had never signed"
                                 : "sign above " + mark.asMark())
                         + ", and could double-sign at that height; nothing was changed",

@@ -30,7 +30,8 @@ final class RpcFailure {
                 .toList();
         for (Throwable cause : causes) {
             if (cause instanceof WebSocketHandshakeException refused) {
-                return "/websocket returned HTTP status " + refused.getResponse().statusCode();
+                return "/websocket returned HTTP status "
+                        + refused.getResponse().statusCode();
             }
             if (cause instanceof TooLongException || cause instanceof NoTrustStoreException) {
                 return cause.getMessage();

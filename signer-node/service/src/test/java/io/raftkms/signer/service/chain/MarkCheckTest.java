@@ -67,8 +67,7 @@ class MarkCheckTest {
         assertThatThrownBy(() -> check.require(enrolment(300)).join()).satisfies(failed -> {
             Failure failure = failure(failed);
             assertThat(failure.code()).isEqualTo(MessageCode.MARK_BELOW_SIGNATURE);
-            assertThat(failure.detail())
-                    .contains("block 480 on chain chain-1", "above height 300");
+            assertThat(failure.detail()).contains("block 480 on chain chain-1", "above height 300");
             assertThat(failure.toDo().orElseThrow())
                     .contains("import the state file")
                     .endsWith("raftkms state init --chain-id chain-1 --height 500");

@@ -181,9 +181,8 @@ class CandidacyTest {
         second();
         assertThat(member.transfers).isEmpty();
         assertThat(candidacy.leadsDespite())
-                .contains(
-                        "it was elected although never_leader is set in its configuration; b takes over as soon as"
-                                + " it is up to date");
+                .contains("it was elected although never_leader is set in its configuration; b takes over as soon as"
+                        + " it is up to date");
 
         member.othersAreBehind(1);
         second();
@@ -219,9 +218,8 @@ class CandidacyTest {
 
         assertThat(member.transfers).isEmpty();
         assertThat(candidacy.leadsDespite())
-                .contains(
-                        "it was elected although it is drained; no other reachable member can both lead and sign"
-                                + " with as many keys");
+                .contains("it was elected although it is drained; no other reachable member can both lead and sign"
+                        + " with as many keys");
     }
 
     @Test

@@ -29,8 +29,8 @@ class ClockWatchTest {
         tells(FakeMember.B, NOW + 5000L);
         tells(FakeMember.C, NOW + 5100L);
         compare();
-        assertThat(watch.warning()).contains(
-                "the clock is 5.0 s behind the clock of b, 5.1 s behind the clock of c; check NTP");
+        assertThat(watch.warning())
+                .contains("the clock is 5.0 s behind the clock of b, 5.1 s behind the clock of c; check NTP");
 
         tells(FakeMember.B, NOW);
         tells(FakeMember.C, NOW + 100L);

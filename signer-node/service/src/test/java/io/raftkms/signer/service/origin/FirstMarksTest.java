@@ -40,9 +40,7 @@ class FirstMarksTest {
 
         marks.requireFile(KEY, AT, Optional.empty());
         marks.requireInit(KEY, new Enrolment.NewChain(1));
-        assertThat(marks.command(KEY))
-                .endsWith(
-                        "raftkms state import -c FILE --chain-id chain-1");
+        assertThat(marks.command(KEY)).endsWith("raftkms state import -c FILE --chain-id chain-1");
         assertThat(marks.acceptsStateFilesOf("chain-1")).isTrue();
     }
 
@@ -52,9 +50,7 @@ class FirstMarksTest {
         FirstMarks marks = FirstMarks.of(home);
 
         assertRefused(
-                () -> marks.requireFile(KEY, AT, Optional.of("new-1")),
-                "earlier cluster",
-                "raftkms state recover");
+                () -> marks.requireFile(KEY, AT, Optional.of("new-1")), "earlier cluster", "raftkms state recover");
         assertRefused(() -> marks.requireInit(KEY, new Enrolment.NewChain(1)), "raftkms state recover");
         assertRefused(() -> marks.requireInit(KEY, floor(1_000_000)), "raftkms state recover");
         assertThat(marks.command(KEY)).contains("state recover").doesNotContain("state import", "state init");

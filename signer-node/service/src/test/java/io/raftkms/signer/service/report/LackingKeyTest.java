@@ -38,8 +38,9 @@ class LackingKeyTest {
 
         assertThat(failure.code()).isEqualTo(MessageCode.KEY_NOT_ENROLLED);
         assertThat(failure.detail())
-                .containsSubsequence("chain-1 is " + STRANGE.publicKey().hex(), "enrolled key is "
-                        + ENROLLED.publicKey().hex());
+                .containsSubsequence(
+                        "chain-1 is " + STRANGE.publicKey().hex(),
+                        "enrolled key is " + ENROLLED.publicKey().hex());
         assertThat(failure.toDo())
                 .hasValueSatisfying(text -> assertThat(text).contains("softsign show", "raftkms reload"));
     }

@@ -57,8 +57,10 @@ class NotReadyTest {
 
         member.logIsEmpty();
         assertThat(view(Optional.of(joiner)).notReady().orElseThrow().line())
-                .containsSubsequence("NOT READY: ", "raftkms cluster"
-                        + " add", "'a#0a0a0a0a0a0a0a0a=10.0.0.4:26670,26671' --listener -c FILE");
+                .containsSubsequence(
+                        "NOT READY: ",
+                        "raftkms cluster" + " add",
+                        "'a#0a0a0a0a0a0a0a0a=10.0.0.4:26670,26671' --listener -c FILE");
         assertThat(view().notReady().orElseThrow().cause()).startsWith("no leader");
     }
 
@@ -71,10 +73,9 @@ class NotReadyTest {
 
     @Test
     void noLeader() {
-        assertLine(
-                "NOT READY: no leader: a majority of a (a:26670), b (b:26670), c (c:26670) must be running and"
-                        + " able to reach each other: start the stopped members (systemctl start raftkms, or"
-                        + " raftkms start -c FILE as the member's user)");
+        assertLine("NOT READY: no leader: a majority of a (a:26670), b (b:26670), c (c:26670) must be running and"
+                + " able to reach each other: start the stopped members (systemctl start raftkms, or"
+                + " raftkms start -c FILE as the member's user)");
     }
 
     @Test
@@ -117,10 +118,9 @@ class NotReadyTest {
     void keyNotEnrolled() {
         member.lead(1);
 
-        assertLine(
-                "NOT READY: key of chain chain-1 is not enrolled: for a new key, use state init; otherwise add the"
-                        + " stopped signer's state file to this command: raftkms state import -c FILE --chain-id"
-                        + " chain-1");
+        assertLine("NOT READY: key of chain chain-1 is not enrolled: for a new key, use state init; otherwise add the"
+                + " stopped signer's state file to this command: raftkms state import -c FILE --chain-id"
+                + " chain-1");
     }
 
     /** To enrol it on a chain that does not exist would help nobody. */
@@ -130,10 +130,9 @@ class NotReadyTest {
         enrol(KEY);
         configured = List.of(new KeyId("chian-1", KEY.publicKey()));
 
-        assertLine(
-                "NOT READY: key of chain chian-1 is not enrolled, but the same key is enrolled on chain chain-1:"
-                        + " if chian-1 is mistyped, correct it in raftkms.toml and run raftkms reload -c FILE; if"
-                        + " it is a different chain, " + FirstMarks.IMPORT + " -c FILE --chain-id chian-1");
+        assertLine("NOT READY: key of chain chian-1 is not enrolled, but the same key is enrolled on chain chain-1:"
+                + " if chian-1 is mistyped, correct it in raftkms.toml and run raftkms reload -c FILE; if"
+                + " it is a different chain, " + FirstMarks.IMPORT + " -c FILE --chain-id chian-1");
     }
 
     @Test

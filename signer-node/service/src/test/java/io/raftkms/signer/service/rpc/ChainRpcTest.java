@@ -136,8 +136,9 @@ class ChainRpcTest {
         assertThatIOException().isThrownBy(() -> balanced.consensusState(set)).withMessageContaining("height 9001");
         first.isAt(100);
         first.validators(Map.of(STRANGER, 1L));
-        assertThatIOException().isThrownBy(() -> balanced.consensusState(set)).withMessageContaining(
-                "none of the chain's validators");
+        assertThatIOException()
+                .isThrownBy(() -> balanced.consensusState(set))
+                .withMessageContaining("none of the chain's validators");
     }
 
     @Test

@@ -118,8 +118,7 @@ class ChainSignaturesTest {
             node.answersOnce("/commit", 502, "<html>Bad Gateway</html>");
         }
         assertThat(search(1).trouble())
-                .hasValueSatisfying(
-                        why -> assertThat(why).contains("/commit?height=1000000 returned status 502"));
+                .hasValueSatisfying(why -> assertThat(why).contains("/commit?height=1000000 returned status 502"));
         node.close();
         assertThat(search(1).trouble()).isPresent();
     }

@@ -42,9 +42,8 @@ class NodeRpcTest {
 
             assertThatThrownBy(() -> new NodeRpc(node.uri()).commit("chain-1", 1000))
                     .isInstanceOf(IOException.class)
-                    .hasMessage(
-                            "/commit?height=1000 returned status 500 and the error \"Internal error: height 1000"
-                                    + " must be less than or equal to the current blockchain height 999\"");
+                    .hasMessage("/commit?height=1000 returned status 500 and the error \"Internal error: height 1000"
+                            + " must be less than or equal to the current blockchain height 999\"");
         }
     }
 

@@ -146,8 +146,8 @@ public final class ShareKeyFile {
             }
         } catch (IOException e) {
             throw new KeyFaultException(
-                    MessageCode.SHARE_UNSAVED, path + " is missing and cannot be restored from memory: "
-                            + e.getMessage());
+                    MessageCode.SHARE_UNSAVED,
+                    path + " is missing and cannot be restored from memory: " + e.getMessage());
         }
         files.requirePrivate(path);
         if (!isOnDisk(content)) {

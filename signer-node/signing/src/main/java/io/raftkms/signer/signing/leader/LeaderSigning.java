@@ -367,8 +367,9 @@ public final class LeaderSigning {
             return Optional.of(ReasonCode.SEALED.because(key.chainId()));
         }
         if (state.get().pause().isPresent()) {
-            return Optional.of(ReasonCode.PAUSED.because(key.chainId()).adding(", and a pause applies to raw bytes"
-                    + " immediately"));
+            return Optional.of(ReasonCode.PAUSED
+                    .because(key.chainId())
+                    .adding(", and a pause applies to raw bytes" + " immediately"));
         }
         long height = state.get().mark().height();
         return asked.network().isPremature(asked.request(), height)

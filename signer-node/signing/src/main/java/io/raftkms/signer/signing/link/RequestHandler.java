@@ -300,8 +300,9 @@ final class RequestHandler extends SimpleChannelInboundHandler<PrivvalRequest> {
                 byte[] pong = asked.message instanceof PrivvalRequest.Ping ? ReplyCodec.pong() : asked.reader.pong();
                 reply(asked, pong, RequestOutcome.PONG, Optional.empty());
             } else {
-                reset(CloseReason.LACK_OF_LEADER, ReasonCode.NO_LEADER.because("is reachable, so the node's ping was"
-                        + " not answered"));
+                reset(
+                        CloseReason.LACK_OF_LEADER,
+                        ReasonCode.NO_LEADER.because("is reachable, so the node's ping was" + " not answered"));
             }
             return;
         }

@@ -103,9 +103,8 @@ public enum ReasonCode {
     RELAY_REVOKED(
             "the members refuse the relay",
             "%s",
-            s ->
-                    "if the relay is revoked, use raftkms cluster relay add to create a relay with a different name"
-                            + " (docs/operate/relays/ca-certificate.md)"),
+            s -> "if the relay is revoked, use raftkms cluster relay add to create a relay with a different name"
+                    + " (docs/operate/relays/ca-certificate.md)"),
     RELAY_LACKS_CHAIN(
             "the relay's certificate does not list the chain",
             "the certificate of relay %s does not list chain %s",

@@ -117,8 +117,8 @@ public record Situation(
         return change
                 + switch (holder.kind()) {
                     case THIS_MEMBER -> " in " + configuration + ", then run: " + command("reload");
-                    case OTHER_MEMBER -> " in the raftkms.toml of " + holder + ", then run raftkms reload on that"
-                            + " member";
+                    case OTHER_MEMBER ->
+                        " in the raftkms.toml of " + holder + ", then run raftkms reload on that" + " member";
                     case RELAY -> " in the relay.toml of " + holder + ", then restart the relay";
                 };
     }

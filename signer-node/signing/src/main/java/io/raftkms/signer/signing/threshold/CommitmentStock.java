@@ -132,8 +132,9 @@ final class CommitmentStock {
     }
 
     private static List<Pair> paired(MemberId from, Reply reply, List<Drawn> drawn) {
-        ShareRefusal.unless(reply.getCommitmentsCount() == drawn.size(), from.name() + ": it did not send the"
-                + " requested commitments");
+        ShareRefusal.unless(
+                reply.getCommitmentsCount() == drawn.size(),
+                from.name() + ": it did not send the" + " requested commitments");
         try {
             return IntStream.range(0, drawn.size())
                     .mapToObj(i -> new Pair(

@@ -218,7 +218,8 @@ final class JointSignature {
                 .whenComplete((reached, late) -> run(() -> {
                     // Fails just before the deadline, because a missed deadline would count against the key.
                     ShareRefusal.unless(
-                            late == null, "the other members do not provide signature shares for a guess that has not"
+                            late == null,
+                            "the other members do not provide signature shares for a guess that has not"
                                     + " become the mark");
                     goOn();
                 }));
@@ -423,8 +424,9 @@ final class JointSignature {
                     LOG.warn(
                             "member {} sent an invalid signature share",
                             culprit.get().name());
-                    failed(culprit.get(), new ShareRefusal(culprit.get().name() + ": it sent an invalid signature"
-                            + " share"));
+                    failed(
+                            culprit.get(),
+                            new ShareRefusal(culprit.get().name() + ": it sent an invalid signature" + " share"));
                     return;
                 }
                 // If the signature is invalid and no partner is at fault, the caller's own verification raises the

@@ -311,8 +311,9 @@ final class Resharing {
         Plan plan = now.plan;
         Terms terms = plan.getTerms();
         KeyShare own = now.toDeal.orElseThrow(() -> new ShareRefusal("its operator has not consented to this plan"));
-        ShareRefusal.unless(receivers(terms).contains(caller), "its resharing plan does not list the requesting"
-                + " member as a receiver");
+        ShareRefusal.unless(
+                receivers(terms).contains(caller),
+                "its resharing plan does not list the requesting" + " member as a receiver");
         if (now.dealing.isEmpty()) {
             Map<Integer, ByteString> points = new HashMap<>();
             terms.getHoldersMap().values().forEach(share -> points.put(share.getIndex(), share.getPoint()));
@@ -333,8 +334,8 @@ final class Resharing {
 
     private CompletableFuture<Reply.Builder> collect(Attempt now, Reshare call) {
         Plan plan = now.plan;
-        ReceivingKey receivingKey = now.receivingKey.orElseThrow(() -> new ShareRefusal("it is not a receiver in this"
-                + " resharing"));
+        ReceivingKey receivingKey =
+                now.receivingKey.orElseThrow(() -> new ShareRefusal("it is not a receiver in this" + " resharing"));
         int index = index(plan, self);
         List<MemberId> dealers = members(call.getDealersMap().keySet().stream());
         return on(dealers, step(Reshare.Step.PART, plan), STEP.dividedBy(2))
@@ -356,9 +357,8 @@ final class Resharing {
                                                     reply.getProof(),
                                                     Map.of(index, reply.getValue())));
                                 } catch (IllegalArgumentException e) {
-                                    throw new ShareRefusal(
-                                            "dealer " + from.name() + " sent an invalid part of the new key share: "
-                                                    + e.getMessage());
+                                    throw new ShareRefusal("dealer " + from.name()
+                                            + " sent an invalid part of the new key share: " + e.getMessage());
                                 }
                             });
                             now.received = Optional.of(parts.share(key, plan.getGeneration()));
@@ -369,8 +369,8 @@ final class Resharing {
     }
 
     private CompletableFuture<Reply.Builder> store(ShareKeyFile file, Attempt now) {
-        KeyShare share = now.received.orElseThrow(() -> new ShareRefusal("it has not collected the parts of its new"
-                + " key share"));
+        KeyShare share = now.received.orElseThrow(
+                () -> new ShareRefusal("it has not collected the parts of its new" + " key share"));
         now.received = Optional.empty();
         Terms terms = now.plan.getTerms();
         if (terms.containsHolders(self.toString())) {

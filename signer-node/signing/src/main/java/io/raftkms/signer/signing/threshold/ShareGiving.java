@@ -204,7 +204,7 @@ final class ShareGiving {
     private synchronized Offered take(Caller caller, ByteString commitment) {
         return Optional.ofNullable(offered.get(caller))
                 .map(kept -> kept.remove(commitment))
-                .orElseThrow(() -> new ShareRefusal("it does not recognize the commitment, possibly because it"
-                        + " restarted"));
+                .orElseThrow(() ->
+                        new ShareRefusal("it does not recognize the commitment, possibly because it" + " restarted"));
     }
 }

@@ -202,8 +202,8 @@ final class ShareRule {
         requireSigning(precommit, early.map(Early::ledger).orElseGet(member::ledger));
         ShareRefusal.unless(
                 extensions.allows(precommit.key, precommit.at, GivenShares.sha256(text)),
-                "it has already provided signature shares for "
-                        + ExtensionLimit.MOST + " other extensions of this precommit");
+                "it has already provided signature shares for " + ExtensionLimit.MOST
+                        + " other extensions of this precommit");
         return text;
     }
 
@@ -248,9 +248,8 @@ final class ShareRule {
                     ? given.allows(state, needed.at, hash)
                     : given.allowsEarly(state, needed.at, hash, !early.orElseThrow().low);
             if (!allowed) {
-                throw new ShareRefusal(
-                        "it has already recorded different bytes at or above "
-                                + needed.at + "; see raftkms cluster status");
+                throw new ShareRefusal("it has already recorded different bytes at or above " + needed.at
+                        + "; see raftkms cluster status");
             }
         } catch (IOException e) {
             throw unrecorded(e);
@@ -263,8 +262,8 @@ final class ShareRule {
         // ShareGiving refuses early calls that come in this member's name.
         if (!early.caller.equals(member.self())) {
             ShareRefusal.unless(
-                    member.leadership().leader().equals(Optional.of(early.caller)), "it does not recognize the"
-                            + " requesting member as the leader");
+                    member.leadership().leader().equals(Optional.of(early.caller)),
+                    "it does not recognize the" + " requesting member as the leader");
             if (needed.isGuessedIn(early.ledger)) {
                 ShareRefusal.unless(early.low, "it does not provide signature shares for guesses with this threshold");
                 requireSigning(needed, early.ledger);

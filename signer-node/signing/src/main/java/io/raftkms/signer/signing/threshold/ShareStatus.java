@@ -165,15 +165,14 @@ public final class ShareStatus {
         for (KeyState state : lowered()) {
             // Do not print the position. A compromised leader may have chosen it, so the operator must supply it
             // independently.
-            warnings.add(
-                    MessageCode.SHARE_LOWERING + " the mark of chain "
-                            + state.key().chainId()
-                            + " was lowered, but this member refuses to sign below its previous mark. Accept the"
-                            + " change only if you lowered the mark yourself. To accept it, run on this member:"
-                            + " raftkms cluster shares accept-lowering -c FILE --chain-id "
-                            + state.key().chainId()
-                            + " --height H, where H is the height that you chose. If you did not lower the mark, the"
-                            + " leader is compromised: stop all members");
+            warnings.add(MessageCode.SHARE_LOWERING + " the mark of chain "
+                    + state.key().chainId()
+                    + " was lowered, but this member refuses to sign below its previous mark. Accept the"
+                    + " change only if you lowered the mark yourself. To accept it, run on this member:"
+                    + " raftkms cluster shares accept-lowering -c FILE --chain-id "
+                    + state.key().chainId()
+                    + " --height H, where H is the height that you chose. If you did not lower the mark, the"
+                    + " leader is compromised: stop all members");
         }
         return warnings;
     }

@@ -89,15 +89,15 @@ final class ShareSurvey {
 
     /** The newest generation that can sign. New shares are derived from it, which also resumes a failed attempt. */
     Circle base() {
-        ShareRefusal.unless(!own.isEmpty(), "this member has no key share; run the command on members that hold a"
-                + " share");
+        ShareRefusal.unless(
+                !own.isEmpty(), "this member has no key share; run the command on members that hold a" + " share");
         return own.stream()
                 .map(this::circle)
                 .filter(circle -> !circle.others().isEmpty())
                 .findFirst()
-                .orElseThrow(() -> new ShareRefusal(
-                        "creating new key shares needs " + own.get(own.size() - 1).threshold()
-                                + " running members with matching shares, including this member"));
+                .orElseThrow(() -> new ShareRefusal("creating new key shares needs "
+                        + own.get(own.size() - 1).threshold()
+                        + " running members with matching shares, including this member"));
     }
 
     /**

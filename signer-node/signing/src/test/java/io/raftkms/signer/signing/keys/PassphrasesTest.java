@@ -107,9 +107,7 @@ class PassphrasesTest {
         KeyFaultException e = refused(() -> read(files(""), Optional.empty()));
 
         assertThat(e.fault()).isEqualTo(MessageCode.KEY_PASSPHRASE_MISSING);
-        assertThat(e)
-                .hasMessageContaining("passphrase_file")
-                .hasMessageContaining("consensus.key.pass");
+        assertThat(e).hasMessageContaining("passphrase_file").hasMessageContaining("consensus.key.pass");
     }
 
     @Test

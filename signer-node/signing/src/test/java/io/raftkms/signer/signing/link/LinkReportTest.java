@@ -78,11 +78,7 @@ class LinkReportTest {
         assertThat(warnings())
                 .singleElement()
                 .asString()
-                .contains(
-                        "4000 ms",
-                        "stopped responding",
-                        "parked connection",
-                        "links = \"leader\"");
+                .contains("4000 ms", "stopped responding", "parked connection", "links = \"leader\"");
     }
 
     @Test

@@ -76,8 +76,18 @@ class ReasonsPageTest {
                 "raftkms closes the connection, and the node retries the request.",
                 ReasonCode.NO_LEADER,
                 ReasonCode.NOT_AWAITED);
-        section(page, "No connection", "raftkms keeps reconnecting.", ReasonCode.NODE_NOT_LISTENING, ReasonCode.STOPPED);
-        section(page, "Other", "These codes apply to both requests and connections.", ReasonCode.DEFECT, ReasonCode.UNKNOWN);
+        section(
+                page,
+                "No connection",
+                "raftkms keeps reconnecting.",
+                ReasonCode.NODE_NOT_LISTENING,
+                ReasonCode.STOPPED);
+        section(
+                page,
+                "Other",
+                "These codes apply to both requests and connections.",
+                ReasonCode.DEFECT,
+                ReasonCode.UNKNOWN);
 
         GeneratedPage.assertUpToDate("reference/reasons.md", page.toString(), getClass());
     }

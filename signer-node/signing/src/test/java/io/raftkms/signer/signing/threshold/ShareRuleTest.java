@@ -172,8 +172,7 @@ class ShareRuleTest {
         assertRefused(
                 ask(SignBytes.celestiaRawBytes("other", Requests.compactBlock().rawBytes(), "compactBlock")),
                 "neither a vote extension");
-        assertRefused(
-                ask(SignBytes.celestiaRawBytes(Requests.CHAIN, EXTENSION, "id")), "neither a vote extension");
+        assertRefused(ask(SignBytes.celestiaRawBytes(Requests.CHAIN, EXTENSION, "id")), "neither a vote extension");
 
         members.get("b").setting = Network.stock();
         assertRefused(ask(RAW), "raw_bytes");
@@ -217,10 +216,7 @@ class ShareRuleTest {
         assertRefused(ask(other), "recorded different bytes");
         b.restart();
         assertRefused(ask(other), "recorded different bytes");
-        assertThat(b.keys.status().warnings())
-                .singleElement()
-                .asString()
-                .contains("RK-1225", "only if you lowered");
+        assertThat(b.keys.status().warnings()).singleElement().asString().contains("RK-1225", "only if you lowered");
 
         assertThatThrownBy(() -> b.keys.acceptLowering(members.key.chainId(), HeightRoundStep.endOf(5))
                         .join())
