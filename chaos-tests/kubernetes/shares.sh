@@ -47,7 +47,7 @@ check "update waits for it, even if Kubernetes takes it for ready" update_refuse
 # The script of an older release does not notice such a share.
 cp pods/raftkms-3/scripts/member.sh member.sh
 sed -i '/WARNING: member/d' pods/raftkms-3/scripts/member.sh
-check "and even if its probe passes, also with --allow-outage" update_refuses "needs 3 shares that fit" --allow-outage
+check "and even if its probe passes, also with --allow-outage" update_refuses "needs 3 matching shares" --allow-outage
 mv member.sh pods/raftkms-3/scripts/member.sh
 for pod in "${all[@]:0:3}"; do check "$pod consents to the repair" member "$pod" cluster shares repair d; done
 check "then the update finishes" update_all
