@@ -91,7 +91,7 @@ class OccupiedPlacesLifecycle {
             Program.Outcome unconfirmed = importedState();
             assertThat(unconfirmed.errors())
                     .startsWith("RK-2206 ")
-                    .contains("there is no terminal to ask on, and --old-signer-stopped was not given");
+                    .contains("there is no terminal, and --old-signer-stopped was not given");
             assertThat(unconfirmed.exitCode()).isEqualTo(22);
             first.kill9();
         }

@@ -57,10 +57,10 @@ class StrangersLifecycle {
             String status = member.command("cluster", "status", "-c", "FILE").output();
             assertThat(status.lines().findFirst().orElse(""))
                     .startsWith("NOT READY: RK-1205 ")
-                    .contains("the enrolled one is", "raftkms reload")
+                    .contains("the enrolled key is", "raftkms reload")
                     .doesNotContain("state init");
             awaitLine(
-                    member.log(), "ALARM: RK-1205 ", "; no other member can sign with more keys, so this one may lead");
+                    member.log(), "ALARM: RK-1205 ", "; no other member can sign with more keys, so this member may lead");
             assertThat(process.isAlive()).isTrue();
         }
         OneMember.assertFitForPeople(Files.readString(member.log()), member.key());
@@ -74,8 +74,8 @@ class StrangersLifecycle {
 
         try (ChildProcess a = start("a", one);
                 ChildProcess b = start("b", other)) {
-            awaitLine(a.log(), "RK-2101 ", "b#", " is refused by this member of cluster ");
-            awaitLine(b.log(), "RK-2101 ", "a#", " is refused by this member of cluster ");
+            awaitLine(a.log(), "RK-2101 ", "b#", " was refused by this member of cluster ");
+            awaitLine(b.log(), "RK-2101 ", "a#", " was refused by this member of cluster ");
             assertThat(List.of(a.isAlive(), b.isAlive())).containsOnly(true);
         }
         for (String name : List.of("a", "b")) {

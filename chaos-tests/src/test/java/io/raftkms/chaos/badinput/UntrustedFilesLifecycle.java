@@ -30,11 +30,11 @@ class UntrustedFilesLifecycle {
     private static final Refusal IDENTITY = new Refusal("RK-2001", 20, "The identity file … is damaged: …");
     private static final Refusal RUN_RECORD = new Refusal("RK-2002", 20, "The run record … is damaged: …");
     private static final Refusal NO_RUN_RECORD =
-            new Refusal("RK-2011", 20, "There is no run record … Replace the member");
+            new Refusal("RK-2011", 20, "The run record … is missing… has run before… Replace the member");
     private static final Refusal PEERS = new Refusal("RK-2602", 20, "The file … is damaged: …");
     private static final Refusal WATERMARK = new Refusal("RK-2003", 20, "The watermark … is damaged: …");
     private static final Refusal NO_WATERMARK = new Refusal(
-            "RK-2015", 20, "The watermark … is missing, but run.json says that this member has applied up to …");
+            "RK-2015", 20, "The watermark … is missing, but run.json says that this member has applied the log up to …");
     private static final Refusal NO_RAFT_DATA = new Refusal("RK-2006", 20, "There is no Raft data in … not mounted");
     private static final Refusal NO_LOG =
             new Refusal("RK-2006", 20, "The Raft data in … is empty, but … says that this member has applied entry …");
@@ -44,20 +44,20 @@ class UntrustedFilesLifecycle {
     private static final Refusal TORN_LOG = new Refusal(
             "RK-2012",
             20,
-            "The last record of the log, in …, is incomplete …: power was probably lost during the write");
+            "The last record of the log, in …, is incomplete … Power was probably lost during the write");
     private static final Refusal VOTE = new Refusal(
-            "RK-2013", 20, "The vote file …, so this member may have cast a vote that it no longer knows of. …");
+            "RK-2013", 20, "The Raft vote file … This member may have lost the record of a Raft vote that it cast");
     private static final Refusal MEMBERS =
-            new Refusal("RK-2017", 20, "The membership file … does not list the members of a Raft group");
+            new Refusal("RK-2017", 20, "The membership file … does not contain a valid membership");
     private static final Refusal SNAPSHOT = new Refusal("RK-2007", 20, "The snapshot … is damaged: …");
     private static final Refusal OTHER_CLUSTER = new Refusal(
             "RK-2101",
             21,
-            "The identity … belongs to a member of another cluster: …, but the configuration belongs to …");
+            "The identity … belongs to a member of a different cluster: …, but the configuration belongs to …");
     private static final Refusal OTHER_GROUP =
-            new Refusal("RK-2102", 21, "The Raft directory … holds the Raft group … another cluster");
+            new Refusal("RK-2102", 21, "The Raft directory … holds the Raft group … a different cluster");
     private static final Refusal LATER =
-            new Refusal("RK-2008", 20, "was written by another version of raftkms: … Install the version of raftkms");
+            new Refusal("RK-2008", 20, "was written by a different version of raftkms: … Install the version");
     private static final Refusal LATER_ENTRY = new Refusal("RK-2402", 24, "Log entry … cannot be applied: … version 9");
 
     private static Path directory;
@@ -67,7 +67,7 @@ class UntrustedFilesLifecycle {
 
     private static OneMember another;
 
-    /** @param says the sentence as states.md of signer-node shows it, and the text around it; … stands for what differs */
+    /** @param says key phrases of the message, in order; … stands for any text */
     private record Refusal(String code, int exit, String says) {
         Refusal and(String more) {
             return new Refusal(code, exit, says + " " + more);

@@ -212,7 +212,7 @@ class AuditLifecycle {
         Files.writeString(file, String.join("\n", fewer) + "\n");
         assertFound(member, file, "line 5: lines 5 to 5 are missing");
         Files.writeString(file, String.join("\n", lines.subList(0, lines.size() - 3)) + "\n");
-        assertFound(member, file, "3 lines were cut off at its end");
+        assertFound(member, file, "the last 3 lines are missing");
         Files.writeString(file, whole);
         assertThat(member.command("audit", "verify")).contains("is intact");
     }

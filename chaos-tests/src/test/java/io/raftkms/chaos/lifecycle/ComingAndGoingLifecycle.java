@@ -36,7 +36,7 @@ class ComingAndGoingLifecycle {
     void aMemberThatWaitsForTheOthersStopsCleanly() throws Exception {
         Member alone = cluster.member("a");
         alone.start();
-        alone.awaitSaid("nothing is signed yet: waiting for hello from b", LIMIT);
+        alone.awaitSaid("not signing yet: waiting for hello from b", LIMIT);
 
         alone.stop();
     }

@@ -91,7 +91,7 @@ class CopiedKeyLifecycle {
         System.arraycopy(new String[] {"state", "init", "--chain-id", validator.chainId()}, 0, words, 0, 4);
         System.arraycopy(mark, 0, words, 4, mark.length);
         Program.Outcome outcome = cluster.onLeader(done -> done.exitCode() == REFUSED, words);
-        assertThat(outcome.errors()).contains("RK-2516", "the commit of block 480 on chain copied-1 has a signature");
+        assertThat(outcome.errors()).contains("RK-2516", "block 480 on chain copied-1 contains a signature");
         return outcome.errors();
     }
 }

@@ -150,7 +150,7 @@ class DiskFaultsLifecycle {
     @EnumSource(names = {"EIO", "ENOSPC"})
     void memberWhoseVoteCannotBeWrittenEndsAndKnowsItsLastVoteWhenItComesBack(DiskError error) throws Exception {
         assertThat(comesBackFromAnElectionWithout(error, "raft-meta.tmp", "raft-meta.tmp"))
-                .contains("raft-meta is empty or stale; restored the last durable vote");
+                .contains("raft-meta is empty or stale; restored the last durable Raft vote");
     }
 
     /**

@@ -84,7 +84,7 @@ class GrowthLifecycle {
     @Test
     void whatCouldLetTwoSignersSignIsRefused() throws Exception {
         Member old = SingleMember.start(validator, "one");
-        assertRefused(old, "RK-2507 … there is no terminal to ask on, and --yes was not given", grown);
+        assertRefused(old, "RK-2507 … without a terminal, and --yes was not given", grown);
         old.command("pause");
         assertRefused(old, "RK-2709 … is paused, but would not stay paused in the new cluster", grown, "--yes");
         assertThat(grown).doesNotExist();
@@ -92,7 +92,7 @@ class GrowthLifecycle {
         grow(old, "--prepare");
         String first = members.get(0);
         members.set(0, first.replace("a=", "z="));
-        assertRefused(old, "RK-2711 … holds the homes of other members", grown, "--yes");
+        assertRefused(old, "RK-2711 … home directories of different members", grown, "--yes");
         members.set(0, first);
         Path other = validator.directory().resolve("h");
         assertRefused(old, "RK-2709", other, "--yes", "--validator", "tcp://1.2.3.4:5=tcp://1.2.3.4:6");
@@ -138,7 +138,7 @@ class GrowthLifecycle {
             List<String> words = new ArrayList<>(List.of("state", more[0], "--chain-id", validator.chainId()));
             words.addAll(List.of(more).subList(1, more.length));
             Program.Outcome outcome = leader.attempt(words.toArray(String[]::new));
-            assertThat(outcome.errors()).contains("RK-2208", "that cluster grow wrote beside the homes");
+            assertThat(outcome.errors()).contains("RK-2208", "that cluster grow wrote next to the home directories");
             assertThat(outcome.exitCode()).isEqualTo(REFUSED);
         }
     }

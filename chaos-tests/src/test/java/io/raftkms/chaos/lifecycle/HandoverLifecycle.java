@@ -57,11 +57,11 @@ class HandoverLifecycle {
             assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(exported)))
                     .isEqualTo("rw-------");
             assertThat(bench(14, 1)).as("sealed").isEqualTo(REFUSED);
-            assertRefused(first, 11, "RK-1101 … exists and is not overwritten", "--yes", "--out", exported.toString());
+            assertRefused(first, 11, "RK-1101 … exists and will not be overwritten", "--yes", "--out", exported.toString());
             assertRefused(
                     first,
                     REFUSED,
-                    "RK-2507 … there is no terminal to ask on, and --yes was not given",
+                    "RK-2507 … there is no terminal, and --yes was not given",
                     "--out",
                     exported + ".2");
             first.awaitEqualLedgers(LIMIT);
@@ -141,7 +141,7 @@ class HandoverLifecycle {
         assertThat(cluster.awaitLeader().command("state", "import", "--chain-id", CHAIN, "--dry-run", state.toString()))
                 .contains(
                         state + ": tmkms state file, last changed 3 hours ago",
-                        "would enrol key ",
+                        "would enroll key ",
                         "nothing is signed at or below 7/0/precommit");
         assertThat(cluster.awaitLeader().command("state", "show")).contains("no key is enrolled");
     }
@@ -162,10 +162,10 @@ class HandoverLifecycle {
         assertThat(lowered.exitCode()).as(lowered.output()).isZero();
         assertThat(lowered.output())
                 .contains(
-                        "Type the chain's id to continue: ",
+                        "Type the chain id to continue: ",
                         "Type \"forget\" if the chain has no signature of the key above the new mark: ",
                         "Reason, for the log: ",
-                        "the high-water mark on chain " + CHAIN + " is height 7; above it 0 reservations still apply");
+                        "the high-water mark on chain " + CHAIN + " is height 7; 0 reservations above the mark still apply");
         Member leader = cluster.awaitLeader();
         assertThat(leader.command("state", "show"))
                 .contains("lowered      from 9/0/precommit to height 7: " + reason)

@@ -36,6 +36,6 @@ class MissedReplacementLifecycle {
         away.start();
 
         validator.sign(5, 2);
-        away.awaitSaid("the membership has changed while this member was away", LIMIT);
+        away.awaitSaid("the membership changed while this member was unreachable", LIMIT);
     }
 }

@@ -64,7 +64,7 @@ class MovedMemberLifecycle {
         renew(cluster, moved);
 
         moved.start();
-        moved.awaitSaid("cannot reach this member's peer port, so this one does not lead", LIMIT);
+        moved.awaitSaid("cannot reach this member's peer port, so this member leads only if", LIMIT);
         validator.sign(1, 5);
 
         assertThat(cluster.awaitLeader()).isNotSameAs(moved);

@@ -46,7 +46,7 @@ class NewChainIdLifecycle {
                 .until(() -> cluster.awaitLeader().command("cluster", "status"), text -> text.contains("UNUSED"));
         assertThat(status)
                 .startsWith("READY")
-                .contains("UNUSED: key ", " is enrolled on chain newid-1", ", and no member that answers has it");
+                .contains("UNUSED: key ", " is enrolled on chain newid-1", ", but no reachable member has it");
         Path bundle = VALIDATOR.directory().resolve("old.json");
         assertThat(retire(status, cluster, bundle)).contains("is sealed: it can no longer sign here");
         assertThat(cluster.awaitLeader().command("cluster", "status")).doesNotContain("UNUSED");

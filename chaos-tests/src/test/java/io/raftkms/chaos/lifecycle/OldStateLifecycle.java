@@ -68,7 +68,7 @@ class OldStateLifecycle {
     @Test
     @Order(1)
     void aBlankDiskWithTheIdentityOfInitIsNotFresh() throws Exception {
-        refused("RK-2604", 20, "Member … refused this member: it knows this member from another data", data -> {
+        refused("RK-2604", 20, "Member … refused this member: this member used a different data directory", data -> {
             byte[] identity = Files.readAllBytes(data.resolve("identity.json"));
             empty(data);
             Files.write(data.resolve("identity.json"), identity);
@@ -78,13 +78,13 @@ class OldStateLifecycle {
     @Test
     @Order(1)
     void aLostVolumeHasNoIdentity() throws Exception {
-        refused("RK-2010", 20, "There is no identity at …", OldStateLifecycle::empty);
+        refused("RK-2010", 20, "There is no identity file at …", OldStateLifecycle::empty);
     }
 
     @Test
     @Order(1)
     void aVolumeThatIsNotMountedIsNoNewMember() throws Exception {
-        refused("RK-2010", 20, "There is no identity at … If a volume is not mounted", Workplace::remove);
+        refused("RK-2010", 20, "There is no identity file at … If a volume is not mounted", Workplace::remove);
     }
 
     @Test
@@ -93,7 +93,7 @@ class OldStateLifecycle {
         refused(
                 "RK-2006",
                 20,
-                "The Raft data in … says that this member has applied entry …: the directory was lost or replaced",
+                "The Raft data in … says that this member has applied entry … The directory was lost or replaced",
                 data -> {
                     Workplace.remove(data.resolve("raft"));
                     Workplace.copy(backup().resolve("raft"), data.resolve("raft"));
@@ -111,7 +111,7 @@ class OldStateLifecycle {
         // An earlier case started a copy once more, and not every other member has heard of that.
         assertThat(errors)
                 .containsAnyOf(
-                        "it has seen another start with the same number", "it has seen a newer start of this member");
+                        "it has seen a different start with the same number", "it has seen a newer start of this member");
     }
 
     /**
@@ -121,7 +121,7 @@ class OldStateLifecycle {
     @Test
     @Order(0)
     void aWholeDiskFromBeforeIsKnownByItsLogToo() throws Exception {
-        refused("RK-2605", 20, "this member has acknowledged more than its log holds", data -> {
+        refused("RK-2605", 20, "this member has acknowledged more entries than its log holds", data -> {
             empty(data);
             Workplace.copy(backup(), data);
             assertThat(failingStart().exitCode()).isEqualTo(24);
@@ -143,7 +143,7 @@ class OldStateLifecycle {
         refused(
                 "RK-2601",
                 20,
-                "There is no … although this member has run before.",
+                "The file … is missing, although this member has run before.",
                 data -> Files.delete(data.resolve("peers.json")));
         refused("RK-2602", 20, "The file … is damaged: …", data -> {
             byte[] bytes = Files.readAllBytes(data.resolve("peers.json"));
@@ -165,7 +165,7 @@ class OldStateLifecycle {
                 .containsAnyOf("\nRK-2607 ", "\nRK-2605 ")
                 .containsAnyOf(
                         "an earlier start of this member is still running",
-                        "this member has acknowledged more than its log holds");
+                        "this member has acknowledged more entries than its log holds");
         assertThat(outcome.exitCode()).isIn(20, 24);
         cluster.awaitReady(LIMIT);
         sign();
@@ -185,7 +185,7 @@ class OldStateLifecycle {
         assertThat(outcome.errors())
                 .contains(
                         "\nRK-2604 ",
-                        "refused this member: it knows this member from another data directory",
+                        "refused this member: this member used a different data directory",
                         "two machines use the same identity",
                         "To do: ");
         assertThat(outcome.exitCode()).isEqualTo(20);
@@ -219,14 +219,14 @@ class OldStateLifecycle {
 
         // The original was started once more than this copy, so this start repeats a number. The next one has a number
         // of its own.
-        assertThat(failingStart().errors()).contains("\nRK-2606 ", "it has seen another start with the same number");
+        assertThat(failingStart().errors()).contains("\nRK-2606 ", "it has seen a different start with the same number");
         Program.Outcome outcome = failingStart();
 
         assertThat(outcome.errors())
                 .contains(
                         "\nRK-2605 ",
                         "Member a refused this member",
-                        "this member has acknowledged more than its log holds",
+                        "this member has acknowledged more entries than its log holds",
                         "To do: ");
         assertThat(outcome.exitCode()).isEqualTo(20);
         putBack();
@@ -254,7 +254,7 @@ class OldStateLifecycle {
             assertThat(ended.logTail(40))
                     .contains("RK-2606")
                     .containsAnyOf(
-                            "it has seen another start with the same number",
+                            "it has seen a different start with the same number",
                             "it has seen a newer start of this member");
         }
     }

@@ -95,7 +95,7 @@ class ThresholdLifecycle {
             assertThat(cluster.member("a").command("cluster", "shares", "repair", "d"))
                     .contains("on 1 more");
             assertThat(cluster.member("b").command("cluster", "shares", "repair", "d"))
-                    .contains("d has share");
+                    .contains("d now has share");
             cluster.replace(lost, newcomer.argument());
             Awaitility.await()
                     .atMost(LIMIT)
@@ -129,7 +129,7 @@ class ThresholdLifecycle {
             cluster.replace(old, successor.argument());
             cluster.forget(old);
             assertThat(cluster.onLeader("cluster", "replace", "c", successor.argument()))
-                    .contains("Any 3 of 4 shares sign", "is now useless");
+                    .contains("Any 3 of 4 shares can sign", "is now useless");
 
             assertThat(combine(cluster.member("a"), cluster.member("d"), old).exitCode())
                     .isNotZero();
@@ -188,7 +188,7 @@ class ThresholdLifecycle {
                 Member member = cluster.members().get(i);
                 if (i == 2) {
                     awaitStatus(member, "RK-1221 c has the whole key");
-                    awaitStatus(member, "this member has the whole key, while other members sign with shares");
+                    awaitStatus(member, "this member holds the whole key, but other members sign with key shares");
                     load.awaitMore(20);
                 }
                 validator

@@ -54,10 +54,10 @@ class UpgradeLifecycle {
             restart(a, newer);
             cluster.transferTo(a);
             load.awaitMore(10);
-            assertRefused(a, "member b knows only up to version 4", "member c knows only up to version 4");
+            assertRefused(a, "member b supports only versions up to 4", "member c supports only versions up to 4");
             cluster.transferTo(cluster.member("b"));
             load.awaitMore(10);
-            assertRefused(cluster.member("b"), "the leader knows only up to version 4");
+            assertRefused(cluster.member("b"), "the leader supports only versions up to 4");
             restart(a, older);
             load.awaitMore(10);
 
@@ -74,7 +74,7 @@ class UpgradeLifecycle {
             back.become(older);
             back.start();
             assertThat(back.process().awaitExit(LIMIT)).as("exit code of c").isEqualTo(UNKNOWN_ENTRY);
-            assertThat(back.process().logTail(40)).contains("RK-2402", "entries of version 1 to 4 are known, not 5");
+            assertThat(back.process().logTail(40)).contains("RK-2402", "version must be between 1 and 4, not 5");
             load.awaitMore(5);
             back.become(newer);
             back.start();
@@ -97,7 +97,7 @@ class UpgradeLifecycle {
 
         Program.Outcome refused = decided(newcomer);
         assertThat(refused.exitCode()).isEqualTo(REFUSED);
-        assertThat(refused.errors()).contains("RK-2708", "log entries have version 5", "knows only up to version 4");
+        assertThat(refused.errors()).contains("RK-2708", "log entries have version 5", "supports only versions up to 4");
         assertThat(joiner.isAlive()).isTrue();
 
         joiner.stop();

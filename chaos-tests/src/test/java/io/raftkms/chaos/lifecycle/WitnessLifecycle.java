@@ -65,7 +65,7 @@ class WitnessLifecycle {
                 if (lost != witness) {
                     String left = ThreeSites.otherWithKey(cluster, lost).name();
                     assertThat(witness.command("cluster", "status"))
-                            .contains("WARNING: only member " + left + " is left with the key of chain witness-1");
+                            .contains("WARNING: only member " + left + " still has the key of chain witness-1");
                     // The leader counts a member until it has not heard it for a while.
                     Awaitility.await()
                             .atMost(LIMIT)
@@ -163,7 +163,7 @@ class WitnessLifecycle {
         cluster.replace(old, newcomer.argument());
         cluster.forget(old);
         for (Member member : List.copyOf(cluster.members())) {
-            member.awaitSaid("the next start begins with these members", LIMIT);
+            member.awaitSaid("saved these members for the next start", LIMIT);
             member.stop();
         }
         cluster.stand();
@@ -199,7 +199,7 @@ class WitnessLifecycle {
     private static void assertRefused(Member witness, String... words) throws Exception {
         Program.Outcome outcome = witness.attempt(words);
         assertThat(outcome.errors())
-                .contains("RK-2712", "does not take this command from the witness " + witness.name());
+                .contains("RK-2712", "does not accept this command from the witness " + witness.name());
         assertThat(outcome.exitCode()).isEqualTo(REFUSED);
     }
 }

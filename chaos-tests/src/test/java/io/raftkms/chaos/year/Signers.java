@@ -174,7 +174,7 @@ final class Signers implements AutoCloseable {
         }
     }
 
-    /** Changes the chain's id in every configuration, as "A chain with a new id" in docs/life-cycle.md says. */
+    /** Changes the chain's id in every configuration, as docs/operate/chains/new-chain-id.md says. */
     void changeChainId(String oldId, String newId) throws IOException, InterruptedException {
         for (Member member : cluster.members()) {
             replace(member.configuration(), quoted(oldId), quoted(newId));

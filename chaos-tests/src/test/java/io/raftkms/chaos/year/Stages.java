@@ -61,7 +61,7 @@ final class Stages {
         return "the node signs with its own key at height " + firstSigned(chain.awaitOurNode());
     }
 
-    /** Steps 1 to 8 of "Three hosts" in docs/getting-started.md. */
+    /** Follows docs/start/move-with-state-file.md. */
     String moveIn() throws IOException, InterruptedException {
         long stopped = chain.height();
         handToCluster();
@@ -150,7 +150,7 @@ final class Stages {
         return chain.id() + " begins at height " + first + " with our signature";
     }
 
-    /** "Moving out" in docs/getting-started.md. */
+    /** Follows docs/operate/chains/move-out.md. */
     String moveOut() throws IOException, InterruptedException {
         Path exported = Files.createTempDirectory(directory, "moved-out").resolve("priv_validator_state.json");
         signers.run("state", "export", "--chain-id", chain.id(), "--final", "--yes", "--out", exported.toString());
