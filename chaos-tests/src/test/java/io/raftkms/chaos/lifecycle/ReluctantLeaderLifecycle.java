@@ -98,8 +98,8 @@ class ReluctantLeaderLifecycle {
                 .atMost(LIMIT)
                 .until(() -> only.command("cluster", "status")
                         .contains(
-                                "c leads: it was elected although it is drained; no other member that answers could lead and"
-                                        + " signs with as many keys"));
+                                "c leads: it was elected although it is drained; no other reachable member"
+                                + " can both lead and sign with as many keys"));
 
         Member back = cluster.member("a");
         back.stop();

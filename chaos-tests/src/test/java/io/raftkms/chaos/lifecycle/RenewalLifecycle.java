@@ -49,7 +49,7 @@ class RenewalLifecycle {
             assertThat(judgement.refusals()).isEmpty();
         }
         assertThat(cluster.members()).allMatch(Member::isAlive);
-        assertThat(cluster.member("a").command("cluster", "cert", "show")).doesNotContain("no handshake");
+        assertThat(cluster.member("a").command("cluster", "cert", "show")).doesNotContain("handshake failed");
     }
 
     @Test
