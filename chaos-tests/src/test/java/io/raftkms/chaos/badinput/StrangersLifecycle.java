@@ -60,7 +60,9 @@ class StrangersLifecycle {
                     .contains("the enrolled key is", "raftkms reload")
                     .doesNotContain("state init");
             awaitLine(
-                    member.log(), "ALARM: RK-1205 ", "; no other member can sign with more keys, so this member may lead");
+                    member.log(),
+                    "ALARM: RK-1205 ",
+                    "; no other member can sign with more keys, so this member may lead");
             assertThat(process.isAlive()).isTrue();
         }
         OneMember.assertFitForPeople(Files.readString(member.log()), member.key());

@@ -34,7 +34,9 @@ class UntrustedFilesLifecycle {
     private static final Refusal PEERS = new Refusal("RK-2602", 20, "The file … is damaged: …");
     private static final Refusal WATERMARK = new Refusal("RK-2003", 20, "The watermark … is damaged: …");
     private static final Refusal NO_WATERMARK = new Refusal(
-            "RK-2015", 20, "The watermark … is missing, but run.json says that this member has applied the log up to …");
+            "RK-2015",
+            20,
+            "The watermark … is missing, but run.json says that this member has applied the log up to …");
     private static final Refusal NO_RAFT_DATA = new Refusal("RK-2006", 20, "There is no Raft data in … not mounted");
     private static final Refusal NO_LOG =
             new Refusal("RK-2006", 20, "The Raft data in … is empty, but … says that this member has applied entry …");

@@ -57,7 +57,8 @@ class HandoverLifecycle {
             assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(exported)))
                     .isEqualTo("rw-------");
             assertThat(bench(14, 1)).as("sealed").isEqualTo(REFUSED);
-            assertRefused(first, 11, "RK-1101 … exists and will not be overwritten", "--yes", "--out", exported.toString());
+            assertRefused(
+                    first, 11, "RK-1101 … exists and will not be overwritten", "--yes", "--out", exported.toString());
             assertRefused(
                     first,
                     REFUSED,
@@ -165,7 +166,8 @@ class HandoverLifecycle {
                         "Type the chain id to continue: ",
                         "Type \"forget\" if the chain has no signature of the key above the new mark: ",
                         "Reason, for the log: ",
-                        "the high-water mark on chain " + CHAIN + " is height 7; 0 reservations above the mark still apply");
+                        "the high-water mark on chain " + CHAIN
+                                + " is height 7; 0 reservations above the mark still apply");
         Member leader = cluster.awaitLeader();
         assertThat(leader.command("state", "show"))
                 .contains("lowered      from 9/0/precommit to height 7: " + reason)

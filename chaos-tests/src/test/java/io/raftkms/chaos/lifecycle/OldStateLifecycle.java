@@ -111,7 +111,8 @@ class OldStateLifecycle {
         // An earlier case started a copy once more, and not every other member has heard of that.
         assertThat(errors)
                 .containsAnyOf(
-                        "it has seen a different start with the same number", "it has seen a newer start of this member");
+                        "it has seen a different start with the same number",
+                        "it has seen a newer start of this member");
     }
 
     /**
@@ -219,7 +220,8 @@ class OldStateLifecycle {
 
         // The original was started once more than this copy, so this start repeats a number. The next one has a number
         // of its own.
-        assertThat(failingStart().errors()).contains("\nRK-2606 ", "it has seen a different start with the same number");
+        assertThat(failingStart().errors())
+                .contains("\nRK-2606 ", "it has seen a different start with the same number");
         Program.Outcome outcome = failingStart();
 
         assertThat(outcome.errors())

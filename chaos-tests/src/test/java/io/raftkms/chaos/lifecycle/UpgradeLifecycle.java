@@ -97,7 +97,8 @@ class UpgradeLifecycle {
 
         Program.Outcome refused = decided(newcomer);
         assertThat(refused.exitCode()).isEqualTo(REFUSED);
-        assertThat(refused.errors()).contains("RK-2708", "log entries have version 5", "supports only versions up to 4");
+        assertThat(refused.errors())
+                .contains("RK-2708", "log entries have version 5", "supports only versions up to 4");
         assertThat(joiner.isAlive()).isTrue();
 
         joiner.stop();

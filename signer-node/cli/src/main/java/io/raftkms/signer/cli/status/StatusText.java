@@ -248,6 +248,6 @@ final class StatusText {
             }
         });
         sites.forEach((site, names) -> lines.add("site " + site + ": " + String.join(", ", names)));
-        places.forEach((name, place) -> place.drift().forEach(one -> lines.add("run on " + name + ": " + one)));
+        places.forEach((name, place) -> place.drift().forEach(one -> lines.add("on " + name + ": " + one)));
     }
 }

@@ -126,6 +126,6 @@ for host in "${relays_to_start[@]}"; do
 done
 for host in "${relays[@]}"; do remember_relay "$host"; done
 if [ ${#relays[@]} -eq 0 ] && [ -f relay/relay.toml ]; then
-  say "The relay is not installed yet. To install it, run:$0 --relay HOST${package:+ PACKAGE}"
+  say "The relay is not installed yet. To install it, run: $0 --relay HOST${package:+ PACKAGE}"
 fi
 finish "$verdict"

@@ -130,6 +130,6 @@ for host in "${relays[@]}"; do
   [ -n "$check" ] || remember_relay "$host"
 done
 if [ ${#relays[@]} -eq 0 ] && [[ $(table) = *relay:* ]]; then
-  say "The cluster has a relay that is not in hosts.txt. To upgrade it, run:$0 --relay HOST PACKAGE"
+  say "The cluster has a relay that is not in hosts.txt. To upgrade it, run: $0 --relay HOST PACKAGE"
 fi
 finish "HEALTHY, and no member is behind."
