@@ -71,7 +71,7 @@ public final class ClusterRunCommand extends BaseCommand {
 
     private static List<Path> configurations(Path directory) {
         if (!Files.isDirectory(directory)) {
-            throw new CommandException(MessageCode.FILE_MISSING, directory + " is not a writable directory");
+            throw new CommandException(MessageCode.FILE_MISSING, directory + " is not a directory");
         }
         try (Stream<Path> homes = Files.list(directory)) {
             List<Path> files = homes.map(home -> home.resolve(HomeLayout.CONFIGURATION))

@@ -244,7 +244,7 @@ class VerifiedKeyTest {
 
         assertThat(bad.condition()).isEqualTo(KeyCondition.UNUSABLE);
         assertThat(bad.badSignatures()).isEqualTo(1);
-        assertThat(bad.cause()).contains("did not verify");
+        assertThat(bad.cause()).contains("failed verification");
         assertThat(repaired.condition()).isEqualTo(KeyCondition.USABLE);
         assertThat(repaired.badSignatures()).isEqualTo(1);
         assertThat(health.trouble(LONG))
