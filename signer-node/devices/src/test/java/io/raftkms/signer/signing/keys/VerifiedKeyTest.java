@@ -248,7 +248,7 @@ class VerifiedKeyTest {
         assertThat(repaired.condition()).isEqualTo(KeyCondition.USABLE);
         assertThat(repaired.badSignatures()).isEqualTo(1);
         assertThat(health.trouble(LONG))
-                .hasValueSatisfying(text -> assertThat(text).contains("did not verify", "run raftkms reload"));
+                .hasValueSatisfying(text -> assertThat(text).contains("invalid signature", "run raftkms reload"));
     }
 
     @Test
