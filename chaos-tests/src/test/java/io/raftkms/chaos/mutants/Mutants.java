@@ -82,20 +82,12 @@ public final class Mutants {
             return false;
         }
         System.out.println(row.text());
-        System.err.println("    " + variant(name).scene().what());
         row.details().forEach(line -> System.err.println("    " + line));
         return row.caught();
     }
 
     public static List<String> names() {
         return variants().stream().map(Variant::name).toList();
-    }
-
-    private static Variant variant(String name) {
-        return variants().stream()
-                .filter(one -> one.name().equals(name))
-                .findFirst()
-                .orElseThrow(() -> new IllegalStateException("no variant " + name));
     }
 
     static List<Variant> variants() {
@@ -110,7 +102,10 @@ public final class Mutants {
      * @throws IllegalStateException if there is no such mutant, or it no longer fits the signer
      */
     public Row play(String name) throws Exception {
-        Variant variant = variant(name);
+        Variant variant = variants().stream()
+                .filter(one -> one.name().equals(name))
+                .findFirst()
+                .orElseThrow(() -> new IllegalStateException("no variant " + name));
         Scene scene = variant.scene();
         Ending broken = play(name, scene, variant.edits());
         Ending control = sound.get(scene.name());

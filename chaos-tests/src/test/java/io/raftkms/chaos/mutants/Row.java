@@ -19,7 +19,7 @@ import java.util.TreeMap;
  * @param after how many signatures had been released when an expected check found something; all if none did
  * @param seconds from the start of the members to the end of the scene
  * @param sound the result of the sound signer in a few words
- * @param details some of what was found
+ * @param details a description of the scene, then some of the findings
  */
 public record Row(
         String variant,
@@ -53,7 +53,7 @@ public record Row(
                 after,
                 broken.took().toMillis() / MILLIS,
                 words(control),
-                details(broken, control));
+                details(variant.scene(), broken, control));
     }
 
     public String text() {
@@ -85,8 +85,9 @@ public record Row(
                         "", control.notes().stream().map(note -> "; " + note).toList());
     }
 
-    private static List<String> details(Ending broken, Ending control) {
-        List<String> lines = new ArrayList<>(broken.notes());
+    private static List<String> details(Scene scene, Ending broken, Ending control) {
+        List<String> lines = new ArrayList<>(List.of(scene.what()));
+        lines.addAll(broken.notes());
         Map<String, Integer> shown = new TreeMap<>();
         for (Finding found : broken.findings()) {
             if (shown.merge(found.by(), 1, Integer::sum) <= SHOWN) {

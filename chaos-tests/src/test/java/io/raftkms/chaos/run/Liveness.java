@@ -108,12 +108,14 @@ public final class Liveness {
                 ? List.of(Event.values())
                 : words(options, "--events").map(Event::valueOf).toList();
         List<LoopKind> loops = words(options, "--loops").map(LoopKind::valueOf).toList();
+        Program program = Program.find();
+        String setUp = Host.text() + "; members: " + program.runtime() + (Relays.WANTED ? ", with a relay" : "");
         List<Measured> measured = new ArrayList<>();
         for (Event event : events) {
             for (LoopKind loop : loops) {
-                measured.add(measure(event, loop, options));
+                measured.add(measure(program, event, loop, options));
                 // Print the results so far, for readers who do not wait for the end.
-                tell(measured, options);
+                tell(measured, setUp, options);
             }
         }
         List<String> faults = measured.stream()
@@ -127,14 +129,14 @@ public final class Liveness {
         return Stream.of(options.text(name).split(",")).map(word -> word.toUpperCase(Locale.ROOT));
     }
 
-    private static Measured measure(Event event, LoopKind loop, Options options) throws Exception {
+    private static Measured measure(Program program, Event event, LoopKind loop, Options options) throws Exception {
         Path directory = Workplace.create();
         Plan plan = Plan.ofOneNode(event.distance(), options.number("--rate"), "chaos-tests/benchmarks/liveness");
         Pulse pulse = new Pulse();
         Measured measured;
         try {
             measured = Run.with(
-                    Program.find(),
+                    program,
                     plan,
                     directory,
                     loop,
@@ -200,8 +202,7 @@ public final class Liveness {
         throw new IllegalStateException("leadership does not go where the command sends it");
     }
 
-    private static void tell(List<Measured> measured, Options options) throws IOException {
-        String setUp = Host.text() + "; members: " + Program.find().runtime() + (Relays.WANTED ? ", with a relay" : "");
+    private static void tell(List<Measured> measured, String setUp, Options options) throws IOException {
         String text = table(measured, setUp);
         System.out.print(text);
         if (options.given("--out").isPresent()) {

@@ -28,4 +28,17 @@ public final class GeneratedPage {
                         name, test.getSimpleName())
                 .isEqualTo(text);
     }
+
+    /** Wraps a paragraph at spaces, and indents every line after the first. */
+    public static String wrap(String text, int width, String indent) {
+        StringBuilder lines = new StringBuilder();
+        for (String word : text.strip().split("\\s+", -1)) {
+            if (!lines.isEmpty()) {
+                boolean fits = lines.length() - lines.lastIndexOf("\n") + word.length() <= width;
+                lines.append(fits ? " " : "\n" + indent);
+            }
+            lines.append(word);
+        }
+        return lines.toString();
+    }
 }

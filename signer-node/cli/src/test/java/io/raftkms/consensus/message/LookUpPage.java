@@ -1,5 +1,7 @@
 package io.raftkms.consensus.message;
 
+import static io.raftkms.signer.GeneratedPage.wrap;
+
 import java.util.Comparator;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -57,11 +59,17 @@ final class LookUpPage {
                 .filter(state -> state.codes().indexOf(message) == 0)
                 .toList();
         StringBuilder entry = new StringBuilder("\n### " + message.code() + "\n\n");
-        entry.append(wrap("**" + message.title() + ".** " + markdown(message.explanation()), ""));
-        entry.append('\n').append(wrap("**What to do:** " + markdown(message.toDo()), ""));
+        entry.append(wrap("**" + message.title() + ".** " + markdown(message.explanation()), WIDTH, ""))
+                .append('\n');
+        entry.append('\n')
+                .append(wrap("**What to do:** " + markdown(message.toDo()), WIDTH, ""))
+                .append('\n');
         if (own.stream().anyMatch(FailureState::hasNote)) {
             entry.append('\n');
-            own.stream().filter(FailureState::hasNote).forEach(state -> entry.append(wrap("- " + state.note(), "  ")));
+            own.stream()
+                    .filter(FailureState::hasNote)
+                    .forEach(state ->
+                            entry.append(wrap("- " + state.note(), WIDTH, "  ")).append('\n'));
         }
         entry.append("\nExit code: " + message.exitCode().code() + ".");
         if (own.stream().anyMatch(FailureState::keepsRunning)) {
@@ -73,12 +81,5 @@ final class LookUpPage {
     private static String markdown(String terminalText) {
         String marked = CODE_SPAN.matcher(terminalText).replaceAll(found -> found.group(1) == null ? "$0" : "`$1`");
         return MANUAL_PAGE.matcher(marked).replaceAll("[$1](../$1)");
-    }
-
-    private static String wrap(String paragraph, String indent) {
-        int end = paragraph.lastIndexOf(' ', WIDTH);
-        return paragraph.length() <= WIDTH || end < indent.length()
-                ? paragraph + "\n"
-                : paragraph.substring(0, end) + "\n" + wrap(indent + paragraph.substring(end + 1), indent);
     }
 }

@@ -1,5 +1,7 @@
 package io.raftkms.signer.cli;
 
+import static io.raftkms.signer.GeneratedPage.wrap;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -148,17 +150,5 @@ final class CommandsPage {
 
     private static String cells(String... cells) {
         return Stream.of(cells).map(cell -> cell.replace("|", "\\|")).collect(Collectors.joining(" | ", "| ", " |\n"));
-    }
-
-    private static String wrap(String text, int width, String indent) {
-        StringBuilder lines = new StringBuilder();
-        for (String word : text.strip().split("\\s+", -1)) {
-            if (!lines.isEmpty()) {
-                boolean fits = lines.length() - lines.lastIndexOf("\n") + word.length() <= width;
-                lines.append(fits ? " " : "\n" + indent);
-            }
-            lines.append(word);
-        }
-        return lines.toString();
     }
 }

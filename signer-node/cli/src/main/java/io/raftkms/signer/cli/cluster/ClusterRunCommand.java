@@ -168,7 +168,7 @@ public final class ClusterRunCommand extends BaseCommand {
      */
     record MemberEnd(String name, Path configuration, int code) {
         private static final int SIGNAL = 128;
-        private static final int MEND_FIRST = 10;
+        private static final int FIX_FIRST = 10;
         private static final int REFUSED = 20;
         private static final int RESTART = 30;
 
@@ -206,8 +206,8 @@ public final class ClusterRunCommand extends BaseCommand {
                 return "do not start it again: look up its RK code in docs/reference/messages.md. In most"
                         + " cases, the member must be replaced";
             }
-            boolean mend = code == ExitCode.USAGE.code() || (code >= MEND_FIRST && code < REFUSED);
-            return (mend
+            boolean needsFix = code == ExitCode.USAGE.code() || (code >= FIX_FIRST && code < REFUSED);
+            return (needsFix
                             ? "fix the error that it reported, then run in another terminal: "
                             : "run in another terminal: ")
                     + start;
