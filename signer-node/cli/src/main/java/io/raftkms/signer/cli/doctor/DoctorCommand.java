@@ -44,14 +44,14 @@ import picocli.CommandLine.Mixin;
             "Each check prints PASS, WARN or FAIL, with advice. The command measures the disk (200 small"
                     + " writes) and the round-trip time to the other members, and recommends a `profile`. It never"
                     + " connects to a validator node, because that would interrupt signing for several seconds.",
-            "With a relay.toml, the command checks the relay's files and links, and whether each member"
-                    + " accepts the relay."
+            "If you pass a relay.toml, the command checks the relay's files and links. It also checks"
+                    + " that each member accepts the relay."
         },
         exitCodeList = {
             ExitHelp.OK + "no check failed",
             ExitHelp.WRONG_USAGE,
             ExitHelp.FOUND + "a check failed",
-            "10-24, 32:a check failed; `start` or another command would exit with the same code"
+            "10-24, 32:a check found an error that would make `start` or another command exit with this code"
         })
 public final class DoctorCommand extends BaseCommand {
     /** A file that is no configuration at all can have thousands of errors. */

@@ -263,7 +263,9 @@ final class FileChecks {
             if (free < limits.floorFree()) {
                 String floor = limits.floorFree() / MEBIBYTE + " MiB";
                 return Finding.fail(
-                        SPACE, text + "; the member gives up leadership below " + floor, "free up disk space");
+                        SPACE,
+                        text + "; the member gives up leadership when the free space is below " + floor,
+                        "free up disk space");
             }
             return free < limits.warnFree()
                     ? Finding.warn(SPACE, text, "free up disk space before the member has to give up leadership")
@@ -298,7 +300,7 @@ final class FileChecks {
             return slow
                     ? Finding.warn(
                             FSYNC,
-                            text + "; every signature waits for an fsync",
+                            text + "; this disk is slow, and every signature waits for an fsync",
                             "put data/ on a faster, dedicated disk")
                     : Finding.pass(FSYNC, text);
         }
@@ -333,6 +335,12 @@ final class FileChecks {
         }
 
         private static Finding signing(ClusterReport status) {
+            if (status.health().healthy() && status.chains().isEmpty()) {
+                return Finding.warn(
+                        "cluster",
+                        "the cluster is healthy, but has no chain",
+                        "to add a chain, see: raftkms chain add --help");
+            }
             if (!status.ready()) {
                 return Finding.fail("cluster", "the cluster cannot sign: " + status.cause(), status.next());
             }

@@ -95,8 +95,8 @@ final class PeerChecks {
                         + (slow.isEmpty()
                                 ? configuration.shareFiles().isEmpty()
                                         ? "guessed votes avoid this delay"
-                                        : "a threshold key needs one round trip, which guess_votes avoids"
-                                                + " with 2 of 3 or 3 of 5 shares"
+                                        : "a threshold key needs one round trip for each signature. With a"
+                                                + " 2-of-3 or 3-of-5 key, guess_votes avoids this delay"
                                 : "guess_votes could avoid this delay for votes on " + slow
                                         + "; see docs/operate/guess-votes.md")));
     }
@@ -129,7 +129,7 @@ final class PeerChecks {
                             text + "; connection refused on port "
                                     + (raft.open() ? member.peerPort() : member.raftPort()),
                             "start that member on its host with systemctl start raftkms or raftkms"
-                                    + " start; all members must be running for the first start of a cluster");
+                                    + " start. All members must be running for the first start of a cluster");
         } catch (IOException e) {
             return Finding.fail(
                     check,
@@ -156,8 +156,8 @@ final class PeerChecks {
             return Finding.fail(
                     check,
                     text + "; the port is open but does not respond, so the process is frozen or overloaded",
-                    "check whether that member is suspended, out of memory or waiting for its disk;"
-                            + " restart it if it does not recover");
+                    "check whether that member is suspended, out of memory or waiting for its disk."
+                            + " Restart the member if it does not recover");
         } catch (IOException e) {
             return Finding.fail(
                     check,
@@ -264,8 +264,8 @@ final class PeerChecks {
         Finding judge(Duration farthest, Timeouts configured) {
             String text = String.format(
                     Locale.ROOT,
-                    "\"%s\" is recommended: the round trip to the farthest voting member takes %.1f ms;"
-                            + " the current election timeout is %d to %d ms",
+                    "\"%s\" is recommended: the round trip to the farthest voting member takes %.1f ms."
+                            + " The current election timeout is %d to %d ms",
                     this,
                     farthest.toNanos() / RoundTrip.NANOS_PER_MILLI,
                     configured.min().toMillis(),
@@ -314,8 +314,8 @@ final class PeerChecks {
                     .orElseGet(() -> Finding.warn(
                             CHECK,
                             home + ", which is not an address of this machine",
-                            "this is normal behind NAT or in a container; otherwise, move the home"
-                                    + " directory to the member's host")));
+                            "if the member is behind NAT or in a container, ignore this warning."
+                                    + " Otherwise, move the home directory to the member's host")));
         }
 
         private static boolean isHere(String host) {

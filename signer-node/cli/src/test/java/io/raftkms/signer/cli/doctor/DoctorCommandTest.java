@@ -18,6 +18,8 @@ import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.config.ConfigurationFile;
 import io.raftkms.signer.config.ConfigurationReading;
 import io.raftkms.signer.service.api.ProcessReport;
+import io.raftkms.signer.service.report.ClusterReport;
+import io.raftkms.signer.service.report.MemberFacts;
 import io.raftkms.signer.service.report.SampleStatus;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -182,15 +184,40 @@ class DoctorCommandTest {
         }
     }
 
+    @Test
+    void healthyClusterWithoutAChainIsAWarning() throws IOException {
+        try (AdminAnswers member = running(withoutChains("a", "no key is configured"))) {
+            assertThat(doctor().out())
+                    .containsPattern("WARN +cluster .*no chain")
+                    .contains("raftkms chain add")
+                    .doesNotContainPattern("FAIL +cluster");
+        }
+    }
+
+    @Test
+    void clusterWithoutALeaderFailsEvenWithoutAChain() throws IOException {
+        try (AdminAnswers member = running(withoutChains(null, "no leader"))) {
+            assertThat(doctor().out()).containsPattern("FAIL +cluster .*no leader");
+        }
+    }
+
+    private static ClusterReport withoutChains(String leader, String cause) {
+        MemberFacts facts = new MemberFacts("0.1.0", List.of(), List.of());
+        String role = leader == null ? "follower" : "leader";
+        ClusterReport.Member a = new ClusterReport.Member("a", "0a", "127.0.0.1:11900", role, true, 7L, null, facts);
+        return new ClusterReport(
+                false, cause, "advice", "cluster-1", "a", leader, 3, 57, 57, List.of(a), List.of(), List.of());
+    }
+
     private AdminAnswers running(String enrolled) throws IOException {
+        return running(SampleStatus.ready(enrolled, "admitted"));
+    }
+
+    private AdminAnswers running(ClusterReport status) throws IOException {
         long pid = ProcessHandle.current().pid();
         return new AdminAnswers(
                 home.data("admin.sock"),
-                Map.of(
-                        "/api/status",
-                        SampleStatus.ready(enrolled, "admitted"),
-                        "/v1/process",
-                        new ProcessReport("a", pid, null)));
+                Map.of("/api/status", status, "/v1/process", new ProcessReport("a", pid, null)));
     }
 
     private String publicKey() {
