@@ -70,10 +70,13 @@ public final class CertificateCommand extends CommandGroup {
             name = "show",
             description = {
                 "Show the certificates of all members and the CA.",
-                "This member must be running. It performs a TLS handshake with every other member. If a"
-                        + " handshake fails, the two members cannot reconnect after losing their connection.",
-                "The last lines show the fingerprints of this member and the CA. Compare the member's"
-                        + " fingerprint before you push a key to it."
+                "This member must be running. It reads each other member's certificate through a TLS"
+                        + " handshake. If a handshake fails, the two members cannot open new connections to each"
+                        + " other.",
+                "The command cannot show the certificate of an unreachable member. To find that"
+                        + " certificate's serial number, see docs/operate/certificates.md.",
+                "The last lines show the fingerprints of this member and the CA. When you push a key to"
+                        + " this member, check that the prompt shows the same fingerprint for the member."
             },
             exitCodeList = {
                 ExitHelp.OK + "shown",
@@ -187,7 +190,7 @@ public final class CertificateCommand extends CommandGroup {
                 "Issue a certificate for a member's request.",
                 "Run this command on the machine that holds the CA key. `cluster init` wrote that key to"
                         + " the ca/ directory.",
-                "The request is refused unless --member matches the member that created it."
+                "--member must name the member that created the request."
             },
             exitCodeList = {
                 ExitHelp.OK + "the certificate was written",
@@ -298,8 +301,8 @@ public final class CertificateCommand extends CommandGroup {
             name = "install",
             description = {
                 "Install a renewed certificate and reload the member.",
-                "The command first checks that the CA, the certificate, the new TLS key and the member"
-                        + " match. Signing is not interrupted."
+                "The command first checks that the cluster's CA issued the certificate for this member"
+                        + " and for its new TLS key. Signing is not interrupted."
             },
             exitCodeList = {
                 ExitHelp.OK + "the certificate was installed; a stopped member uses it from its next start",
@@ -390,9 +393,10 @@ public final class CertificateCommand extends CommandGroup {
             description = {
                 "Create a new CA for the cluster.",
                 "The new ca.pem contains both the new and the old CA certificate.",
-                "First copy the new ca.pem to tls/ on every member, and reload each member. Then renew"
-                        + " the member certificates with the new CA, one at a time. Finally, remove the old CA"
-                        + " certificate from every ca.pem and reload again."
+                "First copy the new ca.pem to tls/ on every member, and reload each member. Next, make"
+                        + " every relay trust the new CA. Then renew the member certificates with the new CA, one"
+                        + " at a time. Finally, remove the old CA certificate from every member and relay. For the"
+                        + " commands, see docs/operate/certificates.md."
             },
             exitCodeList = {
                 ExitHelp.OK + "the new CA was created",
@@ -445,8 +449,9 @@ public final class CertificateCommand extends CommandGroup {
             result.print(report, text -> {
                 text.println("written: " + directory);
                 text.println("CA fingerprint (SHA-256): " + report.fingerprint() + ", valid until " + report.until());
-                text.println("Before you renew any certificate with this CA, copy ca.pem to tls/ on every"
-                        + " member and reload each member.");
+                text.println("Before you renew any certificate with this CA, copy ca.pem to tls/ on every member and"
+                        + " reload each member. Also make every relay trust the new CA, or the relay cannot"
+                        + " connect to a renewed member. See docs/operate/certificates.md.");
             });
             return ExitCode.OK.code();
         }

@@ -128,7 +128,7 @@ class CertificateCommandsTest {
     void newAuthorityComesWithABundleOfBoth() throws Exception {
         CommandRun made = run(0, "cluster cert new-ca --ca out/ca --out ca2");
 
-        assertThat(made.out()).contains("CA fingerprint (SHA-256): ");
+        assertThat(made.out()).contains("CA fingerprint (SHA-256): ", "every member", "every relay");
         String bundle = Files.readString(directory.resolve("ca2/ca.pem"));
         assertThat(bundle).contains(Files.readString(directory.resolve("out/ca/ca.pem")));
         request("a");
