@@ -18,7 +18,7 @@ public enum MessageCode {
             1,
             ExitCode.UNEXPECTED,
             "Unexpected error",
-            "raftkms has no specific message for this error. The error did not cause anything to be signed.",
+            "raftkms has no specific message for this error. Nothing was signed as a result of the error.",
             "Run the command again with -v to get the stack trace, and report the error."),
     USAGE(
             2,
@@ -49,15 +49,15 @@ public enum MessageCode {
     CONFIGURATION_UNKNOWN_KEY(
             1004,
             ExitCode.CONFIGURATION,
-            "Unknown configuration key",
-            "This key is not valid in this table. raftkms rejects unknown keys, because they may be typos.",
-            "Correct or remove the key. For all keys, see docs/reference/configuration.md."),
+            "Unknown setting",
+            "This setting is not valid in this table. raftkms rejects unknown settings, because they may be typos.",
+            "Correct or remove the setting. For a list of all settings, see docs/reference/configuration.md."),
     CONFIGURATION_MISSING_KEY(
             1005,
             ExitCode.CONFIGURATION,
-            "Configuration key missing",
-            "A required key is missing from the table.",
-            "Add the key to the table."),
+            "Setting missing",
+            "A required setting is missing from the table.",
+            "Add the setting to the table."),
     CONFIGURATION_WRONG_TYPE(
             1006,
             ExitCode.CONFIGURATION,
@@ -80,8 +80,11 @@ public enum MessageCode {
             1009,
             ExitCode.CONFIGURATION,
             "Conflicting settings",
-            "Two entries have the same value but must be different, or two settings contradict each other.",
-            "Remove or change one of the two settings."),
+            "Two settings contradict each other, or a value that must be unique appears twice. This code"
+                    + " also appears if you mix up a relay's relay.toml and a member's raftkms.toml.",
+            "If two settings conflict, remove or change one of them. If you passed the wrong file,"
+                    + " correct -c. A member usually needs -c /var/lib/raftkms/raftkms.toml, and a relay needs its"
+                    + " relay.toml."),
     CONFIGURATION_UNKNOWN_CHAIN(
             1010,
             ExitCode.CONFIGURATION,
@@ -92,14 +95,16 @@ public enum MessageCode {
             1011,
             ExitCode.CONFIGURATION,
             "No key for the chain",
-            "A chain has a validator node or an enrolled key, but this member has no signing key for the chain.",
-            "Add the chain id to chain_ids in the key's table under [providers]."),
+            "This member has no signing key for a chain that needs a key.",
+            "If the chain is configured in raftkms.toml, find the key's table under [providers], and add"
+                    + " the chain id to chain_ids. If you added the chain with `raftkms chain add`, see"
+                    + " docs/operate/keys/push.md."),
     CONFIGURATION_AMBIGUOUS_KEY(
             1012,
             ExitCode.CONFIGURATION,
             "Ambiguous key",
             "The chain has several keys, and the configuration does not say which key the validator node uses.",
-            "Set key = \"NAME\" in the [[validator]] table. The name of a key file is its path."),
+            "Set key = \"NAME\" in the [[validator]] table. For a key file, NAME is the file's path by default."),
     CONFIGURATION_KEY_NOT_SHARED(
             1013,
             ExitCode.CONFIGURATION,
@@ -133,8 +138,9 @@ public enum MessageCode {
             1017,
             ExitCode.CONFIGURATION,
             "Key provider not supported",
-            "raftkms does not support the tmkms provider fortanixdsm, or this program was built without"
-                    + " the cloud module.",
+            "The configuration uses a key provider that this program does not support. The tmkms"
+                    + " provider fortanixdsm is never supported. A cloud KMS needs a build of raftkms that"
+                    + " includes the cloud module.",
             "For fortanixdsm, use the device's PKCS#11 module under [[providers.pkcs11]], or keep that"
                     + " key in tmkms. For a cloud KMS, install a release build of raftkms."),
     STATE_HOOK_UNSUPPORTED(
@@ -148,7 +154,8 @@ public enum MessageCode {
             1019,
             ExitCode.CONFIGURATION,
             "Invalid member list",
-            "The member list does not contain this member exactly once, or its entries contradict each other.",
+            "This member is missing from the member list or is listed twice, or entries in the list"
+                    + " contradict each other.",
             "Copy the [[cluster.member]] tables from another member."),
     CHAIN_NOT_CONFIGURED(
             1020,
@@ -182,7 +189,7 @@ public enum MessageCode {
             ExitCode.FILE,
             "Output not written",
             "The command succeeded, but could not write its result to standard output.",
-            "Check where the output is redirected, because that disk may be full. If the command only"
+            "If you redirected the output to a file, check whether the disk is full. If the command only"
                     + " prints a report, run it again."),
     // Keys
     KEY_MISSING(
@@ -215,7 +222,8 @@ public enum MessageCode {
             ExitCode.KEY,
             "Key does not match the enrolled key",
             "The key in the file differs from the key that is enrolled for the chain. The member keeps"
-                    + " running, but does not try to become leader while another member can sign with more keys.",
+                    + " running. If another member can sign with more keys, this member does not try to become"
+                    + " leader.",
             "Replace the file with the enrolled key and run `raftkms reload`. To compare public keys,"
                     + " use `raftkms softsign show` and `raftkms state show`."),
     KEY_UNUSABLE(
@@ -229,9 +237,9 @@ public enum MessageCode {
             1207,
             ExitCode.KEY,
             "Consensus key used as connection identity",
-            "secret_key identifies this member to a validator node. It must not be a consensus key,"
-                    + " because a consensus key is only for votes and proposals. `raftkms start` only prints a"
-                    + " warning.",
+            "The setting secret_key points to a consensus key. A consensus key must sign only votes and"
+                    + " proposals, but secret_key identifies this member to a validator node. `raftkms start`"
+                    + " prints a warning and continues.",
             "Create a separate identity with `raftkms softsign keygen`, and set it as secret_key in [[validator]]."),
     KEY_PASSPHRASE_MISSING(
             1208,
@@ -252,8 +260,9 @@ public enum MessageCode {
             "Key device unusable",
             "The device or service that holds the key is unreachable, rejects the request, or holds a"
                     + " different key than the configured one.",
-            "Fix the cause shown in the message; see docs/operate/keys/README.md. To allow a first start"
-                    + " while the device is unreachable, set public_key in the key's table."),
+            "Fix the cause shown in the message. See docs/operate/keys/README.md. If the member must"
+                    + " start for the first time while the device is unreachable, set public_key in the key's"
+                    + " table."),
     KEYS_APART(
             1211,
             ExitCode.KEY,
@@ -265,8 +274,8 @@ public enum MessageCode {
             1212,
             ExitCode.KEY,
             "Wrong kind of key file",
-            "The file contains a different kind of key than expected. The kinds are a whole key, a key"
-                    + " share, a Horcrux shard and a connection identity.",
+            "The file contains a different kind of key than expected. A key file can contain a whole"
+                    + " key, a key share, a Horcrux shard or a connection identity.",
             "Configure a whole key under [[providers.softsign]], and a key share under"
                     + " [[providers.threshold]]. To convert a file, use `raftkms softsign split`, `import` or"
                     + " `combine`. See docs/operate/shares/create.md."),
@@ -275,38 +284,40 @@ public enum MessageCode {
             ExitCode.KEY,
             "Key shares cannot be combined",
             "There are too few shares, the shares do not belong together, or they cannot produce the"
-                    + " requested format. All shares must come from the same key, split and refresh. Nothing was"
-                    + " written.",
+                    + " requested format. All shares must come from the same split of the key, and from the same"
+                    + " refresh. Nothing was written.",
             "Copy the current share files from enough members to reach the threshold."),
     // Shares in a running cluster
     KEY_NOT_STORED(
             1230,
             ExitCode.KEY,
             "Key not stored on every member",
-            "A member that should receive a key or key share is unreachable, or rejected it. Members"
-                    + " that already stored it keep it.",
+            "A member did not store the key or key share that was sent. That member is unreachable, or"
+                    + " rejected the key. Other members keep the key if they have already stored it.",
             "Fix the cause shown in the message, and run the command again."),
     KEY_PUSH_NOT_CONFIRMED(
             1231,
             ExitCode.KEY,
             "Key recipients not confirmed",
             "raftkms sends a key only to members that you have confirmed. Nothing was sent.",
-            "Run `raftkms cluster cert show` on each member, compare the fingerprints, and confirm them."
-                    + " In a script, add --yes."),
+            "Run `raftkms cluster cert show` on each receiving member. Check that its fingerprint"
+                    + " matches the fingerprint at the prompt, then confirm. In a script, add --yes."),
     SHARES_MIXED(
             1221,
             ExitCode.KEY,
             "Whole key mixed with key shares",
             "One member holds the whole key, while other members hold shares of it. raftkms stops using"
                     + " the whole key as soon as there are enough shares to sign.",
-            "Give that member a key share, and delete its key file. See docs/operate/shares/create.md."),
+            "Give a key share to the member that holds the whole key. Then delete the file with the"
+                    + " whole key. See docs/operate/shares/create.md."),
     SHARE_UNFIT(
             1222,
             ExitCode.KEY,
             "Key share does not match",
             "A member's share is older than the last refresh, comes from a different split, or is a copy"
                     + " of another member's share. The share is not used.",
-            "Run `raftkms cluster shares repair NAME` on enough other members to reach the threshold."),
+            "Run `raftkms cluster shares repair NAME`, where NAME is the member with the wrong share."
+                    + " Run the command on as many other members as the threshold requires."),
     SHARES_NOT_RENEWED(
             1223,
             ExitCode.KEY,
@@ -317,9 +328,9 @@ public enum MessageCode {
             1227,
             ExitCode.KEY,
             "Share of a removed member is still valid",
-            "A member was removed, and the other members have not refreshed their shares yet. The"
-                    + " refresh is automatic if all of them are running and can write their share files. There"
-                    + " must also be more members than the threshold.",
+            "A member was removed, but its key share stays valid until the other members refresh their"
+                    + " shares. They refresh automatically when all of them are running and can write their share"
+                    + " files. An automatic refresh also needs more members than the threshold.",
             "Follow the advice in `raftkms cluster status`. Until the warning is gone, protect the"
                     + " removed member's disk."),
     SHARE_UNSAVED(
@@ -335,7 +346,8 @@ public enum MessageCode {
             1224,
             ExitCode.KEY,
             "Too few shares would be left",
-            "Without this member, there would be too few shares to sign, or no spare share to tolerate a failure.",
+            "Without this member, too few key shares would remain. Signing would stop immediately, or as"
+                    + " soon as one more member fails.",
             "First give another member a share with `raftkms cluster shares repair NAME`. To continue"
                     + " without a spare share, add `--allow-no-spare`."),
     SHARE_LOWERING(
@@ -357,8 +369,9 @@ public enum MessageCode {
             1229,
             ExitCode.KEY,
             "Two share files for the same key",
-            "A member uses one share of a key for all chains, and refreshes only that share. A second"
-                    + " file would keep an outdated share. The member still starts, and uses the first file.",
+            "The configuration lists two share files for the same key. A member uses and refreshes only"
+                    + " one share for each key, so the second file would become outdated. The member still starts,"
+                    + " and uses the first file.",
             "List all chains of the key in one `[[providers.threshold]]` table, move the second file"
                     + " elsewhere, and reload. Shred the second file when the status shows that the shares match."),
     // TLS between members
@@ -393,21 +406,22 @@ public enum MessageCode {
             ExitCode.TLS,
             "Certificate does not match this member",
             "The certificate is valid, but was issued for a different member, cluster or host.",
-            "Copy the tls/ directory that was created for this member, unless the message gives other instructions."),
+            "Copy the tls/ directory that was created for this member. If the message gives different"
+                    + " instructions, follow those instead."),
     RELAY_NOT_ADMITTED(
             1650,
             ExitCode.TLS,
             "Relay not admitted",
             "The relay has created its own key, but the members have not admitted a relay with this name and key.",
             "If this is your relay, run `raftkms config check` with its relay.toml on the relay's host."
-                    + " This prints a command; run that command on a member."),
+                    + " The output contains the command that admits the relay. Run that command on a member."),
     RELAY_CA_NOT_FOUND(
             1651,
             ExitCode.TLS,
             "Cluster CA not found",
             "None of the listed members presented a CA certificate with this fingerprint. Nothing was written.",
-            "Open the members' peer ports to this host. Run `raftkms cluster relay invite` on a member,"
-                    + " and use the command that it prints."),
+            "In the firewall, allow this host to connect to the members' peer ports. Run `raftkms"
+                    + " cluster relay invite` on a member, and use the command that it prints."),
     TLS_REVOKED(
             1701,
             ExitCode.TLS,
@@ -419,7 +433,7 @@ public enum MessageCode {
             1702,
             ExitCode.TLS,
             "Certificate request refused",
-            "The request is damaged, is for a different member or cluster, or was not signed with its own key.",
+            "The request is damaged, is for a different member or cluster, or has an invalid signature.",
             "Create a new request on the member with `raftkms cluster cert request`, and pass that"
                     + " member's name to --member."),
     CA_UNUSABLE(
@@ -469,7 +483,7 @@ public enum MessageCode {
             1402,
             ExitCode.ENVIRONMENT,
             "Data directory in use",
-            "Another process has locked the data directory: this member is already running.",
+            "This member is already running, and its process has locked the data directory.",
             "Stop the other process first. Never copy the directory to start a second instance."),
     DATA_DIRECTORY_UNUSABLE(
             1404,
@@ -503,7 +517,7 @@ public enum MessageCode {
             ExitCode.WRONG_PLACE,
             "This member is not the leader",
             "Commands that lower a high-water mark or unseal a key must run on the leader's host. If the"
-                    + " leader runs an older version, all commands must run there.",
+                    + " leader runs an older version, all commands must run on the leader's host.",
             "Run the printed command on the leader's host."),
     MEMBER_TOO_OLD(
             1503,
@@ -543,8 +557,8 @@ public enum MessageCode {
             3402,
             ExitCode.NO_LEADER,
             "Member unreachable",
-            "The new member, or another member needed for the change, is unreachable or did not catch"
-                    + " up. No member was added.",
+            "A member that is needed for the change is unreachable, or did not catch up with the leader."
+                    + " This can be the new member or an existing member. No member was added.",
             "Start that member, and check the addresses and ports between the members. Then run the same"
                     + " command again."),
     GROUP_CHANGE_FAILED(
@@ -570,16 +584,16 @@ public enum MessageCode {
             2704,
             ExitCode.REFUSED,
             "New member cannot sign yet",
-            "The new member has joined, but cannot sign with every enrolled key yet. Until it can, the"
-                    + " old member is not removed.",
+            "The new member has joined, but cannot sign with every enrolled key yet. The old member"
+                    + " stays in the cluster until the new member can sign.",
             "On the new member, import the keys with `raftkms softsign import` and run `raftkms reload`."
                     + " Then run the same command again."),
     DRAIN_REFUSED(
             2705,
             ExitCode.REFUSED,
             "Cannot drain this member",
-            "No other member can take over as leader. The new leader must be a voting member that is up"
-                    + " to date, is not drained and can sign with every enrolled key.",
+            "No other member can take over as leader. The new leader must be an up-to-date voting member"
+                    + " that can sign with every enrolled key. A drained member cannot take over.",
             "Check the other members with `raftkms cluster status`, and undrain or fix one of them first."),
     GROUP_TOO_SMALL(
             2707,
@@ -594,16 +608,16 @@ public enum MessageCode {
             2708,
             ExitCode.REFUSED,
             "New member's version is too old",
-            "The new member's version cannot read the cluster's log entries. The member would exit at"
-                    + " the first such entry.",
-            "Upgrade the new member to the version that the other members run. Start it, and run the"
-                    + " same command again."),
+            "The new member runs a version of raftkms that cannot read some entries in the cluster's"
+                    + " log. The member would exit when it receives such an entry.",
+            "Upgrade the new member to the version that the other members run. Start the new member, and"
+                    + " run the same command again."),
     WITNESS_REFUSED(
             2712,
             ExitCode.REFUSED,
             "Command not allowed on a witness",
-            "A witness holds no key and is less trusted. It cannot run commands that enable signing,"
-                    + " export a signature or add a member.",
+            "A witness holds no key and is trusted less than other members. A witness cannot run"
+                    + " commands that enable signing, export a signature or add a member.",
             "Run the command on a member that holds the key."),
     GROWTH_REFUSED(
             2709,
@@ -624,8 +638,9 @@ public enum MessageCode {
             2711,
             ExitCode.REFUSED,
             "Output directory does not match",
-            "The directory was not created by `raftkms cluster grow` for this cluster and these members,"
-                    + " or the record in it was modified.",
+            "The --out directory belongs to a different cluster or to different members, or its files"
+                    + " were modified. `raftkms cluster grow` can reuse only a directory that it created for the"
+                    + " same cluster and members.",
             "Specify the same members as in the first run, or use a different --out directory. Shred"
                     + " home directories that you no longer need, because they contain keys."),
     MEMBER_REMOVED(
@@ -639,8 +654,9 @@ public enum MessageCode {
             1622,
             ExitCode.CONFIGURATION,
             "No cluster configured",
-            "The configuration has no [cluster] table. You cannot add members to a single member created"
-                    + " by `raftkms init`, because its CA key was never stored.",
+            "The configuration has no [cluster] table. A new member needs a certificate from the"
+                    + " cluster's CA. `raftkms init` does not store the CA key, so you cannot add members to this"
+                    + " cluster.",
             "To grow from one member to three, use `raftkms cluster grow`. See docs/operate/members/grow.md."),
     EXPORT_NOT_WRITTEN(
             1605,
@@ -670,8 +686,9 @@ public enum MessageCode {
             "data/identity.json does not exist. `raftkms start` never creates this file, because a"
                     + " member that lost its data must not rejoin with empty state.",
             "If data/ is on a volume that is not mounted, mount the volume. If the data is lost, replace"
-                    + " the member; for a single member, see docs/operate/recovery/single-member.md. Use `raftkms"
-                    + " init` only on a home directory where raftkms has never run, such as a tmkms home."),
+                    + " the member. If the cluster has only one member, see"
+                    + " docs/operate/recovery/single-member.md. Use `raftkms init` only on a home directory where"
+                    + " raftkms has never run, such as a tmkms home."),
     IDENTITY_DAMAGED(
             2001,
             ExitCode.STATE,
@@ -708,8 +725,8 @@ public enum MessageCode {
             2015,
             ExitCode.STATE,
             "Watermark file missing",
-            "data/watermark or one of its keys is missing, but other data of this member exists. Files"
-                    + " were deleted, or the directory was only partly copied.",
+            "The file data/watermark is missing, or lacks the mark of a key. Other data of this member"
+                    + " still exists, so files were deleted or the directory was only partly copied.",
             "Replace the member. Never restore a member from a copy."),
     WATERMARK_DAMAGED(
             2003,
@@ -731,8 +748,8 @@ public enum MessageCode {
             2016,
             ExitCode.STATE,
             "Watermark file ahead of the log",
-            "The member replayed its log, but its ledger is still behind data/watermark. The Raft data"
-                    + " comes from an older copy.",
+            "The member's Raft log ends before the marks that are recorded in data/watermark. This means"
+                    + " that the Raft data comes from an older copy.",
             "Replace the member. Never restore a member from a copy."),
     PEERS_FILE_MISSING(
             2601,
@@ -774,15 +791,16 @@ public enum MessageCode {
             2606,
             ExitCode.UNSAFE,
             "Member was started from another copy",
-            "Two copies of this member's data directory have been started. Another member has seen a"
-                    + " higher start number for this member, or the same start number twice.",
+            "Two copies of this member's data directory have been started. Each member counts its"
+                    + " starts. Another member noticed that this member's count went backward or was repeated.",
             "Stop the copy permanently, and keep only the original. If you are not sure which directory"
                     + " is the original, replace the member."),
     HELLO_RUNS_TWICE(
             2607,
             ExitCode.UNSAFE,
             "Member already running",
-            "Another instance of this member still responds at the member's address after 30 seconds.",
+            "This member waited 30 seconds, but a second instance of the same member is still responding"
+                    + " at the member's address.",
             "Stop one of the two instances. Use a data directory on one machine only, and never start a copy of it."),
     RAFT_LOG_TORN(
             2012,
@@ -842,9 +860,9 @@ public enum MessageCode {
             "Enrollment refused",
             "The key is already enrolled on this chain with different values, the key is sealed, or the"
                     + " values are not valid for this key. Nothing was changed.",
-            "Check `raftkms state show`. If the key is already enrolled, no action is needed. If another"
-                    + " signer has used the key since then, run `raftkms state import --raise` with that signer's"
-                    + " state file, or run `raftkms state raise`."),
+            "Check `raftkms state show`. If the key is already enrolled, you usually need to do nothing."
+                    + " If another signer has used the key since the enrollment, you must raise the mark. Run"
+                    + " `raftkms state import --raise` with that signer's state file, or run `raftkms state raise`."),
     IMPORT_REFUSED(
             2202,
             ExitCode.REFUSED,
@@ -856,9 +874,9 @@ public enum MessageCode {
             2203,
             ExitCode.REFUSED,
             "State file at height 0",
-            "The file records no signature, so it cannot protect against double signing. A node that"
-                    + " uses a remote signer has such a file. tmkms also creates such a file if it starts without"
-                    + " a state file.",
+            "The file records no signature, so it cannot protect against double signing. A node's own"
+                    + " state file can stay at height 0 while the node uses a remote signer. tmkms also creates a"
+                    + " file at height 0 if it starts without a state file.",
             "Find the state file of the signer that used the key last. Use `raftkms state init"
                     + " --new-chain` only if the key has never signed on this chain. If the file is lost, stop"
                     + " every signer that uses the key and wait for three new blocks. Then run `raftkms state init"
@@ -897,18 +915,21 @@ public enum MessageCode {
             2208,
             ExitCode.REFUSED,
             "Key has signed before",
-            "With the given high-water mark, the key could sign the same heights again. The key has"
-                    + " already signed, either in the old cluster (before `raftkms cluster recover` or `raftkms"
-                    + " cluster grow`) or on this member before data/ was lost. Nothing was enrolled.",
-            "Run the command shown in the message. If the file that it needs is lost, see"
+            "The key has signed before, and the high-water mark that you gave could let the key sign the"
+                    + " same heights again. This can happen after `raftkms cluster recover`, after `raftkms"
+                    + " cluster grow`, or after this member lost its data/ directory. Nothing was enrolled.",
+            "Run the command shown in the message. If the message shows a height from signed.json, set"
+                    + " --height to at least that height. The height in signed.json can be up to 100 blocks ahead"
+                    + " of the last signature. If the command needs a file that is lost, see"
                     + " docs/operate/recovery/everything-lost.md."),
     RECOVERY_SOURCE_UNUSABLE(
             2551,
             ExitCode.REFUSED,
             "Recovery source unusable",
-            "The source is not a member's data directory or a bundle, or its identity is damaged.",
-            "Use another copy of the source. If there is no other copy, omit the source and set a"
-                    + " --margin that reaches the chain's current height."),
+            "A source that you passed to `raftkms cluster recover` cannot be used. Each source must be a"
+                    + " bundle, or a member's data directory with an intact identity.json.",
+            "Use another copy of the source. If there is no other copy, omit the source. Then choose"
+                    + " --margin so that the highest mark plus the margin reaches the chain's current height."),
     RECOVERY_SOURCE_FOREIGN(
             2552,
             ExitCode.FOREIGN,
@@ -919,10 +940,10 @@ public enum MessageCode {
             2553,
             ExitCode.STATE,
             "Recovery source damaged",
-            "Part of a source cannot be read, so the member's high-water mark may have been higher than"
-                    + " the source shows.",
-            "Use an intact copy if you have one. Otherwise, add --accept-damage and set a --margin that"
-                    + " reaches the chain's current height."),
+            "Part of an old member's data cannot be read. The key may have signed at greater heights"
+                    + " than the readable part shows.",
+            "Use an intact copy if you have one. Otherwise, add --accept-damage. Then choose --margin so"
+                    + " that the highest mark plus the margin reaches the chain's current height."),
     RECOVERY_MEMBER_ANSWERS(
             2554,
             ExitCode.UNSAFE,
@@ -971,26 +992,27 @@ public enum MessageCode {
             "A key is already enrolled in this cluster with values that differ from the recovery file."
                     + " Nothing was changed.",
             "If the new cluster already signs with the key, no action is needed. If the key was enrolled"
-                    + " with too low a mark, run `raftkms state raise`. Never create a second cluster while this"
-                    + " cluster can still run."),
+                    + " with a mark that is too low, run `raftkms state raise`. Never create a second cluster"
+                    + " while this cluster can still run."),
     RECOVERY_MARGIN_SMALL(
             2561,
             ExitCode.REFUSED,
             "Recovery margin too small",
-            "Since the newest vote in the sources, the chain has probably produced more blocks than"
-                    + " --margin covers. The lost cluster, or a cluster recovered from it, may have signed those"
-                    + " blocks.",
-            "Use at least the margin shown. If the estimate is wrong, pass the chain's current height"
-                    + " with --chain-height, or the address of a synced node with --rpc."),
+            "The margin is probably smaller than the number of blocks since the newest vote in your"
+                    + " sources. The key may have signed those blocks, either in the lost cluster or in an earlier"
+                    + " replacement cluster.",
+            "Use at least the margin shown. If the estimated height is wrong, pass the chain's current"
+                    + " height with --chain-height, or the address of a synced node with --rpc."),
     RECOVERY_SEALS_UNKNOWN(
             2562,
             ExitCode.REFUSED,
             "Keys may have been sealed after the bundle",
             "All sources are bundles. A bundle cannot show whether a key was later moved to another"
-                    + " signer. Such a key must stay sealed in the new cluster.",
-            "Add --sealed-since CHAIN-ID for each key that was moved out after the newest bundle (by"
-                    + " `raftkms state export --final` or `raftkms cluster grow`). If no key was moved, add"
-                    + " --sealed-since none. If you are not sure, watch the chain with --rpc and --watch-blocks."),
+                    + " signer. A key that was moved must stay sealed in the new cluster.",
+            "Add --sealed-since CHAIN-ID for each key that you moved out after you exported the newest"
+                    + " bundle. Both `raftkms state export --final` and `raftkms cluster grow` move keys out. If"
+                    + " no key was moved, add --sealed-since none. If you are not sure, watch the chain with --rpc"
+                    + " and --watch-blocks."),
     RAISE_REFUSED(
             2501,
             ExitCode.REFUSED,
@@ -1024,7 +1046,7 @@ public enum MessageCode {
             "This cluster can still sign with the key. If another signer started from the exported file,"
                     + " the two signers could double-sign.",
             "To move the key to another signer, add --final, which seals the key in this cluster. For a"
-                    + " backup, use --format bundle; no signer accepts a bundle as a state file."),
+                    + " backup, use --format bundle. No signer accepts a bundle as a state file."),
     EXPORT_REFUSED(
             2506,
             ExitCode.REFUSED,
@@ -1074,8 +1096,8 @@ public enum MessageCode {
             2530,
             ExitCode.REFUSED,
             "Key rotation refused",
-            "The key rotation cannot be started, continued or canceled as requested, or the command is"
-                    + " not allowed while a rotation is pending.",
+            "The requested step of the key rotation is not possible. This code also appears if a pending"
+                    + " rotation blocks a different command.",
             "Follow the instructions in the message. Send a rotation transaction only after `raftkms"
                     + " chain rotate` has printed it."),
     ROTATION_NOT_READY(
@@ -1097,10 +1119,10 @@ public enum MessageCode {
             "Definition not accepted",
             "The log contains a chain or relay definition that is outdated or cannot be verified. The"
                     + " member keeps its last verified definition.",
-            "If you just removed the member that signed the definition, wait for another member to sign"
-                    + " it again. Otherwise, a member has forged or replayed a log entry, and you must replace"
-                    + " that member. Then repeat the last change to the chain or relay on a member that shows this"
-                    + " warning."),
+            "If you just removed the member that signed the definition, wait until another member signs"
+                    + " the definition again. Otherwise, a member has forged or replayed a log entry, and you must"
+                    + " replace that member. Then go to a member that shows this warning, and repeat your last"
+                    + " change to the chain or relay."),
     FREE_REFUSED(
             2512,
             ExitCode.REFUSED,
@@ -1108,19 +1130,21 @@ public enum MessageCode {
             "A member reserved a vote before the node requested it, and then exited. Only that member"
                     + " can prove that it did not sign the vote.",
             "Follow the instructions in the message. If the vote cannot be freed, the validator misses"
-                    + " this one vote and signs the next."),
+                    + " this one vote and signs the next vote."),
     CONFIRMATION_REFUSED(
             2513,
             ExitCode.REFUSED,
             "Mark cannot be confirmed now",
-            "A high-water mark can be confirmed only if the key is enrolled, not paused and not sealed."
-                    + " Confirmation also requires an RPC address and log entry version 4.",
+            "To confirm a high-water mark, the key must be enrolled, and must not be paused or sealed."
+                    + " The cluster also needs an RPC address for the chain, and must use log entry version 4 or"
+                    + " later.",
             "Run `raftkms cluster status` to see the next step for the chain."),
     NOT_CONFIRMED_IN_TIME(
             2514,
             ExitCode.REFUSED,
             "Mark not confirmed in time",
-            "The leader has not seen two new blocks yet. It keeps trying as long as it is the leader.",
+            "To confirm the mark, the leader must see two new blocks on the chain. The leader has not"
+                    + " seen them yet, and keeps trying in the background until it loses leadership.",
             "If the RPC node is failing or out of sync, pass a different node with --rpc. If the chain"
                     + " is halted and waiting for this validator, run `raftkms state raise` with --chain-waits."),
     TAKE_OVER_REFUSED(
@@ -1143,10 +1167,11 @@ public enum MessageCode {
             "A commit on the chain contains a valid signature by an enrolled key, but this cluster did"
                     + " not create the signature. Either the key was copied or the old signer is still running, so"
                     + " the validator can double-sign. If stop_on_foreign_signature is set, the key is paused on"
-                    + " all members. If `rpc` is set, the high-water mark is raised to every signature seen.",
-            "Stop the other signer permanently. Until you find it, pause this cluster with `raftkms"
-                    + " pause` on any member. Before you resume, wait for three new blocks and run `raftkms state"
-                    + " raise --height H`, where H is the latest block height."),
+                    + " all members. If `rpc` is set, the cluster raises the high-water mark to the position of"
+                    + " each signature that it finds.",
+            "Stop the other signer permanently. While you search for that signer, pause this cluster"
+                    + " with `raftkms pause` on any member. Before you resume, wait for three new blocks and run"
+                    + " `raftkms state raise --height H`, where H is the latest block height."),
     CHAIN_NOT_WAITING(
             2517,
             ExitCode.REFUSED,
@@ -1154,14 +1179,15 @@ public enum MessageCode {
             "--chain-waits works only on a halted chain, and only at the height where the chain is"
                     + " halted. Nothing was changed.",
             "If the chain is producing blocks, run `raftkms cluster status` to see how to confirm the"
-                    + " mark. If the chain is halted at height H, pass its RPC address with --rpc, or set --height"
-                    + " to H minus 1."),
+                    + " mark. If the chain is halted at height H, pass the address of an RPC node with --rpc."
+                    + " Without an RPC node, set --height to H minus 1."),
     HALT_NOT_CONFIRMED(
             2518,
             ExitCode.REFUSED,
             "Mark on a halted chain not confirmed",
-            "On a halted chain, a mark that is too low can cause a double signature, and a mark that is"
-                    + " too high can keep the chain halted. Nothing was changed.",
+            "You must confirm the height yourself, because the chain is halted. A mark that is too low"
+                    + " can cause a double signature. A mark that is too high can keep the chain halted. Nothing"
+                    + " was changed.",
             "Check the height. Then run the command in a terminal and confirm at the prompt."),
     MARK_UNCONFIRMED(
             2519,
@@ -1170,17 +1196,17 @@ public enum MessageCode {
             "The key may have signed above its high-water mark, for example before this member was"
                     + " restored from a backup. The next signer would trust the mark, and could double-sign.",
             "Wait until `raftkms cluster status` shows the chain as signing, or run `raftkms state"
-                    + " confirm` with --rpc. Then run the command again. If the chain is halted and you are sure"
-                    + " that the key has signed nothing above the mark, run `raftkms state export` with"
-                    + " --accept-unconfirmed."),
+                    + " confirm` with --rpc. Then run the command again. If the chain is halted, you can run"
+                    + " `raftkms state export` with --accept-unconfirmed. Use that option only if you are sure"
+                    + " that the key has signed nothing above the mark."),
     MARK_BELOW_SIGNATURE(
             2516,
             ExitCode.REFUSED,
             "Mark below a signature on the chain",
-            "The chain contains a signature by this key above the high-water mark that the command would"
-                    + " set. With that mark, the key could double-sign. Nothing was changed.",
+            "The requested high-water mark is too low, because the chain contains a later signature by"
+                    + " this key. With the requested mark, the key could double-sign. Nothing was changed.",
             "Stop every other signer that uses the key. Then import the state file of the signer that"
-                    + " ran last, or raise the mark above the signature."),
+                    + " ran last, or raise the mark above the height of that signature."),
     // Drills and conformance
     KEY_MAY_BE_IN_USE(
             2781,
@@ -1215,7 +1241,8 @@ public enum MessageCode {
             3702,
             ExitCode.NO_LEADER,
             "Drill not completed",
-            "The leader runs on another host, and the printed command was not run on that host in time.",
+            "The drill printed a command for you to run on the leader's host, but the leader did not"
+                    + " change in time.",
             "Start the drill again. While the drill waits, run the printed command on the leader's host."),
     // Disk
     DISK_WRITE_FAILED(
@@ -1230,7 +1257,8 @@ public enum MessageCode {
             ExitCode.DISK,
             "Low disk space",
             "The data directory has less free space than warn_free_mb in [disk].",
-            "Free up space on the file system of data/ before it falls below floor_free_mb."),
+            "Free up space on the file system of data/. If the free space falls below floor_free_mb, the"
+                    + " member gives up leadership."),
     DISK_SPACE_FLOOR(
             2902,
             ExitCode.DISK,
@@ -1266,7 +1294,7 @@ public enum MessageCode {
             2401,
             ExitCode.UNSAFE,
             "Unsafe Raft setting",
-            "A Raft setting is enabled that can cause the loss of acknowledged entries.",
+            "An enabled Raft setting can make this member lose log entries that it has already acknowledged.",
             "Remove the system property or option that enables the setting. Check RAFTKMS_JAVA_OPTS."),
     // Audit and inspection
     AUDIT_MISSING(
@@ -1302,7 +1330,7 @@ public enum MessageCode {
             "Damaged data",
             "A file in the data directory is damaged or incomplete.",
             "If a running member uses the directory, stop the member and inspect a copy. If the member"
-                    + " was not running, replace it."),
+                    + " was not running, replace the member."),
     ENTRY_UNKNOWN(
             2402,
             ExitCode.UNSAFE,

@@ -100,10 +100,10 @@ public final class AuditCommand extends CommandGroup {
             name = "verify",
             description = {
                 "Verify the hash chain of an audit log.",
-                "Prints the file and line of anything that was changed, removed or added.",
-                "To detect a log that was truncated or rewritten to the end, compare it with a head (the"
-                        + " last line's number and hash) that you saved elsewhere. Use --anchor, --head or -c for"
-                        + " this."
+                "If lines were changed, removed or added, the command prints the file and the line number.",
+                "The hash chain alone cannot show that the end of the log was cut off or rewritten. To"
+                        + " detect this, compare the log with a head that you saved elsewhere. A head is the"
+                        + " number and hash of the last line. Pass the saved head with --head, --anchor or -c."
             },
             exitCodeList = {
                 ExitHelp.OK + "the audit log is intact",
@@ -263,7 +263,7 @@ public final class AuditCommand extends CommandGroup {
             description = {
                 "List conflicting signing requests.",
                 "A request conflicts if different data was already reserved at the same height, round"
-                        + " and step. Both payloads are shown.",
+                        + " and step. The command shows both the requested data and the reserved data.",
                 "raftkms refused these requests. A conflict means that a validator node is faulty, or"
                         + " that several nodes share the key."
             },

@@ -59,17 +59,18 @@ import picocli.CommandLine.Option;
             "With --round-trip, the command starts its own three members in three simulated sites.",
             "The command waits up to 150 seconds for a signer. Press Ctrl-C or send SIGTERM to stop"
                     + " early and print the results so far.",
-            "Never connect a signer that holds a real validator key. It would sign every height that"
-                    + " this command requests."
+            "Never connect a signer that holds a real validator key. The signer would sign every height"
+                    + " that this command requests."
         },
         exitCodeList = {
             ExitHelp.OK
-                    + "every request was signed (refusals at up to two heights before the first signature are ignored)",
+                    + "every request was signed (the signer may refuse up to two heights before its first signature)",
             ExitHelp.WRONG_USAGE,
             ExitHelp.FILE + "a file cannot be used",
             ExitHelp.ENVIRONMENT + "the listen address cannot be used",
             ExitHelp.REFUSED
-                    + "requests were refused, invalid or lost; with --conflicts, only unanswered requests count",
+                    + "a request was refused or lost, or a response was invalid (with --conflicts, only an"
+                            + " unanswered request is a failure)",
             ExitHelp.FOUND + "the signer returned two different signatures for the same height, round and step",
             ExitHelp.NO_LEADER + "no signer connected",
             "130, 143:stopped early by Ctrl-C or SIGTERM"
@@ -149,17 +150,17 @@ public final class BenchCommand extends NodeCommand {
             names = "--phases-of",
             paramLabel = "FILE",
             split = ",",
-            description = "Show how long each signing phase took in these running local members. Pass their"
-                    + " configuration files, separated by commas.")
+            description = "Show how long each signing phase took inside the members. The members must be running on"
+                    + " this host. Pass their configuration files, separated by commas.")
     private List<Path> phasesOf = List.of();
 
     @Option(
             names = "--round-trip",
             paramLabel = "MS",
             description = "Benchmark three local members with this round-trip time between them, in milliseconds. The"
-                    + " run takes two minutes, and shows how the link and leadership move to the member next to"
-                    + " the node. Sites are simulated with network namespaces when run as root, and with proxies"
-                    + " otherwise. Can be combined only with --threshold and --json.")
+                    + " run takes two minutes. It shows how the member closest to the node takes over the link and"
+                    + " becomes leader. As root, the command simulates sites with network namespaces. Otherwise,"
+                    + " it uses proxies. You can combine this option only with --threshold and --json.")
     private Integer roundTrip;
 
     @Option(
@@ -268,7 +269,8 @@ public final class BenchCommand extends NodeCommand {
     private List<String> addresses() {
         return addresses(listen, validators, environment.directory())
                 .orElseThrow(() -> usage("--listen must be given once for each of the " + validators
-                        + " validators, or once as tcp://HOST:PORT with enough consecutive ports"));
+                        + " validators. To use consecutive ports instead, give one tcp://HOST:PORT address, and"
+                        + " leave enough port numbers above PORT"));
     }
 
     /**

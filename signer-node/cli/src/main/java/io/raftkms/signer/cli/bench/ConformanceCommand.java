@@ -34,7 +34,7 @@ import picocli.CommandLine.Option;
             "The command acts as the validator node, and works with any remote signer.",
             "Use a throw-away key that no validator uses or will use. The checks request signatures at"
                     + " arbitrary heights and send conflicting requests.",
-            "Some checks test additional promises of raftkms. Other signers do not have to pass these checks."
+            "Some checks test behavior that only raftkms promises. Other signers do not have to pass these checks."
         },
         exitCodeList = {
             ExitHelp.OK + "no required check failed (with --raftkms, all checks are required)",
@@ -85,7 +85,7 @@ public final class ConformanceCommand extends NodeCommand {
             description = "Require an idle link to stay open for this many seconds (default: 60).")
     private long parkedSeconds = Limits.standard().parked().toSeconds();
 
-    @Option(names = "--raftkms", description = "Also require the additional promises of raftkms.")
+    @Option(names = "--raftkms", description = "Also require the behavior that only raftkms promises.")
     private boolean raftkms;
 
     @Option(names = "--observe", paramLabel = "FILE", description = "Append every request and signature to this file.")

@@ -34,11 +34,11 @@ import picocli.CommandLine.Option;
             "Demonstrate a failover on this machine.",
             "The demo starts three members that sign for a simulated validator node, and kills the"
                     + " leader with SIGKILL halfway through.",
-            "It reports the latency and the failover pause, and checks that nothing was signed twice. It"
-                    + " uses throw-away keys and free ports."
+            "The demo reports the latency and the failover pause, and checks that nothing was signed"
+                    + " twice. It uses throw-away keys and free ports."
         },
         exitCodeList = {
-            ExitHelp.OK + "everything was signed exactly once, across the failover",
+            ExitHelp.OK + "everything was signed exactly once, despite the failover",
             ExitHelp.WRONG_USAGE,
             "10, 11:the demo directory cannot be used",
             ExitHelp.REFUSED + "a vote was lost, or something was signed twice",

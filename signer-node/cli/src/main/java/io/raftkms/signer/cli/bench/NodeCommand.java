@@ -67,7 +67,8 @@ public abstract class NodeCommand extends BaseCommand {
                 throw new CommandException(
                         MessageCode.NO_LEADER,
                         "no signer reported its key on " + addresses.get(i),
-                        "Configure the signer with this validator address, and start it.");
+                        "Set this address as the validator node's address in the signer's configuration,"
+                                + " then start the signer.");
             }
         }
     }
@@ -82,8 +83,8 @@ public abstract class NodeCommand extends BaseCommand {
                     : new CommandException(
                             MessageCode.ADDRESS_UNUSABLE,
                             why,
-                            "Listen on an address of this machine, or on a socket path of at most "
-                                    + SocketPath.MAX_BYTES + " bytes in an existing directory.");
+                            "Listen on an address of this machine. For a Unix socket, the directory must"
+                                    + " exist, and the path must be at most " + SocketPath.MAX_BYTES + " bytes long.");
         }
         say("waiting for a signer on " + address);
     }

@@ -90,7 +90,7 @@ public final class DrillCommand extends CommandGroup {
         @Option(
                 names = "--chain-id",
                 paramLabel = "ID",
-                description = "Request the signatures of --load for this chain.")
+                description = "Set the chain for which --load requests signatures.")
         String chainId;
 
         @Mixin
@@ -225,7 +225,8 @@ public final class DrillCommand extends CommandGroup {
                 "The drill shows its plan and asks for confirmation. Before each round, every member"
                         + " must be running and ready. The drill stops if the cluster does not recover from a"
                         + " round.",
-                "To kill a leader on another host, the drill prints a command and waits for you to run it there."
+                "If the leader to be killed runs on another host, the drill prints a command. The drill"
+                        + " then waits until you run that command on the leader's host."
             },
             exitCodeList = {
                 ExitHelp.OK + "the cluster recovered from every round, and no vote was late",
@@ -274,7 +275,7 @@ public final class DrillCommand extends CommandGroup {
                         before,
                         members,
                         "Rounds: " + rounds + ". In each round, the drill will " + kind.meaning() + ".",
-                        "After each round, it waits up to " + recoverSeconds
+                        "After each round, the drill waits up to " + recoverSeconds
                                 + " s for all members to be ready. The report is written to " + file + ".");
                 begin(load, members, drill);
                 DrillReport report = run(drill, before, kind, now, load);
@@ -340,9 +341,10 @@ public final class DrillCommand extends CommandGroup {
                 "Disconnect a site and measure the effect on validator nodes.",
                 "The members of the site stop responding, as if their network had failed. They reconnect"
                         + " automatically when the time is up, even if this command exits.",
-                "Run this command on a member that holds the key and is in a different site. The drill"
-                        + " shows its plan and asks for confirmation. Every member must be running and ready. The"
-                        + " remaining members must form a majority, and hold the key or enough key shares."
+                "Run this command on a member that holds the key and is outside the site to be"
+                        + " disconnected. The drill shows its plan and asks for confirmation. Every member must be"
+                        + " running and ready. The remaining members must form a majority, and hold the key or"
+                        + " enough key shares."
             },
             exitCodeList = {
                 ExitHelp.OK + "votes were signed without the site, and none was late",
@@ -418,8 +420,8 @@ public final class DrillCommand extends CommandGroup {
                         switch (verdict) {
                             case DrillReport.NOT_RECOVERED -> checks.advice();
                             case SiteReport.STOPPED ->
-                                "check that the members in the other sites can reach the validator node;"
-                                        + " if the node sends few requests or has a long signer timeout, use a"
+                                "check that the members in the other sites can reach the validator node."
+                                        + " If the node sends few requests or has a long signer timeout, use a"
                                         + " longer --for";
                             default -> null;
                         });

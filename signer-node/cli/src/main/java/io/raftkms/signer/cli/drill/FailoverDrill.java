@@ -285,9 +285,10 @@ final class FailoverDrill {
         return members.notReady()
                 .map(lacking -> lacking
                         + (settings.kind() == FailoverKind.KILL
-                                ? "; the service manager should have restarted it. Check its host, and"
-                                        + " start the member with systemctl start raftkms or raftkms start"
-                                : "; check its log and raftkms cluster status"))
+                                ? "; the service manager should have restarted the killed member. Check"
+                                        + " that member's host, and start the member with systemctl start raftkms"
+                                        + " or raftkms start"
+                                : "; check the members' logs and raftkms cluster status"))
                 .orElse("all members are ready now; check that the validator node is requesting votes");
     }
 

@@ -201,7 +201,8 @@ final class SiteDrill {
         // The members began at some moment during the call: until here they are certainly silent.
         long ends = asking + SiteDrills.LEAD.toNanos() + length.toNanos();
         say.accept("site " + site + " is disconnected for " + length.toSeconds()
-                + " s, and reconnects even if this command exits; to reconnect a member earlier, restart it");
+                + " s, and reconnects even if this command exits. To reconnect a member earlier, restart that"
+                + " member");
 
         String to = null;
         Long leaderAfter = null;

@@ -39,9 +39,9 @@ import picocli.CommandLine.Option;
         name = "grow",
         description = {
             "Grow a single member into a cluster of three or more.",
-            "Run this command on the member's host. It creates the home directories of a new cluster"
-                    + " with the same keys, chains and validator nodes. Then it seals every key on the old member,"
-                    + " exports the state for the new cluster, and prints the remaining steps.",
+            "Run this command on the member's host. The command creates the home directories of a new"
+                    + " cluster with the same keys, chains and validator nodes. Then it seals every key on the old"
+                    + " member, exports the state for the new cluster, and prints the remaining steps.",
             "If the command is interrupted, you can safely run it again with the same arguments. A key"
                     + " is handed over only after it is sealed on the old member."
         },
@@ -78,7 +78,8 @@ public final class ClusterGrowCommand extends BaseCommand {
             names = "--out",
             required = true,
             paramLabel = "DIR",
-            description = "Create the home directories in this directory. Use the same directory for every run.")
+            description = "Create the home directories in this directory. If you run the command again, use the same"
+                    + " directory.")
     private Path out;
 
     @Option(
@@ -90,7 +91,8 @@ public final class ClusterGrowCommand extends BaseCommand {
     @Option(
             names = "--never-used-elsewhere",
             description =
-                    "Also move keys that are already sealed, and confirm that no other signer has ever used them.")
+                    "Also move keys that are already sealed. With this option, you confirm that no other"
+                            + " signer has ever used these keys.")
     private boolean neverUsedElsewhere;
 
     @Option(names = "--yes", description = "Seal the keys without asking for confirmation.")
@@ -231,7 +233,7 @@ public final class ClusterGrowCommand extends BaseCommand {
                 + ", unless they already exist;");
         say("  2. seals each key, so that member " + old.self() + " can no longer sign with it;");
         say("  3. exports the state for the new cluster to the same directory.");
-        say("From step 2 until the new cluster has imported that state, nothing is signed.");
+        say("Signing stops at step 2, and resumes when the new cluster has imported the state.");
     }
 
     /**
@@ -289,16 +291,17 @@ public final class ClusterGrowCommand extends BaseCommand {
                     + " HOME/raftkms.toml");
             out.println("  3. Copy " + Text.shellWord(directory.resolve("state")) + " to one of the new members."
                     + " Never give it to another signer.");
-            out.println("  4. Within one day, go to the directory that contains the copy on that member, and run:");
+            out.println("  4. Import the state within one day. On that new member, change to the directory that"
+                    + " contains state/, and run:");
             lines(sealed.get()).forEach(line -> out.println("       " + line));
             if (sealed.get().chains() != null) {
                 out.println("     The first import also defines the old cluster's chains. You must admit the"
                         + " relays again.");
             }
             out.println("  5. Check that the cluster is READY: raftkms cluster status -c HOME/raftkms.toml");
-            out.println("  6. Shred the old member's home directory, unless a new raftkms.toml refers to keys in it."
-                    + " Also shred " + Text.shellWord(directory)
-                    + " on this host, but keep its ca directory and any home directory that is in use here.");
+            out.println("  6. Shred the old member's home directory and " + Text.shellWord(directory)
+                    + " on this host. Keep the new ca directory, every home directory that a new member uses, and"
+                    + " every key file that a new raftkms.toml refers to.");
         }
 
         /** The import commands, in the order of the keys in the ledger. */

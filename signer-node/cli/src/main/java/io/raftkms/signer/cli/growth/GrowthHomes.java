@@ -178,7 +178,7 @@ final class GrowthHomes {
                 say.accept("Also copy this passphrase file to the same path on every new host: " + passphrase.get());
             } else if (!files.isEmpty()) {
                 say.accept("If the old member's service has the credential " + PushedKeys.CREDENTIAL
-                        + ", give every new member the same passphrase under that name.");
+                        + ", add the same credential to the service of every new member.");
             }
             Path identity = like.home().resolve(ValidatorSettings.DEFAULT_SECRET_KEY);
             if (Files.exists(identity)

@@ -70,8 +70,8 @@ final class GrowthSeal {
     private void require(KeyReport key, boolean inHomes, boolean neverUsedElsewhere) {
         if (!inHomes) {
             throw refused("the key of chain " + key.chainId()
-                    + " is enrolled, but is missing from the new home directories; add it to raftkms.toml, reload,"
-                    + " and run the command with a different --out");
+                    + " is enrolled, but is missing from the new home directories. Add the key to raftkms.toml,"
+                    + " and reload the member. Then run the command with a different --out");
         }
         if (key.state().equals("paused")) {
             throw refused("the key of chain " + key.chainId()
@@ -152,7 +152,8 @@ final class GrowthSeal {
         } catch (IOException e) {
             throw new CommandException(
                     MessageCode.FILE_NOT_WRITTEN,
-                    "the sealed state could not be written: " + Text.reason(e) + ". Nothing is lost: fix this, then "
+                    "the sealed state could not be written: " + Text.reason(e)
+                            + ". Nothing is lost. Fix the cause, then "
                             + AGAIN,
                     e);
         }

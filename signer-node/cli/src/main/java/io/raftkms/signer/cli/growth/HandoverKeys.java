@@ -40,8 +40,8 @@ public record HandoverKeys(
                             + ". That cluster may have signed since then, so starting from this state could"
                             + " double-sign",
                     "If any data of that cluster remains, see docs/operate/recovery/lost-majority.md. If"
-                            + " no data remains, or that cluster never imported the keys, see"
-                            + " docs/operate/recovery/everything-lost.md.");
+                            + " no data remains, see docs/operate/recovery/everything-lost.md. That page also"
+                            + " applies if the cluster never imported the keys.");
         }
     }
 }

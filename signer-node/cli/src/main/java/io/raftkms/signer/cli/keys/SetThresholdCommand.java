@@ -72,7 +72,7 @@ final class SetThresholdCommand extends BaseCommand {
             ShareKeyFile.replace(path, after);
             output.print(
                     "set the threshold in " + path + " to " + threshold
-                            + "; the member verifies it after its next start",
+                            + ". The member verifies the threshold after its next start",
                     path,
                     after);
         } catch (FileFormatException e) {

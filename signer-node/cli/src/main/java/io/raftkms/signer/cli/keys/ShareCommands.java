@@ -135,8 +135,9 @@ final class ShareCommands {
                 write(shares.split(key, threshold, count, environment.random()));
                 output.print(
                         "split " + in + " into " + count + " shares in " + directory + "; any " + threshold
-                                + " of them can sign. Give each member one share. Then shred the directory and"
-                                + " keep the key file offline, because each of them reveals the whole key",
+                                + " of them can sign. Give each member one share. Then shred the directory,"
+                                + " because the shares together reveal the whole key. Keep the original key file"
+                                + " offline",
                         directory,
                         key.publicKey());
             }
@@ -162,7 +163,7 @@ final class ShareCommands {
             name = "empty-share",
             description = {
                 "Create an empty share file.",
-                "Use it for a member that will receive its key share through `cluster shares repair`."
+                "Create this file for a member that will receive its key share through `cluster shares repair`."
             })
     static final class EmptyShareCommand extends BaseCommand {
         @Option(
@@ -317,8 +318,8 @@ final class ShareCommands {
             description = {
                 "Combine key shares or Horcrux shards into the whole key.",
                 "Run this command on an offline machine. You need enough shares to reach the threshold.",
-                "Before you give the key to another signer, seal it in the cluster with `raftkms state"
-                        + " export --final`."
+                "Before you give the key to another signer, seal the key in the cluster with `raftkms"
+                        + " state export --final`."
             })
     static final class CombineCommand extends BaseCommand {
         /** The forms that the key may get. */
@@ -410,7 +411,7 @@ final class ShareCommands {
                     ? List.of(shard(file))
                     : open(file, Optional.ofNullable(passphraseFile)).shares();
             if (shares.isEmpty()) {
-                throw refusal(file + " contains no share; its member was waiting for a repair");
+                throw refusal(file + " contains no share; the file comes from a member that was waiting for a repair");
             }
             ConsensusPublicKey key = shares.get(0).publicKey();
             for (Given other : before) {

@@ -184,21 +184,23 @@ public final class SoftsignCommand extends CommandGroup {
                     "Read IN in this format (default: ${DEFAULT-VALUE}, a priv_validator_key.json)."
                             + " Softsign key files and bare key values in base64 or hexadecimal are detected"
                             + " automatically.",
-                    "Use `hex` for a key of 64 hexadecimal digits. A public key looks the same, so check"
-                            + " that the printed address is your validator's address."
+                    "Use `hex` for a private key of 64 hexadecimal digits. raftkms cannot tell such a"
+                            + " key from a public key, so check that the printed address is your validator's"
+                            + " address."
                 })
         private Form format;
 
         @Option(
                 names = "--algorithm",
-                description = "Set the key type if IN contains only the 32 key bytes in base64 or hexadecimal:"
-                        + " ${COMPLETION-CANDIDATES} (default: ed25519).")
+                description = "Set the key type: ${COMPLETION-CANDIDATES} (default: ed25519). Use this option if IN"
+                        + " contains only the 32 key bytes, in base64 or hexadecimal.")
         private KeyType algorithm;
 
         @Option(
                 names = "--threshold",
                 paramLabel = "T",
-                description = "Set the threshold of a Horcrux shard if there is no config.yaml next to it.")
+                description = "Set the threshold of a Horcrux shard. This option is needed if the shard's directory"
+                        + " contains no config.yaml.")
         private Integer threshold;
 
         @Mixin

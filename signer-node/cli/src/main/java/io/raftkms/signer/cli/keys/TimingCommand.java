@@ -17,14 +17,14 @@ import picocli.CommandLine.Spec;
         name = "timing",
         description = {
             "Test threshold signing for timing leaks.",
-            "The command measures whether the duration of operations on shares and nonces depends on the"
-                    + " secret. It uses no key file.",
-            "The last line is a control that must show a difference. If it does not, the machine is too"
-                    + " busy for a reliable result."
+            "The command measures operations on key shares and nonces. It checks whether their duration"
+                    + " depends on the secret value. No key file is used.",
+            "The last line of the output is a control: an operation that leaks on purpose. If the"
+                    + " control shows no difference, the machine is too busy for a reliable result."
         },
         exitCodeList = {
-            "0:only the control shows a difference",
-            "1:an operation shows a difference, or the control shows none",
+            "0:only the control operation shows a timing difference",
+            "1:a real operation shows a timing difference, or the control operation shows no difference",
             "2:invalid options"
         })
 final class TimingCommand implements Callable<Integer> {

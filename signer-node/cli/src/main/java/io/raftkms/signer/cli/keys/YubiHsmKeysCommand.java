@@ -263,9 +263,9 @@ final class YubiHsmKeysCommand extends CommandGroup {
         @Option(
                 names = {"-t", "--type"},
                 paramLabel = "TYPE",
-                description = "Set the file type: `wrap` for a backup from `keys export`, or `json` or"
-                        + " `base64` for a key file. By default, FILE is read as a key file if you pass"
-                        + " --id or if it is a priv_validator_key.json, and as a backup otherwise.")
+                description = "Set the file type: `wrap` for a backup from `keys export`, or `json` or `base64` for a"
+                        + " key file. A priv_validator_key.json is detected automatically. For other files, the"
+                        + " default is a key file with --id, and a backup without --id.")
         private Form form;
 
         @Option(
@@ -343,8 +343,8 @@ final class YubiHsmKeysCommand extends CommandGroup {
             name = "export",
             description = {
                 "Write an encrypted backup of a key.",
-                "The device encrypts the backup with a wrap key. Use `keys import -t wrap` to restore it"
-                        + " on a device that has the same wrap key."
+                "The device encrypts the backup with a wrap key. Use `keys import -t wrap` to restore"
+                        + " the backup on a device that has the same wrap key."
             })
     static final class ExportCommand extends BaseCommand {
         @Mixin

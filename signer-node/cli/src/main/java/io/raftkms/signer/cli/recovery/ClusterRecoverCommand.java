@@ -54,9 +54,10 @@ import picocli.CommandLine.Option;
         description = {
             "Replace a cluster that has permanently lost its majority.",
             "The command creates the home directories of a new cluster, and a recovery.json file.",
-            "It works offline, and only reads its sources: data directories of old members, copies of"
-                    + " them, and bundles. Each key will sign only above its highest high-water mark in the"
-                    + " sources plus the margin. Read docs/operate/recovery/README.md first.",
+            "The command works offline. Its sources are bundles and the data directories of old members,"
+                    + " and it does not change them. For each key, the command finds the highest high-water mark"
+                    + " in the sources and adds the margin. The new cluster signs only above the resulting height,"
+                    + " called the floor. Read docs/operate/recovery/README.md first.",
             "YOU MUST DESTROY OR FENCE (ISOLATE) EVERY OLD MEMBER. An old member that comes back can"
                     + " double-sign, and this command cannot prevent that."
         },
@@ -114,30 +115,30 @@ public final class ClusterRecoverCommand extends NewClusterCommand {
     @Option(
             names = "--sealed-since",
             paramLabel = "CHAIN-ID|none",
-            description = "Keep this chain's key sealed, because it moved to another signer after the newest bundle"
-                    + " was created. Pass `none` if no key moved. Required if all sources are bundles.")
+            description = "Keep this chain's key sealed. Use this option for each key that moved to another signer"
+                    + " after you exported the newest bundle. Pass `none` if no key moved. Required if all sources"
+                    + " are bundles.")
     private List<String> sealedSince = List.of();
 
     @Option(
             names = "--margin",
             required = true,
             paramLabel = "HEIGHTS",
-            description = "Add this many heights to the highest mark in the sources. The margin must cover all blocks"
-                    + " between the newest source and the time when the old cluster stopped.")
+            description = "Add this many heights to the highest mark in the sources. The margin must cover every block"
+                    + " that the old cluster may have signed after the newest source was written.")
     private long margin;
 
     @Option(
             names = "--chain-height",
             paramLabel = "H",
-            description = "Set the chain's current height if the estimate from the sources is wrong. Look up the"
-                    + " height in a block explorer, or use --rpc instead to read it from a node.")
+            description = "Set the chain's current height, as shown in a block explorer. By default, the command"
+                    + " estimates the height from the sources. To read the height from a node instead, use --rpc.")
     private Long chainHeight;
 
     @Option(
             names = "--old-member",
             paramLabel = "NAME=HOST[:RAFT[,PEER]]",
-            description = "Specify a member of the lost cluster that is not listed in the sources. Required if all"
-                    + " sources are bundles.")
+            description = "Name an old member that the sources do not list. Required if all sources are bundles.")
     private List<String> oldMembers = List.of();
 
     @Option(
@@ -149,9 +150,9 @@ public final class ClusterRecoverCommand extends NewClusterCommand {
 
     @Option(
             names = "--chain-waits",
-            description = "Confirm that the chain is halted and waiting for this validator, and add no margin"
-                    + " for its keys. You also confirm that the key has signed nothing beyond the votes in"
-                    + " the sources and on the RPC node. Requires --rpc and --chain-id.")
+            description = "Add no margin for this chain's keys, because the chain is halted and waiting for this"
+                    + " validator. With this option, you confirm that the sources or the RPC node contain the"
+                    + " key's last vote. Requires --rpc and --chain-id.")
     private boolean chainWaits;
 
     @Mixin
@@ -412,8 +413,9 @@ public final class ClusterRecoverCommand extends NewClusterCommand {
         List<OldMember> all = new ArrayList<>(named);
         for (EarlierRecovery earlier : EarlierRecovery.findNextTo(directory(), lost)) {
             err().println("warning: according to " + earlier.record() + ", cluster " + earlier.clusterId()
-                    + " was already recovered from the same lost cluster. Do not continue if that cluster was ever"
-                    + " started, because it holds the key. Its members count as old members.");
+                    + " was already recovered from the same lost cluster. That earlier replacement also holds the"
+                    + " key. Do not continue if it was ever started. Its members count as old members, so you must"
+                    + " fence them too.");
             all.addAll(earlier.members());
         }
         return all;
@@ -521,7 +523,7 @@ public final class ClusterRecoverCommand extends NewClusterCommand {
                     + (waits ? "no margin because the chain is halted)" : record.margin() + " heights of margin)")
                     + (key.sealed() ? "; SEALED, and stays sealed" : "")
                     + (key.withoutStateFile() == null ? "" : "; only RPC can confirm this floor")
-                    + (key.pausedBefore() ? "; it was paused: find out why before you resume it" : ""));
+                    + (key.pausedBefore() ? "; the key was paused: find out why before you resume it" : ""));
         }
         for (RecoveryRecord.LostMark mark : record.unnamedMarks()) {
             out.println("LOST     an unidentified key with the high-water mark " + mark.mark()
@@ -581,12 +583,13 @@ public final class ClusterRecoverCommand extends NewClusterCommand {
                     + (chain.rpcCa() == null ? "" : "; has an rpc_ca")
                     + (hasFloor
                             ? ""
-                            : "; the chain was only prepared. If it was taken over after the sources were"
-                                    + " written, the old signer's state file is outdated"));
+                            : "; the chain was only prepared. If the old cluster took the chain over after"
+                                    + " the sources were written, the old signer's state file is outdated"));
             if (chain.next() != null) {
                 out.println("chain    " + chain.id() + ": a pending rotation also needs the key "
                         + chain.next().publicKey()
-                        + "; after step 3, push that key by adding --key to: raftkms chain rotate "
+                        + ". After step 3, run this command with --key and that key's backup file: raftkms chain"
+                        + " rotate "
                         + chain.id());
             }
         }

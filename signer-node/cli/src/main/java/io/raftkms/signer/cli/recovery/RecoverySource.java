@@ -192,7 +192,7 @@ public record RecoverySource(
         Path data = state.directory();
         List<String> damages = new ArrayList<>(state.damages());
         if (state.groups().size() > 1) {
-            damages.add(data + " has " + state.groups().size() + " Raft groups, where a member has one");
+            damages.add(data + " has " + state.groups().size() + " Raft groups, but a member must have exactly one");
         }
         Optional<StateInspection.Group> group = state.groups().stream().findFirst();
         LedgerWalk walk = new LedgerWalk(
