@@ -1,6 +1,6 @@
-# A trial on one machine: a CometBFT node whose validator key three members hold, with Prometheus and Grafana.
+# A trial on one machine: a CometBFT node, three members that hold its validator key, Prometheus and Grafana.
 #   docker compose -f deploy/compose/compose.yml up -d          see docs/start/try-monitoring.md
-# Never for a real key: the homes of all members are in one volume, and nothing asks for a login.
+# Never use this setup with a real key. All home directories are in one volume, and no service requires a login.
 name: raftkms-trial
 
 x-raftkms: &raftkms
@@ -25,7 +25,7 @@ x-member: &member
   mem_limit: 1g
   memswap_limit: 1g
   stop_grace_period: 20s
-  # A member that refused for safety must not be started again.
+  # A member that stopped for safety must not be restarted.
   restart: "no"
 
 x-cometbft: &cometbft
@@ -35,10 +35,10 @@ x-cometbft: &cometbft
     - node:/cometbft
 
 services:
-  # ---- once, in this order: the node's home, the members' homes with its key, the enrolment of the key ----
+  # ---- one-time setup: create the node's home, create the members' homes, and enroll the key ----
   genesis:
     <<: *cometbft
-    # The image makes a home with a new key before it runs any command.
+    # The image creates a home with a new key before it runs any command.
     command: ["version"]
 
   homes:

@@ -1,14 +1,14 @@
-# Refuses to delete the members' namespace. Earlier manifests included the Namespace, so a tool that prunes tries to delete it when
-# it first applies these. All installations share this policy.
+# This policy blocks the deletion of the members' namespace. Earlier manifests included the Namespace object, so a tool
+# that prunes will try to delete the namespace during an upgrade. All installations share this policy.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
   name: raftkms-keep-volumes
   annotations:
-    # Before Argo CD prunes.
+    # Apply the policy before Argo CD prunes.
     argocd.argoproj.io/sync-wave: "-1"
 spec:
-  # A fault of this policy must not hold up other namespaces.
+  # An error in this policy must not block other namespaces.
   failurePolicy: Ignore
   matchConstraints:
     resourceRules:
@@ -16,7 +16,8 @@ spec:
         apiVersions: [v1]
         operations: [DELETE]
         resources: [namespaces, persistentvolumeclaims, pods, configmaps, services, endpointslices, networkpolicies]
-  # It has no parameters, such as the claims: Kubernetes 1.34 misses new ones after a policy was deleted and created again.
+  # The policy does not use the volume claims as parameters. After a policy is deleted and created again, Kubernetes
+  # 1.34 does not notice new parameters.
   matchConditions:
     - name: belongs-to-raftkms
       expression: >-
@@ -29,7 +30,7 @@ spec:
   validations:
     - expression: >-
         request.resource.resource != 'namespaces' || oldObject.metadata.?annotations[?'raftkms-may-delete'].orValue('') == 'true'
-      message: Deleting this namespace destroys the volumes of its raftkms members. To allow that, annotate it with raftkms-may-delete=true.
+      message: Deleting this namespace destroys the volumes of its raftkms members. To allow the deletion, annotate the namespace with raftkms-may-delete=true.
     # A new policy takes a second to apply, so a prune can be faster. Kubernetes waits five seconds before it empties a namespace.
     - expression: >-
         request.resource.resource == 'namespaces' || !has(namespaceObject.metadata.deletionTimestamp)

@@ -3,7 +3,7 @@ apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: raftkms
 resources:
-  # With Argo CD or Flux, enable the next line: they prune a namespace that they have applied before and no longer find here.
+  # If you use Argo CD or Flux, uncomment the next line. These tools delete a namespace that disappears from this list.
   # - namespace.yaml
   - keep-volumes.yaml
   - members.yaml
@@ -12,7 +12,8 @@ images:
   - name: raftkms
     newName: raftkms
     newTag: 0.1.0
-# Its name ends with a hash, so a changed script reaches only new pods. Old pods need the old script until `update` has run.
+# The ConfigMap's name ends with a hash, so a changed script reaches only new pods. Old pods need the old script until
+# `update` has run.
 configMapGenerator:
   - name: raftkms-scripts
     files:

@@ -1,13 +1,14 @@
 #!/bin/sh
-# What runs inside a member's pod: the init container, the member, its probes and its preStop hook, and the two steps that
-# first-start calls. A pod never fills its volume by itself: it cannot tell a new volume from one that replaces a lost one.
+# The commands that run inside a member's pod: the init container, the member, its probes, its preStop hook, and the two
+# steps of first-start.
+# A pod never fills an empty volume automatically, because the volume may be the replacement for a lost volume.
 set -eu
 umask 077
 volume=/var/lib/raftkms
 home=$volume/home
 staged=$volume/staged
 original=/original/home.tar
-# Says that the hook, and no operator, has drained the member.
+# This file exists if the preStop hook drained the member. An operator's drain does not create it.
 drained=$volume/drained-for-stop
 # /tmp outlives a container, but not its pod.
 refused=/tmp/refused
@@ -22,7 +23,7 @@ fail() {
 
 cluster() { "$program" cluster "$@" -c "$home/raftkms.toml"; }
 
-# Prints a field of identity.json, which is the input.
+# Reads identity.json from standard input, and prints one field.
 field() { sed -n "s/^ *\"$1\" : \"\(.*\)\",\$/\1/p"; }
 
 # Kubernetes can give the group access to all files when it mounts a volume, and raftkms refuses a key that others can read.
@@ -31,22 +32,23 @@ make_private() { find "$1" ! -type l -perm /077 -exec chmod go= {} +; }
 await_home() {
   trap 'exit 143' TERM
   [ ! -d "$home" ] || return 0
-  echo "The volume of $POD has no home. If this member has never started: first-start $POD."
-  echo "If it has, its volume was lost: replace the member (docs/operate/deploy/kubernetes-maintenance.md). It must never start from its original home again."
+  echo "The volume of $POD has no home. If this member has never started, run: first-start $POD."
+  echo "If the member has started before, its volume was lost, and you must replace the member (docs/operate/deploy/kubernetes-maintenance.md). Never start the member from its original home again."
   while [ ! -d "$home" ]; do sleep 1; done
   sync -f "$volume"
-  # The end of this container would kill the call that made the home, and first-start would have to be run again.
+  # If this container exited now, it would kill the command that created the home, and first-start would have to run
+  # again.
   sleep 2
 }
 
 # Prints NAME.NONCE of the home in the Secret.
 identity() {
-  [ -f "$original" ] || fail "the Secret raftkms-homes had no $POD.tar when this pod was created: add it, and delete the pod"
+  [ -f "$original" ] || fail "the Secret raftkms-homes had no $POD.tar when this pod was created. Add the file to the Secret, and delete the pod"
   text=$(tar -xOf "$original" ./data/identity.json) || fail "$POD.tar is not a member's home; create it with: tar -C HOME -cf $POD.tar ."
   echo "$(echo "$text" | field member).$(echo "$text" | field nonce)"
 }
 
-# Copies the original to the volume, under a name from which no member starts.
+# Copies the original home to a staging directory on the volume. No member starts from that directory.
 stage() {
   [ ! -e "$home" ] || fail "$POD has a home already"
   rm -rf "$staged.partial"
@@ -87,8 +89,8 @@ run() {
       *) exit "$code" ;;
     esac
   done
-  # Kubernetes restarts every container that ends. That would hide a failed disk, or repeat a refused start. So this one stays,
-  # not ready, with its log, and open to `kubectl exec`.
+  # Kubernetes restarts every container that exits. A restart would hide a failed disk, or repeat a refused start. So
+  # this container keeps running without being ready, and you can read its log and use `kubectl exec`.
   echo "The member refused for safety (exit code $(cat "$refused")), and is not started again in this pod. Look up its RK code in docs/reference/messages.md." >&2
   trap 'exit 0' TERM
   while :; do sleep 1; done
@@ -98,7 +100,7 @@ run() {
 fingerprint() { find "$home" -path "$home/data" -prune -o -type f -printf '%p %C@\n' 2>/dev/null | cksum; }
 
 # Keeps the container open to `kubectl exec` until a file changes. The cause may be outside the home, such as a wrong clock, so the
-# wait also ends after a back-off like that of Kubernetes.
+# wait also ends after a back-off similar to Kubernetes' own.
 await_fix() {
   trap 'exit 0' TERM
   touch "$awaits_fix"
@@ -112,7 +114,7 @@ await_fix() {
   pause=$((pause < 150 ? pause * 2 : 300))
 }
 
-# Runs the member until it ends, and sets code.
+# Runs the member until it exits, and sets code.
 supervise() {
   rm -f "$caught_up" "$awaits_fix"
   # shellcheck disable=SC3045 # dash has it; a core dump would contain the key
@@ -120,7 +122,7 @@ supervise() {
   "$program" start -c "$home/raftkms.toml" &
   member=$!
   trap 'kill "$member" 2>/dev/null && wait "$member"; exit "$?"' TERM
-  # At once, not when the cluster is ready: members that are all drained would elect no leader.
+  # Do not wait until the cluster is ready. If all members were drained, they would elect no leader.
   while [ -e "$drained" ] && kill -0 "$member" 2>/dev/null; do
     if cluster undrain >/dev/null 2>&1; then rm "$drained"; else sleep 0.5; fi
   done
@@ -128,11 +130,13 @@ supervise() {
   wait "$member" || code=$?
 }
 
-# A mistake in raftkms.toml (10) keeps the probe from asking. A restart would then stop a member that still signs.
+# An error in raftkms.toml (exit code 10) prevents the status query. The probe still passes, because a restart would
+# stop a member that is signing.
 alive() { [ -e "$refused" ] || [ -e "$awaits_fix" ] || cluster status >/dev/null || [ "$?" -eq 10 ]; }
 
-# An update and an eviction wait for this: the cluster is healthy, the member's keys work and its shares fit, and since its start it
-# has reached the others. The state of a single chain does not count. An older image has no line about health, so its first line is used.
+# Updates and evictions wait for this probe. It passes if the cluster is healthy, the member's keys work, its shares
+# match, and it has reached the other members since it started. The state of a single chain does not count. An older
+# image prints no health line, so the probe reads the first status line instead.
 ready() {
   [ ! -e "$refused" ] || fail "the member refused for safety: see its log"
   [ ! -e "$awaits_fix" ] || fail "the member cannot start: see its log"
@@ -145,7 +149,7 @@ ready() {
   name=$(field member <"$home/data/identity.json")
   ! echo "$status" | grep "^WARNING: member $name cannot sign" >&2 || exit 1
   [ ! -e "$caught_up" ] || return 0
-  # Only the leader knows BEHIND. But every member hears how much each one has applied.
+  # Only the leader reports BEHIND, but every member knows the applied index of the other members.
   newest=$(cluster status --json | sed -n 's/^ *"applied_index" : \([0-9]*\),$/\1/p' | sort -n | tail -n 1)
   own=$(cluster status --json | sed -n 's/^  "applied_index" : \([0-9]*\),$/\1/p')
   [ "$own" -ge "$newest" ] || fail "behind: applied $own of $newest entries"
@@ -155,9 +159,11 @@ ready() {
 drain() {
   if [ -e "$refused" ] || [ -e "$awaits_fix" ] || [ -e "$home/data/drained" ]; then return; fi
   touch "$drained"
-  # A refusal would not keep the pod, so the member hands over even if its share is needed. An older image lacks the option.
+  # Kubernetes stops the pod even if the drain is refused, so drain the member even if its share is needed. An older
+  # image lacks the option.
   case $("$program" cluster drain --help) in *--allow-outage*) set -- --allow-outage ;; esac
-  # On a busy machine leadership may not move at the first attempt (32). If this fails, the member stops all the same.
+  # On a busy machine, the first transfer of leadership can fail (exit code 32). The member stops even if all attempts
+  # fail.
   for _ in 1 2 3; do
     code=0
     timeout 7 "$program" cluster drain "$@" -c "$home/raftkms.toml" || code=$?

@@ -4,7 +4,7 @@ metadata:
   name: raftkms
 spec:
   serviceName: raftkms
-  # Scaling adds and removes no member: that is the work of `cluster add` and `cluster remove`.
+  # Scaling does not change the membership. To add or remove a member, use `cluster add` or `cluster remove`.
   replicas: 3
   # The first start needs all members at once.
   podManagementPolicy: Parallel
@@ -27,9 +27,9 @@ spec:
     spec:
       automountServiceAccountToken: false
       enableServiceLinks: false
-      # The drain, then up to 20 s for the member to answer what is outstanding.
+      # Time for the drain, plus up to 20 s for the member to answer pending requests.
       terminationGracePeriodSeconds: 45
-      # One member in each of three zones. A pod rather waits than joins another member in its zone.
+      # One member in each of three zones. If no zone is free, the pod stays Pending.
       topologySpreadConstraints:
         - topologyKey: topology.kubernetes.io/zone
           maxSkew: 1
@@ -73,16 +73,16 @@ spec:
         - name: member
           image: raftkms
           command: [sh, /scripts/member.sh, run]
-          # So `kubectl exec POD -- raftkms COMMAND` needs no -c.
+          # With this variable, `kubectl exec POD -- raftkms COMMAND` needs no -c option.
           workingDir: /var/lib/raftkms/home
           ports:
             - {name: raft, containerPort: 26670}
             - {name: peer, containerPort: 26671}
-          # No limit on the processor: a throttled member answers late and loses elections.
+          # There is no CPU limit, because a throttled member answers late and loses elections.
           resources:
             requests: {cpu: 500m, memory: 1Gi}
             limits: {memory: 1Gi}
-          # Alive does not depend on the other members: a restart brings no majority back.
+          # Liveness does not depend on the other members, because restarting this member cannot restore a majority.
           startupProbe:
             exec:
               command: [sh, /scripts/member.sh, alive]
@@ -130,7 +130,7 @@ spec:
     - metadata:
         name: home
         labels:
-          # A restored member can help to sign twice.
+          # A member that is restored from a backup can cause a double signature.
           velero.io/exclude-from-backup: "true"
       spec:
         # One pod at a time. Needs a CSI driver or a local volume.
@@ -140,7 +140,7 @@ spec:
           requests:
             storage: 10Gi
 ---
-# `update` and a drain of nodes can evict a member only while all others are ready.
+# `update` and `kubectl drain` can evict a member only while all other members are ready.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:

@@ -1,5 +1,6 @@
 # Apply this once, before the rest: kubectl apply -f namespace.yaml
-# Deleting a namespace deletes its volumes. So kustomization.yaml leaves it out, and Argo CD and Flux are told to keep it.
+# Deleting a namespace deletes its volumes. For that reason, kustomization.yaml omits this file, and Argo CD and Flux
+# are told to keep the namespace.
 apiVersion: v1
 kind: Namespace
 metadata:

@@ -14,7 +14,8 @@ spec:
 ---
 # Members reach each other and DNS, and relays reach the members. Add a rule for each of these that you use: `rpc` of a chain,
 # direct links to a node, Vault or a cloud KMS, Prometheus.
-# 26672 to 26675 are for members that replace another in the same pod: each needs ports of its own.
+# Ports 26672 to 26675 are for replacement members. A new member in the same pod needs different ports than the old
+# member.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -60,7 +61,8 @@ spec:
         - {port: 26673, protocol: TCP}
         - {port: 26674, protocol: TCP}
         - {port: 26675, protocol: TCP}
-    # DNS at any address: NodeLocal DNSCache and GKE's Cloud DNS answer on the node, where no selector matches.
+    # Allow DNS at any address. NodeLocal DNSCache and GKE's Cloud DNS answer on the Kubernetes node, which no selector
+    # matches.
     - ports:
         - {port: 53, protocol: UDP}
         - {port: 53, protocol: TCP}

@@ -1,5 +1,6 @@
 # Adds the relay to a ChainNode of cosmopilot. Set the image, and merge these fields into your manifest.
-# The ChainNode must have neither `validator` nor `cosmosigner`: with those, cosmopilot gives the node a key or another signer.
+# Do not set `validator` or `cosmosigner` in the ChainNode. With those fields, cosmopilot gives the node a key or a
+# different signer.
 metadata:
   # The pod inherits this label.
   labels:
@@ -12,8 +13,8 @@ spec:
     sidecars:
       - name: raftkms-relay
         image: raftkms:0.1.0
-        # A sidecar of cosmopilot cannot mount a Secret or a volume of its own. So the home comes from the environment, and is
-        # unpacked in memory: on the data volume, the relay's key would be in every snapshot.
+        # A cosmopilot sidecar cannot mount its own Secret or volume, so the home comes from the environment. The home
+        # is unpacked in memory, to keep the relay's key out of snapshots of the data volume.
         env:
           - name: RELAY_HOME
             valueFrom:

@@ -4,7 +4,7 @@ spec:
   type: Sentry
   chain:
     config:
-      # A Sentry would listen for its signer on all addresses. Some forks spell the key with dashes.
+      # A Sentry would listen for its signer on all addresses. Some forks spell this setting with dashes.
       overrides: |
         priv_validator_laddr = "tcp://127.0.0.1:26658"
         priv-validator-laddr = "tcp://127.0.0.1:26658"
@@ -13,12 +13,13 @@ spec:
       labels:
         raftkms-relay: "true"
     containers:
-      # The operator takes the first container for the node when it looks for a chain upgrade.
+      # When cosmos-operator checks for a chain upgrade, it assumes that the first container is the node.
       - name: node
-      # Not an init container: the operator does not know restartPolicy, so the node would wait for the relay to exit.
+      # The relay cannot be an init container. cosmos-operator does not support restartPolicy, so the node would wait
+      # for the relay to exit.
       - name: raftkms-relay
         image: raftkms:0.1.0
-        # A relay has no state to protect, so it begins with the Secret's files each time.
+        # A relay has no state to protect, so it starts from the Secret's files each time.
         command:
           - sh
           - -ec

@@ -7,11 +7,12 @@ spec:
         raftkms-relay: "true"
     spec:
       initContainers:
-        # A sidecar: it starts before the node, and ends after it. It has no probes, because it must not take the node out of service.
+        # This sidecar starts before the node and stops after it. The relay has no probes, because a failed probe would
+        # take the node out of service.
         - name: raftkms-relay
           image: raftkms:0.1.0
           restartPolicy: Always
-          # A relay has no state to protect, so it begins with the Secret's files each time.
+          # A relay has no state to protect, so it starts from the Secret's files each time.
           command:
             - sh
             - -ec

@@ -1,6 +1,6 @@
 # Alerts for raftkms. Use one Prometheus job per cluster, with a name that begins with raftkms (see prometheus.yml).
 # The commands in the summaries assume that the member's home directory is /var/lib/raftkms.
-# Severity "critical" means that votes are being lost, or that one more failure would cause that.
+# Severity "critical" means that votes are being lost, or that one more failure would stop signing.
 # The *.test.yml files test when each alert fires and when it does not. chaos-tests/suites/monitoring runs them.
 groups:
   - name: raftkms
@@ -82,7 +82,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.chain }} is losing votes or proposals because of a network mismatch. Run `raftkms cluster status -c /var/lib/raftkms/raftkms.toml` to see which setting or upgrade it needs."
+          summary: "{{ $labels.chain }} is losing votes or proposals because of a network mismatch. Run `raftkms cluster status -c /var/lib/raftkms/raftkms.toml` to see which setting or upgrade the chain needs."
 
       - alert: RaftkmsNoMember
         expr: max by (job) (up{job=~"raftkms.*"}) == 0
@@ -90,7 +90,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "No member of {{ $labels.job }} is reachable, so its signing status is unknown. Start the members. If they are running, open their HTTP ports to Prometheus."
+          summary: "No member of {{ $labels.job }} is reachable, so Prometheus cannot tell whether the cluster is signing. Start the members. If they are running, open their HTTP ports to Prometheus."
 
       - alert: RaftkmsNotWatched
         expr: absent(up{job=~"raftkms.*"})
@@ -236,7 +236,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.chain }}: another signer is using the key. Stop that signer permanently. Until you find it, stop signing here with `raftkms pause -c /var/lib/raftkms/raftkms.toml`."
+          summary: "{{ $labels.chain }}: another signer is using the key. Stop that signer permanently. Until you find that signer, stop signing in this cluster with `raftkms pause -c /var/lib/raftkms/raftkms.toml`."
 
       - alert: RaftkmsWrongChain
         expr: >-
@@ -269,7 +269,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.chain }}: key {{ $labels.address }} is paused or sealed. If it is paused, find out why before you run `raftkms resume`. If it is sealed, remove it from raftkms.toml."
+          summary: "{{ $labels.chain }}: key {{ $labels.address }} is paused or sealed. If the key is paused, find out why before you run `raftkms resume`. If the key is sealed, remove it from raftkms.toml."
 
       # One hour is longer than typical host maintenance.
       - alert: RaftkmsDrained
@@ -285,7 +285,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} keeps restarting. Look up the RK code from its log in docs/reference/messages.md. To check its configuration, run `raftkms config check /var/lib/raftkms/raftkms.toml`."
+          summary: "{{ $labels.instance }} keeps restarting. Find the RK code in the log of that member, and look up the code in docs/reference/messages.md. To check its configuration, run `raftkms config check /var/lib/raftkms/raftkms.toml`."
 
   - name: raftkms-relays
     rules:

@@ -95,7 +95,7 @@ tests:
               severity: critical
               job: raftkms
             exp_annotations:
-              summary: "No member of raftkms is reachable, so its signing status is unknown. Start the members. If they are running, open their HTTP ports to Prometheus."
+              summary: "No member of raftkms is reachable, so Prometheus cannot tell whether the cluster is signing. Start the members. If they are running, open their HTTP ports to Prometheus."
 
   - name: "RaftkmsNotSigning: for a chain that was paused, not for one that is being prepared"
     interval: 15s
@@ -292,7 +292,7 @@ tests:
               job: raftkms
               chain: one
             exp_annotations:
-              summary: "one is losing votes or proposals because of a network mismatch. Run `raftkms cluster status -c /var/lib/raftkms/raftkms.toml` to see which setting or upgrade it needs."
+              summary: "one is losing votes or proposals because of a network mismatch. Run `raftkms cluster status -c /var/lib/raftkms/raftkms.toml` to see which setting or upgrade the chain needs."
 
   - name: "RaftkmsNoLeader: nobody leads"
     interval: 15s
@@ -789,7 +789,7 @@ tests:
               job: raftkms
               chain: one
             exp_annotations:
-              summary: "one: another signer is using the key. Stop that signer permanently. Until you find it, stop signing here with `raftkms pause -c /var/lib/raftkms/raftkms.toml`."
+              summary: "one: another signer is using the key. Stop that signer permanently. Until you find that signer, stop signing in this cluster with `raftkms pause -c /var/lib/raftkms/raftkms.toml`."
 
   - name: "not RaftkmsCopiedKey: votes are late"
     interval: 15s
@@ -898,7 +898,7 @@ tests:
               chain: one
               address: AB12
             exp_annotations:
-              summary: "one: key AB12 is paused or sealed. If it is paused, find out why before you run `raftkms resume`. If it is sealed, remove it from raftkms.toml."
+              summary: "one: key AB12 is paused or sealed. If the key is paused, find out why before you run `raftkms resume`. If the key is sealed, remove it from raftkms.toml."
 
   - name: "not RaftkmsKeyStopped: a pause of two minutes"
     interval: 15s
@@ -952,7 +952,7 @@ tests:
               job: raftkms
               instance: a:26680
             exp_annotations:
-              summary: "a:26680 keeps restarting. Look up the RK code from its log in docs/reference/messages.md. To check its configuration, run `raftkms config check /var/lib/raftkms/raftkms.toml`."
+              summary: "a:26680 keeps restarting. Find the RK code in the log of that member, and look up the code in docs/reference/messages.md. To check its configuration, run `raftkms config check /var/lib/raftkms/raftkms.toml`."
 
   - name: "not RaftkmsRestartLoop: an upgrade"
     interval: 15s

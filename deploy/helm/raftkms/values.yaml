@@ -1,13 +1,15 @@
-# An empty value keeps what manifests/ has. Install one release in a namespace: the names of the objects are fixed.
+# An empty value keeps the default from manifests/. Install only one release per namespace, because the object names are
+# fixed.
 image:
   repository: raftkms
-  # The chart's appVersion unless given.
+  # Defaults to the chart's appVersion.
   tag: ""
-  # sha256:…; replaces the tag.
+  # An image digest (sha256:…) to use instead of the tag.
   digest: ""
 imagePullSecrets: []
 
-# The number of pods. Changing it adds and removes no member: use `cluster add` and `cluster remove`.
+# The number of pods. This value does not change the membership. To add or remove a member, use `cluster add` or
+# `cluster remove`.
 replicas: 3
 # Set 0 if signing needs every member, as with 3 of 3 shares.
 maxUnavailable: 1
@@ -16,12 +18,12 @@ spread:
   topologyKey: topology.kubernetes.io/zone
   minDomains: 3
 
-# Kubernetes does not allow a change of these after the installation.
+# Kubernetes does not let you change these values after the installation.
 storage:
   className: ""
   size: ""
 
-# For the pod.
+# Settings for the pod.
 podLabels: {}
 podAnnotations: {}
 nodeSelector: {}
@@ -31,7 +33,7 @@ priorityClassName: ""
 serviceAccountName: ""
 extraVolumes: []
 
-# For the member's container. Do not limit the processor: a throttled member loses elections.
+# Settings for the member's container. Do not set a CPU limit, because a throttled member loses elections.
 resources: {}
 env: []
 extraVolumeMounts: []

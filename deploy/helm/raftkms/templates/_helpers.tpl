@@ -1,4 +1,4 @@
-{{/* The chart has no manifests of its own. It reads those of deploy/kubernetes, and sets the values in them. */}}
+{{/* The chart has no manifests of its own. It applies its values to the manifests in deploy/kubernetes. */}}
 
 {{/* One object as YAML. Takes a list: the top context, a file in manifests/, and a kind. */}}
 {{- define "raftkms.object" -}}

@@ -1,12 +1,14 @@
 # The directory that `raftkms cluster init` wrote, on the machine that runs Ansible. Required.
 raftkms_cluster_dir: ""
-# install or upgrade: the script that the role calls.
+# The script that the role runs: install or upgrade.
 raftkms_action: install
-# A .deb or .tar.gz on the machine that runs Ansible. An upgrade needs it; an installation only if the hosts lack raftkms.
+# A .deb or .tar.gz file on the machine that runs Ansible. Required for an upgrade, and for hosts that do not have
+# raftkms yet.
 raftkms_package: ""
-# Hosts of validator nodes that get the relay, as you would give them to ssh.
+# The validator hosts on which to install the relay, written as ssh destinations.
 raftkms_relay_hosts: []
-# The scripts connect by themselves, to the hosts in hosts.txt: put user, key and jump host here or into ~/.ssh/config.
+# The scripts open their own SSH connections to the hosts in hosts.txt. Set the user, SSH key and jump host here or in
+# ~/.ssh/config.
 raftkms_ssh: ssh
-# Seconds to wait for the cluster each time.
+# Timeout in seconds for each wait for the cluster.
 raftkms_wait: 120

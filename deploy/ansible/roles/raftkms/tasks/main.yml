@@ -1,4 +1,5 @@
-# The role copies no home itself: Ansible's copy and template would restore a lost home, and a restored member can sign twice.
+# Only the scripts copy home directories. Ansible's copy and template modules would restore a lost home, and a restored
+# member can double-sign.
 - name: Check the variables
   ansible.builtin.assert:
     that:
@@ -29,7 +30,7 @@
   # The last line begins with the number of changes.
   changed_when: raftkms_result.stdout_lines | length > 0 and raftkms_result.stdout_lines[-1] is not match('0 ')
 
-- name: Show what it did
+- name: Show the script's output
   ansible.builtin.debug:
     var: raftkms_result.stdout_lines
   run_once: true
