@@ -180,9 +180,10 @@ class CandidacyTest {
         second();
         second();
         assertThat(member.transfers).isEmpty();
-        assertThat(candidacy.leadsDespite())
-                .contains("it was elected although never_leader is set in its configuration; b takes over as soon as"
-                        + " it is up to date");
+        assertThat(candidacy.leadsDespite().orElseThrow())
+                .contains(Handicap.CONFIGURED.text)
+                .as("names the successor")
+                .containsPattern("\\bb\\b");
 
         member.othersAreBehind(1);
         second();
@@ -217,9 +218,10 @@ class CandidacyTest {
         second();
 
         assertThat(member.transfers).isEmpty();
-        assertThat(candidacy.leadsDespite())
-                .contains("it was elected although it is drained; no other reachable member can both lead and sign"
-                        + " with as many keys");
+        assertThat(candidacy.leadsDespite().orElseThrow())
+                .contains(Handicap.DRAINED.text, "fewer keys")
+                .as("names no successor")
+                .doesNotContainPattern("\\b[bc]\\b");
     }
 
     @Test

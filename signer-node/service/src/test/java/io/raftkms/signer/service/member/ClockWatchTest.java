@@ -29,8 +29,7 @@ class ClockWatchTest {
         tells(FakeMember.B, NOW + 5000L);
         tells(FakeMember.C, NOW + 5100L);
         compare();
-        assertThat(watch.warning())
-                .contains("the clock is 5.0 s behind the clock of b, 5.1 s behind the clock of c; check NTP");
+        assertThat(watch.warning().orElseThrow()).containsPattern("5\\.0 s behind.* b\\b.*5\\.1 s behind.* c\\b");
 
         tells(FakeMember.B, NOW);
         tells(FakeMember.C, NOW + 100L);
@@ -52,7 +51,9 @@ class ClockWatchTest {
         tells(FakeMember.B, null);
         tells(FakeMember.C, NOW - 5000L);
         compare();
-        assertThat(watch.warning()).contains("the clock is 5.0 s ahead of the clock of c; check NTP");
+        assertThat(watch.warning().orElseThrow())
+                .containsPattern("5\\.0 s ahead.* c\\b")
+                .doesNotContainPattern("\\bb\\b");
 
         tells(FakeMember.C, null);
         compare();

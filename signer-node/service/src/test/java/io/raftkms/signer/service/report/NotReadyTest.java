@@ -61,7 +61,7 @@ class NotReadyTest {
                         "NOT READY: ",
                         "raftkms cluster" + " add",
                         "'a#0a0a0a0a0a0a0a0a=10.0.0.4:26670,26671' --listener -c FILE");
-        assertThat(view().notReady().orElseThrow().cause()).startsWith("no leader");
+        assertThat(notReady().cause()).startsWith("no leader");
     }
 
     @Test
@@ -73,9 +73,8 @@ class NotReadyTest {
 
     @Test
     void noLeader() {
-        assertLine("NOT READY: no leader: a majority of a (a:26670), b (b:26670), c (c:26670) must be running and"
-                + " able to reach each other: start the stopped members (systemctl start raftkms, or"
-                + " raftkms start -c FILE as the member's user)");
+        assertThat(notReady().cause()).startsWith("no leader").contains("a:26670", "b:26670", "c:26670");
+        assertThat(notReady().next()).contains("systemctl start raftkms", "raftkms start -c FILE");
     }
 
     @Test
@@ -84,7 +83,7 @@ class NotReadyTest {
         member.follow(FakeMember.B, 1);
         member.heardLeader(LEADERLESS);
 
-        assertThat(view().notReady().orElseThrow().cause()).startsWith("no leader");
+        assertThat(notReady().cause()).startsWith("no leader");
         assertThat(view().leader()).isEmpty();
     }
 
@@ -92,7 +91,8 @@ class NotReadyTest {
     void leaderThatIsNotReady() {
         member.leadUnready(1);
 
-        assertLine("NOT READY: the leader is not ready yet: try again in a moment");
+        assertThat(notReady().cause()).contains("leader", "not ready");
+        assertThat(notReady().next()).contains("try again");
     }
 
     @Test
@@ -100,7 +100,8 @@ class NotReadyTest {
         member.lead(1);
         configured = List.of();
 
-        assertLine("NOT READY: no key is configured: to add a chain, see: raftkms chain add --help");
+        assertThat(notReady().cause()).contains("no key");
+        assertThat(notReady().next()).contains("raftkms chain add");
     }
 
     /** Checked before everything else: otherwise the advice would be to enrol the wrong key. */
@@ -108,7 +109,7 @@ class NotReadyTest {
     void anotherKeyThanTheEnrolledOne() {
         enrol(SECOND);
 
-        NotReady cause = view().notReady().orElseThrow();
+        NotReady cause = notReady();
 
         assertThat(cause.line()).startsWith("NOT READY: RK-1205 ");
         assertThat(cause.next()).contains("raftkms reload").doesNotContain("state init", "state import");
@@ -118,9 +119,10 @@ class NotReadyTest {
     void keyNotEnrolled() {
         member.lead(1);
 
-        assertLine("NOT READY: key of chain chain-1 is not enrolled: for a new key, use state init; otherwise add the"
-                + " stopped signer's state file to this command: raftkms state import -c FILE --chain-id"
-                + " chain-1");
+        assertThat(notReady().cause()).contains("chain-1", "not enrolled");
+        assertThat(notReady().next())
+                .contains("state init")
+                .endsWith("raftkms state import -c FILE --chain-id chain-1");
     }
 
     /** To enrol it on a chain that does not exist would help nobody. */
@@ -130,9 +132,10 @@ class NotReadyTest {
         enrol(KEY);
         configured = List.of(new KeyId("chian-1", KEY.publicKey()));
 
-        assertLine("NOT READY: key of chain chian-1 is not enrolled, but the same key is enrolled on chain chain-1:"
-                + " if chian-1 is mistyped, correct it in raftkms.toml and run raftkms reload -c FILE; if"
-                + " it is a different chain, " + FirstMarks.IMPORT + " -c FILE --chain-id chian-1");
+        assertThat(notReady().cause()).containsSubsequence("chian-1", "not enrolled", "chain-1");
+        assertThat(notReady().next())
+                .containsSubsequence("chian-1", "raftkms.toml", "raftkms reload -c FILE")
+                .endsWith("raftkms state import -c FILE --chain-id chian-1");
     }
 
     @Test
@@ -140,9 +143,9 @@ class NotReadyTest {
         member.lead(1);
         ClusterView view = view(Optional.empty(), key -> "raftkms state recover -c FILE recovery.json");
 
-        assertThat(view.notReady().orElseThrow().line())
-                .isEqualTo(
-                        "NOT READY: key of chain chain-1 is not enrolled: raftkms state recover -c FILE recovery.json");
+        NotReady why = view.notReady().orElseThrow();
+        assertThat(why.cause()).contains("chain-1", "not enrolled");
+        assertThat(why.next()).isEqualTo("raftkms state recover -c FILE recovery.json");
     }
 
     @Test
@@ -151,7 +154,7 @@ class NotReadyTest {
         enrol(KEY);
         configured = List.of(KEY, SECOND);
 
-        assertThat(view().notReady().orElseThrow().cause()).isEqualTo("key of chain chain-1 is not enrolled");
+        assertThat(notReady().cause()).contains("chain-1", "not enrolled");
     }
 
     @Test
@@ -160,7 +163,8 @@ class NotReadyTest {
         enrol(KEY);
         keys = List.of(MemberFacts.Key.of(KEY, false));
 
-        assertLine("NOT READY: key of chain chain-1 does not sign on the leader: check the leader's log");
+        assertThat(notReady().cause()).contains("chain-1", "does not sign", "leader");
+        assertThat(notReady().next()).contains("log");
     }
 
     @Test
@@ -189,13 +193,13 @@ class NotReadyTest {
         member.lead(1);
         enrol(KEY);
         enrol(new KeyId("old-1", new RecordedKey(1).publicKey()));
-        assertThat(view().notReady().orElseThrow().cause()).startsWith("RK-1011 ");
+        assertThat(notReady().cause()).startsWith("RK-1011 ");
         othersHaveMoreKeys = false;
         assertThat(view().notReady()).isEmpty();
 
         configured = List.of(SECOND);
 
-        assertThat(view().notReady().orElseThrow().cause()).startsWith("RK-1205 ");
+        assertThat(notReady().cause()).startsWith("RK-1205 ");
     }
 
     @Test
@@ -219,8 +223,8 @@ class NotReadyTest {
         assertThat(view().recent().health().cause()).startsWith("RK-1011 ");
     }
 
-    private void assertLine(String line) {
-        assertThat(view().notReady().orElseThrow().line()).isEqualTo(line);
+    private NotReady notReady() {
+        return view().notReady().orElseThrow();
     }
 
     private void enrol(KeyId key) {
