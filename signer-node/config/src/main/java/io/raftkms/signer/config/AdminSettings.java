@@ -17,8 +17,8 @@ public record AdminSettings(Path socket) {
             "socket",
             ValueTypes.file(),
             Path.of("data/admin.sock"),
-            "Path of the Unix socket that `state`, `cluster` and other commands connect to. It is created with"
-                    + " mode 0600. The full path can be at most " + SocketPath.MAX_BYTES + " bytes long.");
+            "Path of the Unix socket that `state`, `cluster` and other commands connect to. The socket is created"
+                    + " with mode 0600. The full path can be at most " + SocketPath.MAX_BYTES + " bytes long.");
 
     static final Table TABLE = new Table(
             "[admin]", "The Unix socket on which the member accepts commands from its own host.", List.of(SOCKET));

@@ -32,8 +32,9 @@ public record AuditSettings(
             "anchor",
             ValueTypes.file(),
             Path.of("data/audit.anchor"),
-            "File to which the head of the hash chain is written every second. Its directory must exist. Put it on"
-                    + " a different disk or a network share to detect a truncated audit log.");
+            "File in which the member saves the number and hash of the newest audit line every second. With this"
+                    + " file, you can detect a truncated audit log. Put the file on a different disk or a network"
+                    + " share, in a directory that already exists.");
     static final Key<Integer> FILE_MIB = Key.optional(
             "max_file_mib",
             ValueTypes.integer(1, MAX_FILE_MIB),

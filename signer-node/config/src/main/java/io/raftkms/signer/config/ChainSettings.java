@@ -64,35 +64,38 @@ public record ChainSettings(
                             ChainSettings::readNetwork,
                             network -> ValueTypes.quoted(network.name())),
             "upstream CometBFT",
-            "The CometBFT fork that the chain's nodes run. See [which networks need it](networks.md). Set it on"
-                    + " all members. In a file named `tmkms.toml`, it is set automatically for known chain ids.");
+            "The CometBFT fork that the chain's nodes run. Only [some networks](networks.md) need this setting. Use"
+                    + " the same value on all members. If the configuration file is named `tmkms.toml`, raftkms"
+                    + " selects the network automatically for known chain ids.");
     static final Key<Boolean> RAW_BYTES = Key.unset(
             "raw_bytes",
             ValueTypes.bool(),
             "depends on `network`",
-            "Older alternative to `network`: `true` is the same as `" + NetworkSetting.line(Network.ofRawBytes())
+            "Older alternative to `network`. The value `true` is the same as `"
+                    + NetworkSetting.line(Network.ofRawBytes())
                     + "`.");
     static final Key<String> ADDRESS_PREFIX = Key.unset(
             "address_prefix",
             ValueTypes.matching(AddressPrefix.FORM, AddressPrefix.PATTERN),
             "from `key_format` or a known chain id",
-            "Bech32 prefix of the chain's consensus addresses. The status uses it to show the validator's address"
-                    + " in the format of block explorers.");
+            "Bech32 prefix of the chain's consensus addresses. With this prefix, `cluster status` shows the"
+                    + " validator's address as block explorers do.");
     static final Key<Boolean> GUESS_VOTES = Key.optional(
             "guess_votes",
             ValueTypes.bool(),
             false,
-            "Reserve each vote before the node requests it, so that the vote does not wait for other data centers."
-                    + " Read [the risks](../operate/guess-votes.md) first: some validators must not use it. Set it"
-                    + " on all members.");
+            "Reserve each vote before the node requests it, so that signing does not wait for other data centers."
+                    + " Some validators must not use this setting, so read [the risks](../operate/guess-votes.md)"
+                    + " first. Use the same value on all members.");
     static final Key<List<URI>> RPC = Key.unset(
             "rpc",
             ValueTypes.oneOrList(HttpAddress.TYPE, 8),
             "commits are not read",
-            "RPC address of a node of the chain, or a list of up to 8 addresses. The leader reads every new"
-                    + " commit. It reports missing votes, a halted chain, a validator outside the validator set,"
-                    + " and [signatures from another signer](../concepts/commit-watch.md). With a list, the leader polls"
-                    + " each address once a second and reads from the node with the newest block.");
+            "RPC address of a node of the chain, or a list of up to 8 addresses. The leader reads every new commit"
+                    + " from that node. The leader then reports missing votes, a halted chain, a validator outside"
+                    + " the validator set, and [signatures from another signer](../concepts/commit-watch.md). With a"
+                    + " list, the leader polls each address once a second and reads from the node with the newest"
+                    + " block.");
     static final Key<Path> RPC_CA = Key.unset(
             "rpc_ca",
             ValueTypes.path(),
@@ -104,24 +107,24 @@ public record ChainSettings(
             "stop_on_foreign_signature",
             ValueTypes.bool(),
             false,
-            "Pause the key on all members if a commit shows that another signer has used it. The key stays paused"
-                    + " until you run `raftkms resume`. Requires `rpc`.");
+            "Pause the key on all members if a commit shows that another signer has used the key. The key stays"
+                    + " paused until you run `raftkms resume`. Requires `rpc`.");
     static final Key<Boolean> IN_CLUSTER = Key.optional(
             "in_cluster",
             ValueTypes.bool(),
             false,
-            "Set to `true` if the cluster defines this chain, and this file only adds a `[[validator]]` with a"
-                    + " Unix socket or its own `secret_key`. The chain then needs no key under `[providers]`.");
+            "Set to `true` if the cluster defines this chain, for example after `raftkms chain add`. The chain then"
+                    + " needs no key under `[providers]`. Use this setting to add a `[[validator]]` table that needs"
+                    + " a Unix socket or its own `secret_key`.");
     static final Key<Boolean> SIGN_EXTENSIONS = Key.unused(
             "sign_extensions", ValueTypes.bool(), "Vote extensions are signed whenever the node requests them.");
     static final Key<Path> STATE_FILE = Key.unset(
             "state_file",
             ValueTypes.pathAsWritten(),
             "",
-            "The tmkms state file. raftkms does not use it for signing. `start` and `config check` print its"
-                    + " location, its height, and the `state import` command to import it. A relative path is"
-                    + " looked up in both the home directory and the current directory, because tmkms resolves it"
-                    + " against its working directory.");
+            "The tmkms state file. raftkms does not use it for signing. `start` and `config check` print the file's"
+                    + " location and height, and the command that imports the file. If the path is relative, raftkms"
+                    + " looks in the home directory. Like tmkms, raftkms also looks in the current directory.");
     static final Key<Object> STATE_HOOK = Key.unsupported(
             "state_hook",
             MessageCode.STATE_HOOK_UNSUPPORTED,
@@ -194,7 +197,7 @@ public record ChainSettings(
             section.problem(
                     STOP_ON_FOREIGN_SIGNATURE,
                     MessageCode.CONFIGURATION_CONFLICT,
-                    "needs rpc, because it has to read the chain's commits");
+                    "needs rpc, because the leader has to read the chain's commits");
         }
         if (section.has(RPC_CA) && !section.has(RPC)) {
             section.problem(
@@ -256,7 +259,7 @@ public record ChainSettings(
         }
         section.probableMistake(
                 ID,
-                chain + ", which needs " + line + " in this table; if it runs upstream CometBFT, set "
+                chain + ", which needs " + line + " in this table; if the chain runs upstream CometBFT, set "
                         + NetworkSetting.line(Network.stock()));
         return Optional.empty();
     }

@@ -73,7 +73,7 @@ public record ClusterSettings(
             "timeout_min_ms",
             ValueTypes.integer(50, 30_000),
             "depends on `profile`",
-            "Minimum election timeout. Use it with `timeout_max_ms` instead of `profile`.");
+            "Minimum election timeout. If you set it, also set `timeout_max_ms` and omit `profile`.");
     static final Key<Integer> TIMEOUT_MAX = Key.unset(
             "timeout_max_ms",
             ValueTypes.integer(50, 30_000),
@@ -89,28 +89,28 @@ public record ClusterSettings(
             "links",
             ValueTypes.oneOf(LinkMode.class),
             LinkMode.ALL,
-            "Which members connect to the validator nodes. Use `leader` for nodes with the old accept loop (v0.34,"
-                    + " v0.37.0-10, v0.38.0-5). During a failover, these nodes lose 3 s on each waiting connection"
-                    + " from a failed member.");
+            "Which members connect to the validator nodes. Use `leader` for node versions v0.34, v0.37.0 to"
+                    + " v0.37.10, and v0.38.0 to v0.38.5. During a failover, these versions wait 3 s for each dead"
+                    + " connection that a failed member has left behind.");
     static final Key<Boolean> NEVER_LEADER = Key.optional(
             "never_leader",
             ValueTypes.bool(),
             false,
-            "Let this member lead only when no other member can. It still takes part in elections and replicates"
-                    + " the log. Use it for a site that is far from the others.");
+            "Let this member lead only when no other member can. The member still takes part in elections and"
+                    + " replicates the log. Use this setting for a site that is far from the others.");
     static final Key<String> BIND = Key.unset(
             "bind",
             ClusterMemberTable.HOST,
             "this member's `host` if it is an IP address, otherwise `0.0.0.0`",
-            "Address to bind the Raft and peer ports to, if it differs from the advertised host, for example"
-                    + " behind NAT or in Kubernetes.");
+            "Local address on which the Raft and peer ports listen. Set it if the member cannot listen on its `host`"
+                    + " address, for example behind NAT or in Kubernetes.");
     static final Key<Boolean> WARM_UP = Key.optional(
             "warm_up",
             ValueTypes.bool(),
             true,
             "On a JVM, sign with a temporary key at startup so that the code is compiled before the first votes."
                     + " This uses one CPU core for a few seconds. Set to `false` if several members share a host."
-                    + " The native program ignores it.");
+                    + " The native program ignores this setting.");
     static final Key<List<Entry<Member>>> MEMBERS = Key.required(
             "member", ValueTypes.tables(ClusterMemberTable.TABLE, ClusterMemberTable::read), "The members.");
 
@@ -356,21 +356,22 @@ public record ClusterSettings(
                 "witness",
                 ValueTypes.bool(),
                 "depends on `nonce`",
-                "Whether this member is a witness. A witness has a Raft vote but no keys or links, which suits a"
-                        + " small third site. The role is fixed when the home directory is created: a witness's"
+                "Whether this member is a witness. A witness has a Raft vote but no keys or links. Use a witness for"
+                        + " a small third site. The role is fixed when the home directory is created. A witness's"
                         + " nonce begins with `" + MemberId.WITNESS_PREFIX + "`. This setting must match the nonce.");
         static final Key<String> SITE = Key.unset(
                 "site",
                 ValueTypes.matching("1-32 lower-case letters, digits and hyphens", SITE_FORM),
                 "none",
-                "The member's data center or other failure domain, used by `raftkms drill site`. Each member reads"
-                        + " its site from its own file.");
+                "The member's site, usually a data center. `raftkms drill site` tests the loss of all members in one"
+                        + " site. Each member reads its site from its own `raftkms.toml`.");
 
         static final Table TABLE = new Table(
                 "[[cluster.member]]",
-                "Add one table per member, including this member, and use the same tables on all members. They"
-                        + " define the membership at the first start. After a membership change, a member starts"
-                        + " with the list in its `data/members.json` until you edit these tables.",
+                "Add one table per member, including this member, and use the same tables on all members. These"
+                        + " tables define the membership at the first start. After a membership change, each member"
+                        + " saves the new list in `data/members.json`. The member starts with that list until you"
+                        + " edit these tables.",
                 List.of(NAME, NONCE, HOST_KEY, RAFT_PORT, PEER_PORT, LISTENER, WITNESS, SITE));
 
         private ClusterMemberTable() {}
@@ -391,8 +392,8 @@ public record ClusterSettings(
                         WITNESS,
                         CONFIGURATION_CONFLICT,
                         "this member was created as " + (witness ? "a witness" : "a member with keys")
-                                + ", and its role cannot change; use raftkms cluster replace to replace it with a"
-                                + " member that has the other role");
+                                + ", and its role cannot change. To get a member with the other role, use raftkms"
+                                + " cluster replace");
             }
             if (witness && section.read(LISTENER).orElse(false)) {
                 section.problem(

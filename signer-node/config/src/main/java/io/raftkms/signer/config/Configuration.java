@@ -365,7 +365,7 @@ public record Configuration(
             if (allChains && !known.contains(chainId)) {
                 String suggestion = Suggestion.sentence(chainId, known);
                 if (suggestion.isEmpty() && key.equals(KeyUse.CHAIN_IDS)) {
-                    suggestion = "; if the cluster defines the chain, remove it from chain_ids";
+                    suggestion = "; if the cluster defines the chain, remove the chain from chain_ids";
                 }
                 section.problem(
                         key,
@@ -402,7 +402,7 @@ public record Configuration(
                                 ValidatorSettings.KEY,
                                 CONFIGURATION_AMBIGUOUS_KEY,
                                 "chain " + chainId + " has " + candidates.size()
-                                        + " keys; set key to the one that this node uses: " + listed
+                                        + " keys; set key to the name of the key that this node uses: " + listed
                                         + ". To rename a key, set name in its table");
             } else if (named.isPresent() && !candidates.contains(named.get())) {
                 validator

@@ -76,8 +76,8 @@ public final class ConfigurationDocument {
                 raftkms reload -c /var/lib/raftkms/raftkms.toml
                 ```
 
-                `config check` lists all errors, each with its line, its column and a suggested fix. Unknown keys are
-                errors.
+                `config check` lists all errors, each with its line, its column and a suggested fix. An unknown
+            setting is an error.
 
                 The "Applied by" column below shows whether a change needs a reload or a restart. SIGHUP also triggers a
                 reload. A reload first checks the whole configuration, including key and TLS files. If it finds an
@@ -95,8 +95,8 @@ public final class ConfigurationDocument {
                 | Logs and disk space | [`[log]`](#log), [`[audit]`](#audit), [`[disk]`](#disk) |
                 | A relay | [`[relay]`](#relay) |
 
-                Keys marked "ignored" are accepted for compatibility with tmkms and have no effect. Keys marked
-                "rejected" exist in tmkms but are an error in raftkms.
+                Settings marked "ignored" are accepted for compatibility with tmkms and have no effect. Settings marked
+            "rejected" exist in tmkms but are an error in raftkms.
                 """);
         TABLES.forEach(table -> append(page, table));
         return page.toString();
@@ -109,7 +109,7 @@ public final class ConfigurationDocument {
                 .append("`\n\n")
                 .append(table.meaning())
                 .append("\n\n");
-        page.append("| Key | Description | Value | Default | Applied by |\n|---|---|---|---|---|\n");
+        page.append("| Setting | Description | Value | Default | Applied by |\n|---|---|---|---|---|\n");
         for (Key<?> key : table.keys()) {
             page.append("| `")
                     .append(key.name())

@@ -151,8 +151,8 @@ public final class ConfigurationFile {
         if (toml.contains("relay")) {
             return invalid(
                     MessageCode.CONFIGURATION_CONFLICT,
-                    "this is a relay's configuration file, which only raftkms relay, reload, doctor and config"
-                            + " check accept; run other commands on a member");
+                    "this is a relay's configuration file. It works only with raftkms relay, reload, doctor and"
+                            + " config check. Run other commands on a member");
         }
         Optional<Configuration> configuration =
                 Configuration.read(new Section(Configuration.TABLE, toml, Spot.START, reading));

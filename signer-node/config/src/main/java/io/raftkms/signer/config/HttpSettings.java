@@ -14,9 +14,9 @@ public record HttpSettings(SocketAddressText listen) {
             "listen",
             ValueTypes.hostAndPort("`host:port`; port 0 selects a free port", "127.0.0.1:26680"),
             DEFAULT_LISTEN,
-            "Address of the web UI, `/healthz`, `/readyz`, `/metrics` and `/api/status`. These are read-only and"
-                    + " have no authentication, so use a loopback address or a firewall. If the default port is in"
-                    + " use, the member selects a free port and logs it.");
+            "Address of the web UI, `/healthz`, `/readyz`, `/metrics` and `/api/status`. These endpoints are"
+                    + " read-only and have no authentication, so use a loopback address or a firewall. If the"
+                    + " default port is in use, the member selects a free port and logs it.");
 
     static final Table TABLE =
             new Table("[http]", "The HTTP server for the web UI, health checks, metrics and status.", List.of(LISTEN));
@@ -26,7 +26,7 @@ public record HttpSettings(SocketAddressText listen) {
                 .filter(address -> !address.loopback())
                 .ifPresent(address -> section.notice(
                         LISTEN,
-                        "[http] listens on " + address + ": anyone who can reach it can read status and"
+                        "[http] listens on " + address + ": anyone who can reach this address can read status and"
                                 + " metrics; restrict access with a firewall"));
         return section.ifSound(() -> new HttpSettings(section.value(LISTEN)));
     }

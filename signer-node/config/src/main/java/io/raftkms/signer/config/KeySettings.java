@@ -114,23 +114,23 @@ public sealed interface KeySettings {
                 ValueTypes.listOf(ChainSettings.CHAIN_ID, 0, 1000),
                 List.of(),
                 "Ids of the `[[chain]]` tables that use this key. You do not need to list chains that the cluster"
-                        + " defines: they select their key by its public key.");
+                        + " defines, because their definitions contain the public key.");
         static final Key<String> NAME = Key.unset(
                 "name",
                 ValueTypes.matching("1-200 characters without spaces", "[^\\s\\x00-\\x1f\\x7f]{1,200}"),
                 "derived from the other settings of this table",
-                "Name by which `key` in `[[validator]]` refers to this key.");
+                "A name for this key. Use the name in the `key` setting of a `[[validator]]` table.");
         static final Key<ConsensusPublicKey> PUBLIC_KEY = Key.unset(
                 "public_key",
                 ValueTypes.matching(PUBLIC_KEY_FORM, "(\\w{1,40}:)?[0-9A-Fa-f]{2,4000}")
                         .then(PUBLIC_KEY_FORM, KeyUse::publicKey, ConsensusPublicKey::hex),
                 "read from the device at startup",
-                "The expected public key. If it is set, the member can start for the first time even while the"
-                        + " device is unreachable.");
+                "The expected public key. Without this setting, the device must be reachable at the member's first"
+                        + " start.");
         static final Key<KeyType> ALGORITHM = algorithm(
                 type -> type == KeyType.ED25519 || type.onSecp256k1(),
-                "The [key type](key-types.md). A device reports only the curve, and three key types"
-                        + " use the same curve.");
+                "The [key type](key-types.md). raftkms cannot detect the type, because a device reports the same"
+                        + " curve for all three secp256k1 types.");
         static final Key<KeyType> ONLY_ED25519 =
                 algorithm(type -> type == KeyType.ED25519, "The key type. This provider supports only one type.");
 
@@ -246,25 +246,26 @@ public sealed interface KeySettings {
                 "key_type",
                 ValueTypes.oneOf(Use.class),
                 Use.CONSENSUS,
-                "raftkms ignores `account` keys, which sign transactions.");
+                "The purpose of the key. raftkms ignores `account` keys, which sign transactions.");
         /** The same in the tables of devices. */
         static final Key<Use> TYPE =
-                Key.optional("type", ValueTypes.oneOf(Use.class), Use.CONSENSUS, "raftkms ignores `account` keys.");
+                Key.optional("type", ValueTypes.oneOf(Use.class), Use.CONSENSUS, "The purpose of the key. raftkms"
+                        + " ignores `account` keys.");
 
         static final Key<SoftsignFormat> KEY_FORMAT = Key.optional(
                 "key_format",
                 ValueTypes.oneOf(SoftsignFormat.class),
                 SoftsignFormat.BASE64,
-                "File format: the 32-byte seed in base64, as written by `softsign import`, or a"
-                        + " `priv_validator_key.json`. Encrypted files are detected automatically.");
+                "Format of the key file. Use `base64` for a 32-byte seed, as written by `softsign import`. Use"
+                        + " `json` for a `priv_validator_key.json`. Encrypted files are detected automatically.");
         static final Key<Path> PATH = Key.required(
                 "path", ValueTypes.path(), "The key file. If other users can access it, the member does not start.");
         static final Key<Path> PASSPHRASE_FILE = Key.unset(
                 "passphrase_file",
                 ValueTypes.path(),
                 "a systemd credential, or a prompt at startup",
-                "File containing the passphrase of an [encrypted key](../operate/keys/encrypt.md). It needs the"
-                        + " same permissions as the key file.");
+                "File containing the passphrase of an [encrypted key](../operate/keys/encrypt.md). This file needs"
+                        + " the same permissions as the key file.");
         static final Key<ConsensusPublicKey> PUBLIC_KEY = Key.unset(
                 "public_key",
                 KeyUse.PUBLIC_KEY.type(),
@@ -404,7 +405,7 @@ public sealed interface KeySettings {
                 "key_version",
                 ValueTypes.integer(1, Integer.MAX_VALUE),
                 1,
-                "Key version to use. Rotating the key in Vault does not change this setting.");
+                "Key version to use. If you rotate the key in Vault, raftkms keeps using this version.");
         static final Key<Path> TOKEN_FILE =
                 Key.required("token_file", ValueTypes.path(), "File containing the token (mode 0600).");
         static final Key<Path> CA = Key.unset(
@@ -420,7 +421,8 @@ public sealed interface KeySettings {
                 "none",
                 "Private key of the client certificate (PKCS#8 PEM, mode 0600).");
         static final Key<String> NAMESPACE = Key.unset(
-                "namespace", ValueTypes.matching("path", "[A-Za-z0-9_./-]{1,200}"), "none", "Namespace of the mount.");
+                "namespace", ValueTypes.matching("path", "[A-Za-z0-9_./-]{1,200}"), "none", "Vault namespace that"
+                        + " contains the transit engine.");
 
         static final Table TABLE = new Table(
                 "[[providers.vault]]",
@@ -606,7 +608,9 @@ public sealed interface KeySettings {
                 "credentials from the host or environment",
                 "The service account's key file (mode 0600).");
         static final Key<URI> ENDPOINT =
-                Key.unset("endpoint", HttpAddress.TYPE, "Google's", "Custom endpoint, for example for private access.");
+                Key.unset(
+                        "endpoint", HttpAddress.TYPE, "Google's endpoint",
+                        "Custom endpoint, for example for private access.");
 
         static final Table TABLE = new Table(
                 "[[providers.gcpkms]]",

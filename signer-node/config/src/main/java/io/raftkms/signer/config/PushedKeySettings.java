@@ -16,8 +16,9 @@ public record PushedKeySettings(Optional<Path> passphraseFile) {
             "passphrase_file",
             ValueTypes.path(),
             "the systemd credential `pushed-keys.pass`, or no encryption",
-            "File containing the passphrase that [encrypts pushed keys](../operate/keys/encrypt.md#encrypt-pushed-keys). It needs the"
-                    + " same permissions as a key file.");
+            "File containing the passphrase that [encrypts pushed"
+                    + " keys](../operate/keys/encrypt.md#encrypt-pushed-keys). This file needs the same permissions"
+                    + " as a key file.");
 
     static final Table TABLE = new Table(
             "[pushed_keys]",

@@ -45,8 +45,9 @@ public record RelayConfiguration(
     static final Key<List<SocketAddressText>> MEMBERS = Key.required(
             "members",
             ValueTypes.listOf(ValueTypes.hostAndPort("`host:port`", "10.0.0.11:26671"), 1, 32),
-            "Peer addresses of one or more members. Each host must match that member's certificate. The relay"
-                    + " discovers the other members through these addresses and saves the list in `members.json`.");
+            "Host and peer port of one or more members, such as `10.0.0.1:26671`. Each host must match the"
+                    + " certificate of its member. The relay discovers the other members through these addresses and"
+                    + " saves the list in `members.json`.");
     static final Key<SocketAddressText> HTTP = Key.optional(
             "http",
             HttpSettings.LISTEN.type(),

@@ -136,11 +136,11 @@ final class Section {
         if (!table.keyNames().contains(name)) {
             String suggestion = Suggestion.sentence(name, table.keyNames());
             String known =
-                    suggestion.isEmpty() ? "; valid keys are " + String.join(", ", table.keyNames()) : suggestion;
+                    suggestion.isEmpty() ? "; valid settings are " + String.join(", ", table.keyNames()) : suggestion;
             reading.problem(
                     spot(name),
                     MessageCode.CONFIGURATION_UNKNOWN_KEY,
-                    "unknown key \"" + name + "\" in " + table.heading() + known);
+                    "unknown setting \"" + name + "\" in " + table.heading() + known);
         }
     }
 

@@ -37,10 +37,10 @@ public record ValidatorSettings(
             "addr",
             ValueTypes.matching("`" + ValidatorAddress.FORM + "`", "(?s).{1,4200}")
                     .then("`" + ValidatorAddress.FORM + "`", ValidatorSettings::readAddress, Object::toString),
-            "Address at which this member reaches the node's `priv_validator_laddr`. Add `id@` to pin the node's"
-                    + " id. With `tcp://`, unmodified nodes choose a new id at every start. With `noise://`"
-                    + " (CometBFT v0.40), the id is required: use the node's peer id or its node id (40 hex"
-                    + " digits).");
+            "Address at which this member reaches the node's `priv_validator_laddr`. If the address contains `id@`,"
+                    + " the member accepts only a node with that id. With `tcp://`, you normally omit the id,"
+                    + " because a standard node chooses a new id at every start. With `noise://` (CometBFT v0.40),"
+                    + " the id is required. Use the node's peer id or its node id (40 hex digits).");
     static final Key<String> CHAIN_ID =
             Key.required("chain_id", ChainSettings.CHAIN_ID, "Id of the `[[chain]]` that the node belongs to.");
     static final Key<Path> SECRET_KEY = Key.optional(
@@ -60,7 +60,8 @@ public record ValidatorSettings(
             "max_height", ValueTypes.quotedHeight(), "no limit", "Refuse this node's requests above this height.");
     static final Key<Boolean> RECONNECT = Key.unused("reconnect", ValueTypes.bool(), "raftkms always reconnects.");
     static final Key<Integer> TIMEOUT =
-            Key.unused("timeout", ValueTypes.integer(0, 65_535), "Timeouts follow the node's own limits.");
+            Key.unused("timeout", ValueTypes.integer(0, 65_535), "raftkms uses built-in timeouts that suit the"
+                    + " node's time limits.");
     static final Key<String> PROTOCOL_VERSION = Key.unused(
             "protocol_version",
             ValueTypes.text(32),
@@ -150,8 +151,8 @@ public record ValidatorSettings(
                         ValidatorAddress.NOISE + "12D3KooW...@10.0.0.5:26658");
             }
             return "is missing the node's id in noise://id@host:port. Use the output of \"cometbft show-node-id"
-                    + " --libp2p\" on the node (12D3KooW and 44 more characters; its node_key.json must be"
-                    + " Ed25519), or the 40 hex digits after \"P2P Node ID\" in its log";
+                    + " --libp2p\" on the node (12D3KooW and 44 more characters). That command needs an Ed25519"
+                    + " node_key.json. You can also use the 40 hex digits after \"P2P Node ID\" in the node's log";
         }
         Matcher scheme =
                 Pattern.compile("(?s)([A-Za-z][A-Za-z0-9+.-]{0,30}://).*").matcher(text);

@@ -49,7 +49,7 @@ public record YubiHsmSettings(
             "`" + CONNECTOR + "`",
             "Address of the yubihsm-connector.");
     static final Key<Integer> TIMEOUT_MS =
-            Key.unused("timeout_ms", ValueTypes.integer(0, Integer.MAX_VALUE), "Signing times out after 1 s.");
+            Key.unused("timeout_ms", ValueTypes.integer(0, Integer.MAX_VALUE), "Signing always times out after 1 s.");
     static final Table ADAPTER_TABLE = new Table(
             "adapter = { … }", "An inline table in `[[providers.yubihsm]]`.", List.of(TYPE, ADDR, TIMEOUT_MS));
     static final Key<URI> ADAPTER = Key.required(
@@ -92,7 +92,8 @@ public record YubiHsmSettings(
             "any device",
             "The expected serial number of the device.");
     static final Key<Object> CONNECTOR_SERVER =
-            Key.unused("connector_server", ValueTypes.anything(), "Other programs can use yubihsm-connector directly.");
+            Key.unused("connector_server", ValueTypes.anything(), "raftkms does not run a connector. Other programs"
+                    + " can use yubihsm-connector directly.");
 
     static final Table TABLE = new Table(
             "[[providers.yubihsm]]",
@@ -218,8 +219,8 @@ public record YubiHsmSettings(
         } else if (section.has(PASSWORD)) {
             section.notice(
                     PASSWORD,
-                    "anyone who can read this file can see the password: move it to a file with mode 0600, and set"
-                            + " password_file");
+                    "anyone who can read this file can see the password. Move the password to a file with mode 0600,"
+                            + " and set password_file");
         }
         return section.ifSound(() ->
                 new Auth(section.value(AUTH_KEY), new Password(section.read(PASSWORD_FILE), section.read(PASSWORD))));

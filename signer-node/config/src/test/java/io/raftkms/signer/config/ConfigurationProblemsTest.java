@@ -104,7 +104,7 @@ class ConfigurationProblemsTest {
                         MessageCode.CONFIGURATION_UNKNOWN_KEY,
                         "mean \"chain\"?"),
                 mistake(
-                        "unknown key",
+                        "unknown setting",
                         CHAIN + "keyformat = 1\n",
                         "3:1",
                         MessageCode.CONFIGURATION_UNKNOWN_KEY,
@@ -114,7 +114,7 @@ class ConfigurationProblemsTest {
                         "foo = 1\n",
                         "1:1",
                         MessageCode.CONFIGURATION_UNKNOWN_KEY,
-                        "valid keys are cluster"),
+                        "valid settings are cluster"),
                 mistake(
                         "dashes",
                         "[http]\nListen = \"127.0.0.1:1\"\n",

@@ -69,7 +69,7 @@ class DefinitionTrustTest {
         assertThat(refusal(signed(authority, VOTER, CLUSTER, 9, 2, IN_USE), known))
                 .get()
                 .asString()
-                .contains("not seen number 5");
+                .contains("not seen definition number 5");
     }
 
     @Test

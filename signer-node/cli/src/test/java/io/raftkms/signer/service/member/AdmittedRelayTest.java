@@ -162,7 +162,7 @@ class AdmittedRelayTest {
         defineFor("node");
         enrol(DEFINED);
 
-        soon().until(() -> scene.status("").out().contains("its key is not admitted"));
+        soon().until(() -> scene.status("").out().contains("relay's key is not admitted"));
         assertThat(state().links()).hasSize(1);
         assertThat(scene.report("a").relays())
                 .flatExtracting(RelayReport::chains)

@@ -174,7 +174,7 @@ public final class ChainChanges {
         return new CommandException(
                 MessageCode.DEFINITION_REFUSED,
                 node + " belongs to the node of " + chainId,
-                "Choose another port: each node needs its own priv_validator_laddr.");
+                "Choose a different port. Each node needs its own priv_validator_laddr.");
     }
 
     private static String keyOf(ChainDefinition chain) {

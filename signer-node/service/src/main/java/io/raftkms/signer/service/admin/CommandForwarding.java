@@ -80,7 +80,7 @@ public final class CommandForwarding implements RouteGroup {
                 AdminReply.CONFLICT,
                 MessageCode.OUTCOME_UNKNOWN,
                 "the command was forwarded to the leader, " + leader.name() + ", which did not answer: "
-                        + cause.getMessage() + "; if this happens again, run the command on the leader's host");
+                        + cause.getMessage() + ". If this happens again, run the command on the leader's host");
     }
 
     private static void answer(RoutingContext context, AdminReply reply) {

@@ -235,11 +235,11 @@ public final class ExportCommands implements RouteGroup {
     private ExportReport report(KeyId key, ExportFormat format, SealedFile file, boolean already, byte[] content) {
         List<String> notes = new ArrayList<>();
         if (already) {
-            notes.add("the key was already sealed: if another signer has continued from an earlier export, this file is"
-                    + " outdated and must not be used");
+            notes.add("the key was already sealed. If another signer has signed since an earlier export, this file"
+                    + " is outdated and must not be used");
         }
         if (member.ledger().key(key).flatMap(KeyState::doubt).isPresent()) {
-            notes.add("the chain has not confirmed this mark: if the key has signed above the mark elsewhere, the"
+            notes.add("the chain has not confirmed this mark. If the key has signed above the mark elsewhere, the"
                     + " next signer can double-sign");
         }
         String note = notes.isEmpty() ? null : String.join("; ", notes);
@@ -273,7 +273,7 @@ public final class ExportCommands implements RouteGroup {
                 state.map(one -> LedgerReport.Mark.of(one.mark())).orElse(null),
                 state.filter(KeyState::sealed).isPresent(),
                 already,
-                "a bundle proves what was signed and can be used for a recovery; other signers cannot read it",
+                "a bundle proves what was signed and can be used for a recovery. Other signers cannot read a bundle",
                 content);
     }
 }

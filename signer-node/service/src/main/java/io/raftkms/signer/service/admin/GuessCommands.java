@@ -57,20 +57,21 @@ public final class GuessCommands implements RouteGroup {
         for (Guess guess : open) {
             String made = "the vote at " + guess.at() + " was guessed by member " + guess.member();
             if (guess.run() == run) {
-                throw refused(made + ", which returns the guess automatically within seconds unless it has signed the"
-                        + " vote; wait, then restart the validator node");
+                throw refused(made + ". If that member has not signed the vote, it returns the guess automatically."
+                        + " Wait a few seconds, then restart the validator node");
             }
             if (!guess.member().equals(self)) {
                 throw refused(
-                        made + ", and only that member knows whether the vote was signed: run this command there");
+                        made + ", and only that member knows whether the vote was signed. Run this command on that"
+                                + " member");
             }
             if (!provesUnsigned.test(key, guess)) {
-                throw refused(made + ", which either signed the vote or can no longer prove that it did not");
+                throw refused(made + ", which may have signed the vote");
             }
         }
         if (!open.isEmpty() && member.leadership().role() != RaftRole.LEADER) {
-            throw refused("this member is not the leader; transfer leadership to it, then repeat the command: raftkms"
-                    + " cluster transfer -c FILE --to " + member.self().name());
+            throw refused("this member is not the leader. Before you repeat the command, transfer leadership to this"
+                    + " member: raftkms cluster transfer -c FILE --to " + member.self().name());
         }
         Map<Guess, CompletableFuture<Answer>> returned = new LinkedHashMap<>();
         open.forEach(guess -> returned.put(guess, ledger.submit(new Command.Return(key, guess))));

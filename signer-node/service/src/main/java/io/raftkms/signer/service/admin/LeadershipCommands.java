@@ -101,7 +101,8 @@ public final class LeadershipCommands implements RouteGroup {
         return view.successors().withAsManyKeys().thenCompose(found -> {
             MemberId successor = found.orElseThrow(() -> new CommandException(
                     MessageCode.DRAIN_REFUSED,
-                    "no other member is up to date, undrained and able to sign with every enrolled key"));
+                    "no other member can lead. A new leader must be up to date, able to sign with every enrolled"
+                            + " key, and not drained"));
             turn(true);
             if (member.leadership().role() != RaftRole.LEADER) {
                 return CompletableFuture.completedFuture(report());

@@ -147,8 +147,9 @@ public final class RecoveryCommands implements RouteGroup {
             return CompletableFuture.completedFuture(
                     leftOut(
                             one,
-                            "this member has no such key: add the chain and key to every member's configuration, restart the"
-                                    + " members, and run the command again; for a chain that the cluster defines, push the key instead"));
+                            "this member has no such key. If the cluster defines the chain, push the key. Otherwise"
+                                    + " add the chain and key to every member's configuration, and restart the"
+                                    + " members. Then run the command again"));
         }
         CompletableFuture<Answer> enrolled = already
                 ? CompletableFuture.completedFuture(new Answer.Done())

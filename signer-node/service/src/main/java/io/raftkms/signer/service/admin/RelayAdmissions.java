@@ -119,9 +119,10 @@ public final class RelayAdmissions implements RouteGroup {
                     MessageCode.DEFINITION_REFUSED,
                     "relay " + wanted.name() + " is already admitted with a different key, "
                             + present.get().fingerprint(),
-                    "To replace the old key, add --replace. The old key then loses access to the chains that its"
-                            + " admission granted. It keeps access to any chains listed in a certificate from the"
-                            + " CA, until the certificate expires or the relay is revoked.");
+                    "To replace the old key, add --replace. The old key is then no longer admitted. If the CA has"
+                            + " issued a certificate for the old key, that key can still request signatures for the"
+                            + " chains in the certificate. This access ends when the certificate expires or the"
+                            + " relay is revoked.");
         }
         return wanted;
     }

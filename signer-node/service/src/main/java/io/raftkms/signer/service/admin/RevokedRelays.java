@@ -65,7 +65,7 @@ public final class RevokedRelays implements PeerService<Set<String>, Boolean> {
             LOG.debug("no relay is revoked");
         } catch (IOException | IllegalArgumentException e) {
             problem = "member " + member.self().name() + " serves no relay, because it cannot read " + file + " ("
-                    + e.getMessage() + "); copy that file from another member, and restart this member";
+                    + e.getMessage() + "). Copy that file from another member, and restart this member";
             LOG.error(problem);
         }
         unreadable = Optional.ofNullable(problem);

@@ -144,13 +144,14 @@ public final class SiteDrills implements PeerService<DrillStep, DrillReply> {
                     .collect(Collectors.joining(", "));
             throw refused(
                     "no member is in site " + site + "; the known sites are " + sites,
-                    "on each member, set site in its own [[cluster.member]] and run raftkms reload -c FILE");
+                    "on each member, set site in the member's own [[cluster.member]] table, and run raftkms reload"
+                            + " -c FILE");
         }
         List<ClusterReport.Member> voters = report.voters();
         List<ClusterReport.Member> left =
                 voters.stream().filter(one -> !away.contains(one)).toList();
-        String advice = "this cluster would not survive the loss of that site: spread its members over three"
-                + " sites, and keep the key in at least two of them";
+        String advice = "this cluster would not survive the loss of that site. Spread the members over three sites,"
+                + " and keep the key in at least two sites";
         List<String> names = away.stream().map(ClusterReport.Member::name).toList();
         List<Tolerance.Need> unmet = new Tolerance(report).without(names);
         if (!unmet.isEmpty() && unmet.get(0).kind() == ToleranceKind.MAJORITY) {
@@ -178,7 +179,8 @@ public final class SiteDrills implements PeerService<DrillStep, DrillReply> {
             throw refused(
                     "without site " + site + ", signing would stop: "
                             + unmet.get(0).sentence(),
-                    "this cluster would not survive the loss of that site: give more members in other sites a share or the key");
+                    "this cluster would not survive the loss of that site. Give the key or a key share to more"
+                            + " members in other sites");
         }
         return names;
     }
@@ -293,7 +295,7 @@ public final class SiteDrills implements PeerService<DrillStep, DrillReply> {
                 .toList();
         return left.size() > group.voters().size() / 2 && !left.stream().allMatch(MemberId::isWitness)
                 ? Optional.empty()
-                : Optional.of("the remaining members would not form a majority that has a key");
+                : Optional.of("the remaining members would lack a majority or a key");
     }
 
     private void goSilent(Duration length) {

@@ -68,8 +68,8 @@ public final class SpareShares {
                     why
                             + (tooFew
                                     ? ". The key may be lost without the share of " + request.name()
-                                    : ". Signing would stop if one more member failed, and the key would be lost"
-                                            + " if one more share were lost"),
+                                    : ". Signing would stop if one more member failed. The key would be lost if one"
+                                            + " more share were lost"),
                     first + " To accept the risk, repeat this command with --allow-no-spare.");
         }
     }

@@ -65,7 +65,7 @@ public final class UpgradeCommands implements RouteGroup {
             if (common < needed || !now.keys().isEmpty()) {
                 throw new CommandException(
                         MessageCode.UPGRADE_REFUSED,
-                        "definitions need log entries of version " + needed + ", and "
+                        "chain and relay definitions need log entries of version " + needed + ", and "
                                 + (common < needed ? "a member runs an older release" : "keys are already enrolled"),
                         "When all members run this version of raftkms, run: raftkms cluster finalize-upgrade");
             }
@@ -275,7 +275,7 @@ public final class UpgradeCommands implements RouteGroup {
         String lacks = ledger.version() < KnownVersions.firstWithUnconfirmedMarks()
                 ? "an imported or raised mark is trusted without the chain's confirmation"
                 : "RPC cannot confirm a mark, and a validator that returns after 100,000 blocks is refused";
-        return Optional.of(lacks + " until the upgrade is finalized; when all members run this release, run:"
-                + " raftkms cluster finalize-upgrade -c FILE");
+        return Optional.of(lacks + " until the upgrade is finalized. When all members run this release, run: raftkms"
+                + " cluster finalize-upgrade -c FILE");
     }
 }

@@ -235,8 +235,9 @@ public record ChainDefinition(
 
     /** No message repeats the text, which may contain a password. */
     private static String rpc(String text) {
-        String form = "an rpc address stored in the cluster must be http://HOST:PORT or https://HOST:PORT. A path"
-                + " can contain a credential, so put an address with a path in each member's raftkms.toml";
+        String form = "an rpc address stored in the cluster must be http://HOST:PORT or https://HOST:PORT. The"
+                + " cluster does not store URL paths, because a path can contain a credential. If the address needs"
+                + " a path, set rpc in each member's raftkms.toml";
         require(text != null && text.length() <= LONGEST_ADDRESS && text.matches("(?i)https?://[^/?#@\\s]+/?"), form);
         String plain = text.replaceFirst("/$", "").toLowerCase(Locale.ROOT);
         try {

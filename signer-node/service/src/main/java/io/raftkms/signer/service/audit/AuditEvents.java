@@ -306,7 +306,8 @@ final class AuditEvents {
             return "chain " + key.chainId()
                     + validator.map(name -> ", validator " + name).orElse("") + ": at h/r/s "
                     + asked.at() + ", block " + block(wanted) + " was requested but block " + block(kept)
-                    + " is reserved; " + difference + "; refused; raftkms audit conflicts shows both payloads";
+                    + " is reserved; " + difference + ". The request was refused. raftkms audit conflicts shows both"
+                    + " payloads";
         }
 
         private static String block(Optional<Proposed> proposed) {

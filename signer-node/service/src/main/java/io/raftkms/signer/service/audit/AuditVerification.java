@@ -167,7 +167,7 @@ public final class AuditVerification {
                 file,
                 number,
                 "the audit log begins with number " + firstSeq
-                        + ", but has no record that retention deleted the earlier lines");
+                        + ", but has no record that the member deleted the earlier lines");
     }
 
     /** Evaluates lines that describe the chain itself. */

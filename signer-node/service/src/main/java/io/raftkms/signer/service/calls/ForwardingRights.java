@@ -42,8 +42,8 @@ public final class ForwardingRights {
         return Optional.of(AdminReply.failed(
                 AdminReply.CONFLICT,
                 MessageCode.NO_LEADER,
-                "the witness " + member.self().name() + " is the temporary leader; wait until a member with the"
-                        + " key takes over, then run the command on a member with the key"));
+                "the witness " + member.self().name() + " is the temporary leader. Wait until a member with the key"
+                        + " becomes the leader, then run the command on that member"));
     }
 
     /** The peer port also answers members that are only in raftkms.toml; those may not command. */

@@ -277,7 +277,8 @@ final class ChainCommits {
         older.searched = trouble.isEmpty();
         older.warning =
                 trouble.map(why -> "chain " + chainId + ": older blocks have not been searched for signatures of "
-                        + key.address() + ", so its mark may be too low; the search will be retried: " + why);
+                        + key.address() + ", so the key's mark may be too low. The search will be retried. It failed"
+                        + " with: " + why);
         if (!older.searched) {
             older.retry.failed();
             if (older.retry.failures() == 1) {
@@ -294,8 +295,8 @@ final class ChainCommits {
         }
         ledger.raise(key.key(), height);
         LOG.warn(
-                "chain {}: the commit of block {} contains a signature from {} above the high-water mark {}:"
-                        + " raised the mark to the end of this height",
+                "chain {}: the commit of block {} contains a signature from {} above the high-water mark {}, so"
+                        + " raftkms raised the mark to the end of that block's height",
                 chainId,
                 height,
                 key.address(),

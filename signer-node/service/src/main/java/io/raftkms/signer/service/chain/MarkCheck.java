@@ -123,22 +123,23 @@ public final class MarkCheck {
         Optional<KeyState> state = member.ledger().key(key);
         String file = "import the state file of the signer that ran last";
         if (state.filter(KeyState::sealed).isPresent()) {
-            return file + "; if it is lost, leave the key sealed here";
+            return file + ". If that file is lost, leave the key sealed here";
         }
         // No margin: the chain may wait for this validator at the next height.
         String chain = " --chain-id " + key.chainId() + " --height " + found.newest();
         // Right above such a mark the key signs at once, so the other signer must have stopped some blocks ago.
         boolean atOnce = state.isEmpty() || member.ledger().version() < KnownVersions.firstWithUnconfirmedMarks();
         if (atOnce && found.newest() - found.highest().orElseThrow().height() < QUIET_BLOCKS) {
-            return file + ", or if it is lost: wait for " + QUIET_BLOCKS + " new blocks, and run this command again";
+            return file + ". If that file is lost, wait for "
+                    + QUIET_BLOCKS + " new blocks, and run this command again";
         }
         if (state.isEmpty()) {
-            return file + ", or if it is lost: raftkms state init" + chain;
+            return file + ". If that file is lost, run: raftkms state init" + chain;
         }
         String lowered = state.get().lowering().isEmpty()
                 ? ""
                 : "; if the chain was restarted at a lower height, `rpc` must name a node of the restarted chain";
-        return file + " (with --raise), or if it is lost: raftkms state raise" + chain + lowered;
+        return file + " (with --raise). If that file is lost, run: raftkms state raise" + chain + lowered;
     }
 
     /** What the key has in the ledger counts too: a repeated enrolment changes nothing. */

@@ -251,7 +251,8 @@ final class MarkConfirmation {
         Optional<Long> farAbove = state().jump().map(Jump::height).filter(this::isFarAboveChain);
         if (farAbove.isPresent()) {
             return Progress.blocked("a node asked for height " + farAbove.get() + ", but the chain is at "
-                    + block.height() + "; stop that node if it is on a fork; otherwise correct the rpc setting");
+                    + block.height() + ". If that node is on a fork, stop the node. Otherwise correct the rpc"
+                    + " setting");
         }
         if (!evidence.isHighEnough(block.height())) {
             return Progress.waiting(
@@ -259,7 +260,7 @@ final class MarkConfirmation {
         }
         if (!evidence.isCompletedBy(block.height(), block.time())) {
             return run.delayed("block " + block.height() + " has timestamp " + block.time() + ", but a block after "
-                    + run.began + " is needed; check this host's clock, and that the RPC node is in sync");
+                    + run.began + " is needed. Check this host's clock, and check that the RPC node is in sync");
         }
         if (state().pause().filter(pause -> pause.covers(block.height())).isPresent()) {
             return Progress.blocked("the key is paused at the chain's height, " + block.height());
@@ -312,7 +313,7 @@ final class MarkConfirmation {
     private Progress raise(Precommit foreign) throws IOException, InterruptedException {
         ledger.raise(key, foreign.height());
         String sentence = "the commit of block " + foreign.height() + " contains a signature from " + signer(foreign)
-                + " above the high-water mark; raised the mark to the end of that height";
+                + " above the high-water mark, so raftkms raised the mark to the end of that block's height";
         LOG.warn("chain {}: {}", key.chainId(), sentence);
         return Progress.waiting(sentence);
     }
@@ -320,7 +321,7 @@ final class MarkConfirmation {
     private Progress alarm(Precommit foreign) throws IOException, InterruptedException {
         String sentence = MessageCode.COPIED_KEY + " chain " + key.chainId() + ": the commit of block "
                 + foreign.height() + " contains a signature from " + signer(foreign)
-                + " that another signer created after the key was given to this cluster; the key is paused";
+                + ". Another signer created that signature after this cluster received the key, so the key is paused";
         LOG.error("ALARM: {}. {}", sentence, MessageCode.COPIED_KEY.toDo());
         ledger.pause(key);
         return new Progress(Progress.Kind.ALARM, sentence);

@@ -156,8 +156,9 @@ final class WatchedKey {
 
     private String claimWarning(long height) {
         return "chain " + key.chainId() + ": the RPC node lists a vote of " + address() + " in the commit of block "
-                + height + " that this cluster did not sign. An aggregate signature does not prove this, so the"
-                + " key is not paused. If a block explorer shows the vote too, another signer has the key";
+                + height + ", but this cluster did not sign that vote. The commit's aggregate signature does not"
+                + " prove that the vote exists, so the key is not paused. If a block explorer shows the vote too,"
+                + " another signer has the key";
     }
 
     void remember(KeyState now) {

@@ -164,12 +164,12 @@ public final class KeyReceiver {
             if ((chain.threshold() == null) != (gift.threshold() == null)) {
                 throw refusal(
                         gift,
-                        "chain " + chain.id() + " uses it "
-                                + (chain.threshold() == null ? "whole" : "as a threshold key"));
+                        "chain " + chain.id() + " uses the key "
+                                + (chain.threshold() == null ? "as a whole key" : "as a threshold key"));
             }
         }
         if (gift.secret() == null && using.isEmpty()) {
-            throw refusal(gift, "this member does not know of a chain that uses it yet");
+            throw refusal(gift, "this member does not know of a chain that uses the key yet");
         }
     }
 
@@ -204,7 +204,7 @@ public final class KeyReceiver {
                             + (held.threshold() == null
                                     ? "the whole key"
                                     : "a different share or is waiting for a repair")
-                            + ", and is never overwritten");
+                            + ". A key or share is never overwritten");
         }
         return false;
     }

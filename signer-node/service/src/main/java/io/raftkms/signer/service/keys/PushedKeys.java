@@ -316,7 +316,8 @@ public final class PushedKeys {
                 if (e.fault() != MessageCode.KEY_MISSING && !damagedPush) {
                     throw new KeyFaultException(
                             e.fault(),
-                            e.getMessage() + "; it may be encrypted, so this member will not store an unencrypted key");
+                            e.getMessage() + ". That file may be encrypted, so this member will not store an"
+                                    + " unencrypted key");
                 }
             }
         }
@@ -325,7 +326,8 @@ public final class PushedKeys {
                     MessageCode.KEY_PASSPHRASE_MISSING,
                     encrypted.get() + " is encrypted or has a passphrase, so this member will not store an"
                             + " unencrypted key. Set passphrase_file under [pushed_keys] in " + now.file()
-                            + " and run raftkms reload, or give its service the credential " + CREDENTIAL);
+                            + " and run raftkms reload. Alternatively, give the member's systemd service the"
+                            + " credential " + CREDENTIAL);
         }
     }
 

@@ -55,12 +55,12 @@ public record SecondShareFile(ConsensusPublicKey key, Path first, Path second) {
 
     private String detail() {
         return second + " is a second share file for key " + ConsensusAddress.of(key)
-                + ". It is refused and never refreshed: all chains of the key use " + first;
+                + ". This file is refused and never refreshed. All chains of the key use " + first;
     }
 
     private String toDo() {
-        return "list these chains in one [[providers.threshold]] table, move the second file away, and reload."
-                + " Shred that file once the status shows that the shares match";
+        return "list these chains in one [[providers.threshold]] table, move the second file away, and reload. When"
+                + " the status shows that the shares match, shred the second file";
     }
 
     /** A symbolic link follows a refresh. A hard link does not, so it counts as another file. */

@@ -158,7 +158,7 @@ public final class Candidacy {
         String why = "it was elected although " + reasons() + "; "
                 + successor
                         .map(better -> better.name() + " takes over as soon as it is up to date")
-                        .orElse("no other reachable member can both lead and sign with as many keys");
+                        .orElse("every other member is unreachable, cannot lead, or can sign with fewer keys");
         if (!why.equals(whyLeader)) {
             whyLeader = why;
             LOG.warn("this member leads: {}", why);

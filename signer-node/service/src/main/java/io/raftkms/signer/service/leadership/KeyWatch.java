@@ -216,8 +216,9 @@ public final class KeyWatch {
                 .map(one -> MessageCode.KEYS_APART + " nothing is signed on chain "
                         + one.getKey().chainId()
                         + ": its key works on " + String.join(", ", one.getValue()) + ", but not on the leader "
-                        + member.self().name() + ", and no member holds more keys than the leader. Put the keys of"
-                        + " all chains on at least one member, preferably on all")
+                        + member.self().name() + ". Leadership does not move, because no member holds more keys than"
+                        + " the leader. Put the keys of all chains on at least one member, preferably on every"
+                        + " member")
                 .sorted()
                 .toList());
     }

@@ -46,9 +46,9 @@ public final class PeerPortWatch {
             return;
         }
         LOG.warn(
-                "{} cannot reach this member's peer port, so this member leads only if no other member can. Open"
-                        + " the port to them, or correct this member's address in their raftkms.toml. If its old"
-                        + " address cannot be restored, use raftkms cluster replace",
+                "{} cannot reach this member's peer port, so this member leads only if no other member can. Open the"
+                        + " port to those members, or correct this member's address in their raftkms.toml. If this"
+                        + " member's old address cannot be restored, use raftkms cluster replace",
                 uncalled.stream().map(MemberId::name).sorted().toList());
     }
 }

@@ -41,7 +41,8 @@ final class HomeOwner implements AutoCloseable {
             return Optional.empty();
         }
         LOG.warn(
-                "this member is running as root, but its home directory belongs to {}. Stop it, and start it with: {}",
+                "this member is running as root, but its home directory belongs to {}. Stop the member, and start it"
+                        + " with: {}",
                 owner,
                 StartLine.of(configuration.file()));
         return Optional.of(new HomeOwner(configuration.dataDirectory()));

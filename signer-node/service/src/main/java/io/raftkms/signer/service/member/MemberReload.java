@@ -251,9 +251,9 @@ final class MemberReload {
                                 .map(ValidatorSettings::chainId))
                 .distinct()
                 .filter(next.definitions()::containsKey)
-                .forEach(id -> changed.add("the tables of chain " + id + ": the cluster defines this chain, so"
-                        + " they add only Unix sockets, identity keys, and rpc addresses with a path; use raftkms"
-                        + " chain set for other settings"));
+                .forEach(id -> changed.add("the tables of chain " + id + ": the cluster defines this chain, so these"
+                        + " tables can add only Unix sockets, identity keys, and rpc addresses with a path. Use"
+                        + " raftkms chain set for other settings"));
         next.file().ring().unopened().forEach(fault -> changed.add("key not loaded: " + ChainLoader.sentence(fault)));
     }
 
@@ -266,8 +266,8 @@ final class MemberReload {
             String before = gone.stream()
                     .filter(old -> old.validator().equals(link.name()) && links.isEnrolled(old.chainId()))
                     .findFirst()
-                    .map(old -> "; this node was previously on chain " + old.chainId()
-                            + ", so if the new id is mistyped, correct it and reload again")
+                    .map(old -> ". This node was previously on chain " + old.chainId()
+                            + ". If the new chain id is mistyped, correct it and reload again")
                     .orElse("");
             String warning = "chain " + link.chainId() + ", on which the key is not enrolled: nothing is signed for "
                     + link.name() + before;

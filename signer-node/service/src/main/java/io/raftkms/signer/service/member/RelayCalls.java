@@ -185,8 +185,8 @@ final class RelayCalls {
         List<String> withheld = grants.withheld(identity);
         if (!withheld.isEmpty()) {
             warnings.add("chain " + withheld.get(0) + (withheld.size() > 1 ? " and others use" : " uses")
-                    + " this relay, but its key is not admitted. To get the command that admits the key, run"
-                    + " raftkms config check on the relay's host with its relay.toml");
+                    + " this relay, but the relay's key is not admitted. To get the command that admits the key, go"
+                    + " to the relay's host and run raftkms config check on relay.toml");
         }
         RelayReport relay = new RelayReport(
                 identity.name(),

@@ -29,8 +29,8 @@ final class SuspectRequests implements LinkEvents {
     private static final String TWO_AT_ONE_POSITION = "refused to sign twice at one position";
     /** Only the status fills in the path, so the log does not get this. */
     private static final String WHO_ASKED =
-            ": `raftkms audit conflicts -c FILE` shows which node sent the request; look for a second node with"
-                    + " the key";
+            ": `raftkms audit conflicts -c FILE` shows which node sent the request. Look for a second node with the"
+                    + " key";
 
     private record Seen(String sentence, long atNanos) {}
 
@@ -57,7 +57,7 @@ final class SuspectRequests implements LinkEvents {
                     link.toString(),
                     "refused " + link.validator() + ": "
                             + why.map(Reason::sentence).orElse("the request is for a different chain"),
-                    "; correct the chain id in raftkms.toml or the" + " node's address");
+                    "; correct the chain id or the node's address in raftkms.toml");
         } else if (request instanceof PrivvalRequest.OfChain) {
             last.remove(link.toString());
         }

@@ -19,7 +19,7 @@ public enum MetricFamily {
     LAST_SIGNED_HEIGHT(
             MetricType.GAUGE,
             "raftkms_last_signed_height",
-            "Height of the last vote or proposal reserved for signing; 0 if there is none yet",
+            "Height of the last vote or proposal reserved for signing, or 0 if there is none yet",
             "chain"),
     LAST_SIGNED_ROUND(
             MetricType.GAUGE, "raftkms_last_signed_round", "Round of the last reserved vote or proposal", "chain"),
@@ -51,8 +51,8 @@ public enum MetricFamily {
     GUESSES(
             MetricType.COUNTER,
             "raftkms_guesses_total",
-            "Votes that the leader reserved in advance, by result: right, wrong, or late (right, but not yet"
-                    + " committed when the node asked)",
+            "Votes that the leader reserved in advance, by result (right, wrong or late). A late guess was right,"
+                    + " but a majority had not yet stored it when the node asked",
             "chain",
             "result"),
     WRONG_CHAIN(
@@ -68,18 +68,18 @@ public enum MetricFamily {
     SIGN_SECONDS(
             MetricType.SUMMARY,
             "raftkms_sign_seconds",
-            "Signing latency, as in raftkms_signature_seconds, but as quantiles over the last five minutes",
+            "Quantiles of the signing latency (raftkms_signature_seconds) over the last five minutes",
             "chain",
             "kind"),
     PHASE_SECONDS(
             MetricType.HISTOGRAM,
             "raftkms_phase_seconds",
-            "Duration of each signing phase; the replicate phase includes fsync",
+            "Duration of each signing phase. The replicate phase includes fsync",
             "phase"),
     COMMITS(
             MetricType.COUNTER,
             "raftkms_commits_total",
-            "Blocks committed by the chain, by the outcome of this cluster's precommit",
+            "Blocks committed by the chain. The result label shows what happened to this validator's precommit",
             "chain",
             "result"),
     LEADER(MetricType.GAUGE, "raftkms_leader", "1 if this member is the leader"),
@@ -87,7 +87,8 @@ public enum MetricFamily {
     LEADER_HEARD(
             MetricType.GAUGE,
             "raftkms_leader_heard_seconds",
-            "Time since the last message from the leader; on the leader, time since a majority last answered"),
+            "Time since this member last heard from the leader. The leader itself reports the time since a majority"
+                    + " last answered"),
     LEADER_CHANGES(MetricType.COUNTER, "raftkms_leader_changes_total", "Leader changes seen by this member"),
     LEADERLESS(
             MetricType.COUNTER,
@@ -97,26 +98,26 @@ public enum MetricFamily {
     FAILURES_TOLERATED(
             MetricType.GAUGE,
             "raftkms_failures_tolerated",
-            "Number of voters that can fail now without stopping signing; reported only by the leader of a"
-                    + " multi-member cluster"),
+            "Number of voters that can fail now without stopping signing. Only the leader of a cluster with several"
+                    + " members reports this metric"),
     MEMBER_LAG(
             MetricType.GAUGE,
             "raftkms_member_lag_entries",
-            "Committed log entries that a member is missing; reported only by the leader",
+            "Committed log entries that a member is missing. Only the leader reports this metric",
             "member"),
     MEMBER_HEARD(
             MetricType.GAUGE,
             "raftkms_member_heard_seconds",
-            "Time since a member last answered; reported only by the leader",
+            "Time since a member last answered. Only the leader reports this metric",
             "member"),
     COMMIT_INDEX(
             MetricType.GAUGE,
             "raftkms_commit_index",
-            "Index of the last log entry known to be committed; -1 if Raft is not running"),
+            "Index of the last log entry known to be committed, or -1 if Raft is not running"),
     APPLIED_INDEX(
             MetricType.GAUGE,
             "raftkms_applied_index",
-            "Index of the last log entry applied by this member; -1 if Raft is not running"),
+            "Index of the last log entry applied by this member, or -1 if Raft is not running"),
     LINKS(MetricType.GAUGE, "raftkms_links", "Links to validator nodes"),
     LINKS_ADMITTED(
             MetricType.GAUGE,
@@ -134,7 +135,7 @@ public enum MetricFamily {
     KEY_HEIGHT(
             MetricType.GAUGE,
             "raftkms_key_height",
-            "Height of the key's high-water mark; 0 if the key is not enrolled",
+            "Height of the key's high-water mark, or 0 if the key is not enrolled",
             "chain",
             "address"),
     KEY_ENROLLED(
@@ -153,42 +154,43 @@ public enum MetricFamily {
     SHARES_FITTING(
             MetricType.GAUGE,
             "raftkms_shares_fitting",
-            "Reachable members, including this one, whose share matches this member's share; 0 if this member has"
-                    + " no share",
+            "Number of reachable members whose key shares can sign together with this member's share. The count"
+                    + " includes this member. The value is 0 if this member has no share",
             "address"),
     SHARES_UNFINISHED(
             MetricType.GAUGE,
             "raftkms_shares_unfinished",
-            "1 if this member holds shares from several generations because a resharing is unfinished",
+            "1 if this member holds both old and new key shares because a resharing is unfinished",
             "address"),
     SHARES_FORMER_HOLDERS(
             MetricType.GAUGE,
             "raftkms_shares_former_holders",
-            "Removed members whose shares still match a share held by this member",
+            "Number of removed members whose shares still match a share held by this member",
             "address"),
     SHARES_UNSAVED(
             MetricType.GAUGE,
             "raftkms_shares_unsaved",
-            "1 if this member's share file is missing or damaged and cannot be rewritten",
+            "1 if this member's share is only in memory, because the member cannot rewrite its missing or damaged"
+                    + " share file",
             "address"),
     DISK_FREE(
             MetricType.GAUGE,
             "raftkms_disk_free_bytes",
-            "Free space for the data directory; -1 before the first check"),
+            "Free space for the data directory, or -1 before the first check"),
     DISK_AT_FLOOR(
             MetricType.GAUGE,
             "raftkms_disk_at_floor",
-            "1 if free space is so low that this member leads only if no other member can"),
+            "1 if the disk is almost full. This member then leads only if no other member can"),
     LOG_SIZE(MetricType.GAUGE, "raftkms_log_bytes", "Size of the Raft log, including preallocated space"),
     SNAPSHOT_SIZE(MetricType.GAUGE, "raftkms_snapshot_bytes", "Size of the snapshots"),
     CERTIFICATE_LEFT(
             MetricType.GAUGE,
             "raftkms_certificate_seconds_left",
-            "Time until this member's certificate expires; negative if it has expired"),
+            "Time until this member's certificate expires. The value is negative after expiry"),
     CA_LEFT(
             MetricType.GAUGE,
             "raftkms_ca_seconds_left",
-            "Time until the CA's certificate expires; negative if it has expired"),
+            "Time until the CA's certificate expires. The value is negative after expiry"),
     AUDIT_SEQ(MetricType.GAUGE, "raftkms_audit_seq", "Sequence number of the last fsynced line in the audit log"),
     AUDIT_WAITING(MetricType.GAUGE, "raftkms_audit_waiting", "Events waiting to be written to the audit log"),
     AUDIT_LOST(MetricType.COUNTER, "raftkms_audit_lost_total", "Events missing from the audit log"),
@@ -198,7 +200,7 @@ public enum MetricFamily {
     BUILD_INFO(
             MetricType.GAUGE,
             "raftkms_build_info",
-            "Always 1; the labels give the raftkms version and the runtime (native or jvm)",
+            "Always 1. The labels give the raftkms version and the runtime (native or jvm)",
             "version",
             "runtime"),
     PROCESS_START(
@@ -234,7 +236,8 @@ public enum MetricFamily {
             "Requests that the relay sent to more than one member"),
     RELAY_READY(MetricType.GAUGE, "raftkms_relay_ready", "1 if `/readyz` returns 200"),
     RELAY_CLUSTER_READY(
-            MetricType.GAUGE, "raftkms_relay_cluster_ready", "1 if the relay can reach a member that has a leader"),
+            MetricType.GAUGE, "raftkms_relay_cluster_ready", "1 if the relay can reach a member that is the leader"
+                    + " or is in contact with the leader"),
     RELAY_CHAIN_NOT_READY(
             MetricType.GAUGE,
             "raftkms_relay_chain_not_ready",
@@ -262,7 +265,7 @@ public enum MetricFamily {
     RELAY_CERTIFICATE_LEFT(
             MetricType.GAUGE,
             "raftkms_relay_certificate_seconds_left",
-            "Time until the relay's certificate expires; negative if it has expired");
+            "Time until the relay's certificate expires. The value is negative after expiry");
 
     /** Types of Prometheus. */
     public enum MetricType {

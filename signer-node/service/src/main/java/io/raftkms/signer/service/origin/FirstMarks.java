@@ -181,7 +181,8 @@ public final class FirstMarks {
                 MessageCode.ENROLMENT_ELSEWHERE,
                 "the key of chain " + key.chainId() + " has signed in an earlier cluster, from which "
                         + origin.orElseThrow().madeBy()
-                        + " created this cluster: a mark from any other source could be too low",
+                        + " created this cluster. The mark must come from the earlier cluster, because any other"
+                        + " mark could be too low",
                 "run " + command(key));
     }
 
@@ -189,7 +190,7 @@ public final class FirstMarks {
         return new CommandException(
                 MessageCode.ENROLMENT_ELSEWHERE,
                 "the key of chain " + key.chainId() + " was handed to another signer or cluster (" + SignedHeights.FILE
-                        + "), which may have signed at any height since",
+                        + "), which may have signed at any height since then",
                 command(key));
     }
 
@@ -201,7 +202,7 @@ public final class FirstMarks {
             throw new CommandException(
                     MessageCode.ENROLMENT_ELSEWHERE,
                     "this member may have signed on chain " + key.chainId() + " up to height " + height.getAsLong()
-                            + " before it lost its data (" + SignedHeights.FILE + "): starting at height "
+                            + " before it lost its data (" + SignedHeights.FILE + "). If the key started at height "
                             + (closed + 1) + ", it could double-sign",
                     "run " + command(key));
         }

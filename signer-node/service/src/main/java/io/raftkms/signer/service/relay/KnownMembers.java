@@ -77,9 +77,10 @@ final class KnownMembers implements RelayTargets, AutoCloseable {
     private static final int LEAST_ROUND_TRIPS = 3;
 
     private static final String CHOOSE_KEY =
-            "; select one by setting key to its address in the [[validator]] table of relay.toml";
+            ". In the [[validator]] table of relay.toml, set key to the address of the node's key";
     private static final String NEW_ID =
-            "; if the chain has a new id, set it in relay.toml, and issue a certificate for it with raftkms cluster relay renew";
+            ". If the chain has a new id, set that id in relay.toml. Then issue a certificate for the new id with"
+                    + " raftkms cluster relay renew";
 
     private static final Logger LOG = LoggerFactory.getLogger(KnownMembers.class);
 

@@ -147,8 +147,8 @@ public final class RelayProcess implements AutoCloseable {
                 MessageCode.TLS_MISMATCH,
                 configuration.tls().certificate() + " allows " + String.join(", ", identity.chains())
                         + ", but a [[validator]] has chain " + chainId,
-                "correct its chain_id, or issue a certificate for all of the relay's chains by running this in the"
-                        + " directory that contains the cluster's ca directory: raftkms cluster relay renew "
+                "correct chain_id in that table, or issue a certificate for all of the relay's chains. To issue the"
+                        + " certificate, go to the directory that contains ca/ and run: raftkms cluster relay renew "
                         + identity.name() + " --ca ca --out renewed"
                         + configuration.validators().stream()
                                 .map(validator -> " --chain-id " + validator.chainId())
@@ -345,7 +345,9 @@ public final class RelayProcess implements AutoCloseable {
                 instance,
                 new SocketAddressText(configuration.http().host(), httpPort));
         if (identity.selfSigned()) {
-            LOG.info("if the members refuse this relay, admit it on a member: {}", identity.admittingCommand());
+            LOG.info(
+                    "if the members refuse this relay, admit the relay by running this on a member: {}",
+                    identity.admittingCommand());
         }
     }
 

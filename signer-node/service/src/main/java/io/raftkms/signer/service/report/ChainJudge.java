@@ -177,7 +177,8 @@ final class ChainJudge {
     private Optional<ChainTrouble> outsideTheSet(Optional<ChainTrouble> request) {
         Optional<ChainTrouble> first = request.or(nodes::absent);
         String unjail =
-                "if the validator is jailed, send its unjail transaction; if it is inactive, it needs more stake";
+                "if the validator is jailed, send its unjail transaction. If the validator is inactive, it needs"
+                        + " more stake";
         return chain.observedKeys().stream()
                 .filter(key -> Boolean.FALSE.equals(key.inValidatorSet()))
                 .findFirst()
@@ -188,7 +189,7 @@ final class ChainJudge {
                             .map(also -> new NotReady(
                                     headline,
                                     headline + ", and " + also.cause(),
-                                    unjail + "; but first, " + also.next()))
+                                    unjail + ". Before you do either, fix the other problem: " + also.next()))
                             .orElseGet(() -> new NotReady(headline, unjail));
                     return new ChainTrouble(
                             ChainState.NOT_IN_VALIDATOR_SET,
@@ -209,7 +210,7 @@ final class ChainJudge {
                                 headline,
                                 headline + ", and the chain is halted at height " + height,
                                 "look for an invalid signature in the node's log; " + ifFork()
-                                        + "; restart the node after the fix")));
+                                        + ". Restart the node after the fix")));
     }
 
     private Optional<ChainTrouble> proposalsLost() {
@@ -223,8 +224,8 @@ final class ChainJudge {
                                 "the last " + key.proposalsLostInARow() + " proposals of " + chain.id()
                                         + " were signed, but did not become blocks",
                                 "look for an invalid or late block in the node's log; " + ifFork()
-                                        + "; this state clears when a proposal becomes a block, or 100 blocks"
-                                        + " after the last lost proposal")));
+                                        + ". This state clears when a proposal becomes a block, or 100 blocks after"
+                                        + " the last lost proposal")));
     }
 
     /** For a fork that neither its key, its id nor its requests show. */
@@ -232,7 +233,7 @@ final class ChainJudge {
         return "if the chain runs a fork of CometBFT, "
                 + networks.olderHolder()
                         .map(holder -> "upgrade " + holder + ", and ")
-                        .orElse("") + "check its network setting (docs/reference/networks.md)";
+                        .orElse("") + "check the chain's network setting (docs/reference/networks.md)";
     }
 
     private Optional<ChainTrouble> halted() {
@@ -245,8 +246,8 @@ final class ChainJudge {
                     unsigned.map(last -> new NotReady(headline, headline + ", and " + last.cause(), "restart the node"))
                             .orElseGet(() -> new NotReady(
                                     headline,
-                                    "the signer needs no action: keep the node running, and upgrade it if the"
-                                            + " chain has halted for an upgrade")));
+                                    "the signer needs no action. Keep the node running. If the chain has halted for"
+                                            + " an upgrade, upgrade the node")));
         });
     }
 
@@ -262,7 +263,7 @@ final class ChainJudge {
                                         + " were signed, but are missing from the commits",
                                 "check the node's peers, clock and load, because its votes reach other validators"
                                         + " too late or not at all; " + ifFork()
-                                        + "; to measure the signer's latency, run: raftkms doctor -c "
+                                        + ". To measure the signer's latency, run: raftkms doctor -c "
                                         + ConfigurationPaths.ofSelf(report))));
     }
 
@@ -276,10 +277,10 @@ final class ChainJudge {
                         new NotReady(
                                 "the node of " + chain.id() + " is not keeping up with the chain",
                                 "the last " + key.missedInARow() + " commits of " + chain.id()
-                                        + " lack the validator's vote,"
-                                        + " and not all of these votes were signed here",
-                                "if the node has just come back, wait for three blocks; otherwise compare the"
-                                        + " height in its /status with the chain's height")));
+                                        + " lack the validator's vote, and this cluster did not sign at least one of"
+                                        + " these votes",
+                                "if the node has just come back, wait for three blocks. Otherwise compare the height"
+                                        + " in the node's /status with the chain's height")));
     }
 
     private Optional<ChainTrouble> unconfirmed() {

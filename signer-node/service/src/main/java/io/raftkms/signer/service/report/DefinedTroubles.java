@@ -30,9 +30,9 @@ record DefinedTroubles(ClusterReport report, ChainEvidence chain) {
                 .anyMatch(share -> chain.held().stream()
                         .anyMatch(own -> own.key().publicKey().equals(share.publicKey())));
         return shared && chain.keys().isEmpty()
-                ? Optional.of("give each of these members its own share (for a lost share, see raftkms chain push"
-                        + " --help); run this command, adding --from with the member's Horcrux home or"
-                        + " --key with its share file: " + on(lacking.get(0), "add"))
+                ? Optional.of("give each of these members its own share. If a share is lost, see raftkms chain push"
+                        + " --help. Otherwise add --from (the member's Horcrux home) or --key (its share file) to"
+                        + " this command: " + on(lacking.get(0), "add"))
                 : Optional.empty();
     }
 
@@ -97,13 +97,15 @@ record DefinedTroubles(ClusterReport report, ChainEvidence chain) {
                         .isPresent())
                 .findFirst();
         if (ahead.isPresent()) {
-            return "the key in the definition is not the enrolled key; correct it: " + on(report.self(), "rotate")
+            return "the key in the definition is not the enrolled key. To correct the definition, run: "
+                    + on(report.self(), "rotate")
                     + " --public-key " + ahead.get().publicKey();
         }
         return holder(chain.held())
                 .map(name -> on(name, "push"))
                 .orElseGet(() -> "if the key is in a device or was split offline, add its table under [providers] on"
-                        + " every member and reload them; otherwise send the key again: " + on(report.self(), "add")
+                        + " every member and reload the members. Otherwise send the key again: "
+                        + on(report.self(), "add")
                         + " --key KEY-FILE");
     }
 
@@ -122,7 +124,8 @@ record DefinedTroubles(ClusterReport report, ChainEvidence chain) {
                 .map(one -> one.getKey() + " has " + one.getValue().noiseIdentity())
                 .collect(Collectors.joining(", "));
         return Optional.of("the noise:// node of chain " + chain.id() + " accepts only one identity key, but "
-                + identities + "; copy secrets/kms-identity.key from one member to the others, and reload them");
+                + identities + ". Copy secrets/kms-identity.key from one member to the others, and reload those"
+                + " members");
     }
 
     private String on(String member, String command) {

@@ -40,7 +40,8 @@ final class KeyTroubles {
                         new NotReady(
                                 "no member has chain " + chain.id() + " in its configuration",
                                 "if the chain is still running, add it to the configuration of every member and"
-                                        + " reload them; if it has ended or has a new id, retire its key: "
+                                        + " reload the members. If the chain has ended or has a new id, retire its"
+                                        + " key: "
                                         + key.retirement(configuration))));
     }
 
@@ -51,7 +52,7 @@ final class KeyTroubles {
                 "key of chain " + chain.id() + " is sealed",
                 chain.held().isEmpty()
                         ? "nothing to do"
-                        : "remove the chain from the configuration of every member; or, " + back);
+                        : "remove the chain from the configuration of every member. Alternatively, " + back);
     }
 
     /** The first thing that stops a key of the chain. Only for a member that hears the leader: its ledger is current. */
@@ -77,8 +78,8 @@ final class KeyTroubles {
                     ChainState.NOT_ENROLLED,
                     new NotReady(
                             "no member has a key for chain " + chain.id(),
-                            "add the chain and its key to the configuration of every member, then run on each: raftkms"
-                                    + " reload -c " + configuration));
+                            "add the chain and its key to the configuration of every member, then run on each"
+                                    + " member: raftkms reload -c " + configuration));
         }
         String member = chain.held().stream()
                 .map(ChainEvidence.HeldKey::member)
@@ -105,7 +106,8 @@ final class KeyTroubles {
                         chain.isDefined()
                                 ? defined.push()
                                 : "install key " + chain.unsealed().get(0).address()
-                                        + " on every member, then run on each: raftkms reload -c " + configuration));
+                                        + " on every member, then run on each member: raftkms reload -c "
+                                        + configuration));
     }
 
     private Optional<ChainTrouble> paused(KeyReport key) {
@@ -146,7 +148,7 @@ final class KeyTroubles {
                 .share(key.publicKey())
                 .filter(share -> share.fitting().size() < share.threshold() && !down.isEmpty())
                 .map(share -> "a signature needs " + share.threshold() + " shares, so start " + String.join(", ", down)
-                        + "; if that does not help, ")
+                        + ". If that does not help, ")
                 .orElse("");
     }
 
@@ -178,8 +180,9 @@ final class KeyTroubles {
                         headline,
                         headline + " by " + String.join(", ", withholding)
                                 + ", so too few members provide a signature share",
-                        "only if you lowered the mark yourself, run this on each of these members, with the height that"
-                                + " you chose: " + on(first) + "raftkms cluster shares accept-lowering -c "
+                        "accept the mark only if you lowered it yourself. To accept it, replace H with the height"
+                                + " that you chose, and run this on each of these members: "
+                                + on(first) + "raftkms cluster shares accept-lowering -c "
                                 + ConfigurationPaths.of(report, first) + " --chain-id "
                                 + StartLine.shellWord(chain.id()) + " --height H")));
     }

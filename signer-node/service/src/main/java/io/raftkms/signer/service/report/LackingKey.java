@@ -69,7 +69,7 @@ public final class LackingKey {
             return Failure.of(
                     MessageCode.CONFIGURATION_NO_KEY,
                     "key " + shown + " is enrolled on chain " + chain + ", but this member does not have it",
-                    "add its table under [providers] on this member and run raftkms reload -c FILE");
+                    "add the key's table under [providers] on this member and run raftkms reload -c FILE");
         }
         return Failure.of(
                 MessageCode.KEY_NOT_ENROLLED,

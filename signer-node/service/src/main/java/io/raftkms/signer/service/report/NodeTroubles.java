@@ -37,7 +37,7 @@ final class NodeTroubles {
             return Optional.of(waiting(new NotReady(
                     nobody,
                     nobody + ": " + StatusWarnings.silence(link.holder().name(), link.holderHost(), link.heardMs()),
-                    "start the relay there, or open the members' peer ports to it")));
+                    "start the relay on that host, or open the members' peer ports to the relay")));
         }
         Optional<HeldLink> hanging = current.stream()
                 .filter(link -> link.link().reasons().error().equals(Optional.of(ReasonCode.NODE_SILENT)))
@@ -58,10 +58,11 @@ final class NodeTroubles {
         if (chain.isDefined()) {
             return new NotReady(
                     "no member or relay has a link to a node of " + chain.id(),
-                    "start the node's relay; if the chain has no node yet, give it one with --relay or --validator: "
+                    "start the node's relay. If the chain has no node yet, add --relay or --validator to this"
+                            + " command: "
                             + DefinedChain.command("set", chain.id(), file) + " --validator tcp://HOST:PORT");
         }
-        String direct = "add its [[validator]] to " + file + " and run: raftkms reload -c " + file;
+        String direct = "add a [[validator]] table for the node to " + file + " and run: raftkms reload -c " + file;
         String relays =
                 report.relays().stream().map(RelayReport::name).distinct().collect(Collectors.joining(" or "));
         return new NotReady(
@@ -69,7 +70,8 @@ final class NodeTroubles {
                 relays.isEmpty()
                         ? "start the node's relay, or " + direct
                         : "start the node's relay, or add the chain to the relay.toml of relay " + relays
-                                + " and to its certificate (raftkms cluster relay renew); without a relay, " + direct);
+                                + " and to its certificate (raftkms cluster relay renew). If you use no relay, "
+                                + direct);
     }
 
     private ChainTrouble failed(HeldLink link) {
@@ -92,8 +94,8 @@ final class NodeTroubles {
                 ? new NotReady(
                         headline,
                         headline + ": it may be connected to another signer",
-                        "permanently stop any other signer for this node, such as an old tmkms; if there is none,"
-                                + " restart the node")
+                        "permanently stop any other signer for this node, such as an old tmkms. If there is no other"
+                                + " signer, restart the node")
                 : new NotReady(
                         headline,
                         headline + ": it may still be waiting for " + silent + ", which this member cannot reach",
@@ -143,7 +145,7 @@ final class NodeTroubles {
                 headline
                         + at
                         + link.unsigned().map(last -> ": " + last.sentence()).orElse("; the cause has been resolved"),
-                "if the chain is halted and waiting for that vote, restart the node; otherwise wait for the next"
+                "if the chain is halted and waiting for that vote, restart the node. Otherwise wait for the next"
                         + " block");
     }
 
@@ -160,7 +162,7 @@ final class NodeTroubles {
                 .map(key -> waiting(new NotReady(
                         "key " + key.address() + " of chain " + chain.id() + " has signed nothing above height "
                                 + key.mark().height(),
-                        "another key is signing at height " + newest + "; check the node that uses this key")));
+                        "another key is signing at height " + newest + ". Check the node that uses the idle key")));
     }
 
     private static ChainTrouble waiting(NotReady why) {

@@ -115,8 +115,8 @@ public record NotReady(String headline, String cause, String next) {
         if (leader.isPresent()) {
             return new NotReady(
                     NO_LEADER + " is reachable from this member, although " + leader.get() + " leads the others",
-                    "open the Raft ports between this member and the others; to test them, run: raftkms doctor -c"
-                            + " FILE");
+                    "open the Raft ports between this member and the others. To test the ports, run: raftkms doctor"
+                            + " -c FILE");
         }
         String cause = members.stream()
                 .map(one -> one.name() + " (" + one.address() + ")")
@@ -130,8 +130,8 @@ public record NotReady(String headline, String cause, String next) {
         String next = !asked
                 ? START
                 : silent.isEmpty()
-                        ? "they are all running, so try again in a moment; if this persists, open the Raft ports"
-                                + " between them; to test the ports, run: raftkms doctor -c FILE"
+                        ? "all members are running, so try again in a moment. If this persists, open the Raft ports"
+                                + " between the members. To test the ports, run: raftkms doctor -c FILE"
                         : SiteWarnings.drill(members)
                                 .flatMap(drill -> duringDrill(drill, silent))
                                 .orElse(START + ": no answer from " + String.join(", ", silent));
@@ -152,7 +152,7 @@ public record NotReady(String headline, String cause, String next) {
                         ? "try again in a moment; if this persists, " + restart + " to end the drill of site "
                                 + drill.site()
                         : String.join(", ", failed) + " failed during the drill of site " + drill.site()
-                                + ", which lasts another " + drill.secondsLeft() + " s; to end the drill now, "
+                                + ", which lasts another " + drill.secondsLeft() + " s. To end the drill now, "
                                 + restart);
     }
 

@@ -95,8 +95,9 @@ final class RequestTroubles {
                 .filter(key -> code == ReasonCode.UNCONFIRMED && halted.isPresent() && chain.isDefined())
                 .filter(key -> key.withoutStateFile() != null)
                 .findFirst()
-                .map(key -> "only if the chain is waiting for this validator at height " + halted.getAsLong()
-                        + ", run this with the old signer's state file, and then restart the node: "
+                .map(key -> "do the following only if the chain is waiting for this validator at height "
+                        + halted.getAsLong()
+                        + ". Run this command with the old signer's state file, and then restart the node: "
                         + DefinedChain.command("take-over", chain.id(), ConfigurationPaths.ofSelf(report))
                         + " --chain-waits --state STATE-FILE");
     }
@@ -117,12 +118,13 @@ final class RequestTroubles {
                     String transfer = member.equals(report.leader())
                             ? ""
                             : "raftkms cluster transfer -c " + file + " --to " + member + " && ";
-                    return "the next vote is not affected; if the chain is waiting for this vote, "
+                    return "the next vote is not affected. If the chain is waiting for this vote, "
                             + (runs
                                     ? "wait a few seconds until member " + member + " has returned its guess"
                                     : "start member " + member + ", which returns its guess")
-                            + ", and restart the node; if the guess remains, run this on member " + member
-                            + " first: " + transfer + "raftkms state free -c " + file + " --chain-id "
+                            + ". Then restart the node. If the guess remains, run this on member " + member
+                            + " before you restart the node: "
+                            + transfer + "raftkms state free -c " + file + " --chain-id "
                             + StartLine.shellWord(chain.id());
                 });
     }

@@ -19,7 +19,7 @@ public final class SiteWarnings {
                 List<String> able = signers(report.members(), key);
                 if (able.size() == 1 && !key.state().equals(KeyReport.SEALED)) {
                     warnings.add("only member " + able.get(0) + " still has the key of chain " + key.chainId()
-                            + ": if it fails, signing stops, because a witness has no key");
+                            + ". If that member fails, signing stops, because a witness has no key");
                 }
             }
         }
@@ -49,7 +49,7 @@ public final class SiteWarnings {
             return "drill: " + back + "; a restart ends the silence early";
         }
         return "drill: " + new MemberFacts.Drill(drill.site(), silent, drill.secondsLeft()).sentence()
-                + ", and then returns automatically; to end a member's silence now, restart it"
+                + ", and then returns automatically. To end a member's silence now, restart that member"
                 + (restarted.isEmpty() ? "" : "; " + back);
     }
 

@@ -80,7 +80,8 @@ final class StatusWarnings {
                 .map(ChainEvidence::id)
                 .toList();
         mistyped.forEach(chain -> warnings.add("member " + name + ": no key is enrolled on chain " + chain
-                + "; if the id is mistyped, correct it in its raftkms.toml and run there: raftkms reload -c " + file));
+                + ". If the chain id is mistyped, correct it in that member's raftkms.toml and run there: raftkms"
+                + " reload -c " + file));
         if (!mistyped.isEmpty() || member.role().equals("listener") || member.witness()) {
             return;
         }
@@ -96,7 +97,7 @@ final class StatusWarnings {
             } else if (lacks) {
                 warnings.add(
                         "member " + name + " cannot sign for chain " + chain.id() + ": it lacks the enrolled key, or"
-                                + " the key does not work; test it there: raftkms doctor -c " + file);
+                                + " the key does not work. Test the key on that member: raftkms doctor -c " + file);
             } else if (needed(chain)
                     .flatMap(key -> tolerance.holders(key.publicKey()).stream())
                     .anyMatch(key -> tolerance.lacksShare(name, key))) {
@@ -146,7 +147,7 @@ final class StatusWarnings {
                                         .isPresent()));
         if (secondKey) {
             warnings.add("another key of chain " + chain.id()
-                    + " is configured, but not enrolled; to identify it, run: raftkms doctor -c "
+                    + " is configured, but not enrolled. To identify the key, run: raftkms doctor -c "
                     + ConfigurationPaths.ofSelf(report));
         }
         RequestTroubles requests = new RequestTroubles(report, chain);
@@ -154,8 +155,8 @@ final class StatusWarnings {
             String node = "node " + link.link().validator() + " of " + chain.id();
             if (link.signs() && link.link().answers().late() >= RequestTroubles.LOST) {
                 warnings.add("the last " + link.link().answers().late() + " signatures for " + node
-                        + " took more than a second each, and may have missed their blocks; to measure the"
-                        + " leader's disk, run on its host: raftkms doctor -c "
+                        + " took more than a second each, and may have missed their blocks. To measure the disk's"
+                        + " speed, run this on the leader's host: raftkms doctor -c "
                         + ConfigurationPaths.of(report, String.valueOf(report.leader())));
             }
             link.unsigned()

@@ -62,8 +62,8 @@ final class PendingRotation {
             ChainRpc chain = reader.get().orElseThrow(() -> new IOException("the chain has no rpc address"));
             ValidatorSet set = newestSet(chain, reached, afterBlock ? LAG : Duration.ZERO);
             if (set.contains(address(next)) && set.contains(address(old))) {
-                obstacle = Optional.of("both keys are in the validator set, so another validator may have"
-                        + " registered the new public key. The cluster keeps using the old key while it is in the"
+                obstacle = Optional.of("both keys are in the validator set, so another validator may have registered"
+                        + " the new public key. The cluster keeps using the old key as long as that key is in the"
                         + " set");
                 return Optional.empty();
             }

@@ -65,14 +65,14 @@ class GuessCommandsTest {
     void aGuessThatMayHaveBeenSignedStays() {
         guessed(FakeMember.SELF.toString(), DEAD);
 
-        assertRefused("5/0/precommit was guessed by member " + FakeMember.SELF + ", which either signed");
+        assertRefused("5/0/precommit was guessed by member " + FakeMember.SELF + ", which may have signed");
     }
 
     @Test
     void onlyTheMemberThatGuessedCanFree() {
         unsigned.add(guessed(FakeMember.B.toString(), DEAD));
 
-        assertRefused("run this command there");
+        assertRefused("on that member");
     }
 
     @Test

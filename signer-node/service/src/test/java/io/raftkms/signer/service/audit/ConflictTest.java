@@ -24,7 +24,7 @@ class ConflictTest {
     void proposalsOfOneBlockAtTwoTimesAreToldApartByTheirTimes() {
         Conflict conflict = conflict(proposal('A', -1, NOON.plusMillis(5)), Optional.of(proposal('A', -1, NOON)));
 
-        assertThat(conflict.sentence()).contains("reserved): time 2026-11-22T12:00:00.005Z / 2026-11-22T12:00:00Z;");
+        assertThat(conflict.sentence()).contains("reserved): time 2026-11-22T12:00:00.005Z / 2026-11-22T12:00:00Z.");
         assertThat(conflict.fields().at("/asked/time").asText()).isEqualTo("2026-11-22T12:00:00.005Z");
         assertThat(conflict.fields().at("/reserved/time").asText()).isEqualTo("2026-11-22T12:00:00Z");
     }
@@ -34,7 +34,7 @@ class ConflictTest {
         Conflict conflict = conflict(proposal('A', -1, NOON), Optional.of(proposal('B', 0, NOON)));
 
         assertThat(conflict.sentence())
-                .containsPattern(": block (41){32} / (42){32}, POL round -1 / 0;")
+                .containsPattern(": block (41){32} / (42){32}, POL round -1 / 0\\.")
                 .doesNotContain("time");
         assertThat(conflict.fields().at("/reserved/pol_round").asLong()).isZero();
     }

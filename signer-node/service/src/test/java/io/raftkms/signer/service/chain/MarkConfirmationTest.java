@@ -101,7 +101,7 @@ class MarkConfirmationTest {
         read(confirmation, 501, 501);
         assertThat(state().doubt()).isPresent();
         assertThat(confirmation.progress().kind()).isEqualTo(Kind.BLOCKED);
-        assertThat(confirmation.progress().sentence()).contains("check this host's clock");
+        assertThat(confirmation.progress().sentence()).contains("host's clock");
         read(confirmation, 502, 502);
 
         assertThat(state().doubt()).isEmpty();
@@ -367,7 +367,7 @@ class MarkConfirmationTest {
         assertThat(state().doubt()).isPresent();
         assertThat(state().pause()).map(Pause::copiedKey).contains(true);
         assertThat(confirmation.progress().kind()).isEqualTo(Kind.ALARM);
-        assertThat(confirmation.progress().sentence()).contains("RK-2515", "another signer created");
+        assertThat(confirmation.progress().sentence()).contains("RK-2515", "Another signer");
     }
 
     private MarkConfirmation enrolledAt(long height) {

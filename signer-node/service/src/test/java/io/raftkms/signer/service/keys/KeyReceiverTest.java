@@ -75,7 +75,7 @@ class KeyReceiverTest {
         assertThat(give(configuration, false, OTHER, KeyGift.share(split.get(0), split, null)))
                 .singleElement()
                 .asString()
-                .contains("uses it whole");
+                .contains("as a whole key");
         chains.put("c", chain(key, 2));
         assertThat(give(configuration, false, OTHER, KeyGift.whole(key)))
                 .singleElement()

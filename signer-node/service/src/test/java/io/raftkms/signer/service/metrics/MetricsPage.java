@@ -46,7 +46,7 @@ final class MetricsPage {
 
                 | File | Contents |
                 |---|---|
-                | [raftkms.rules.yml](../../deploy/prometheus/raftkms.rules.yml) | Alerts. Each one says what to do. |
+                | [raftkms.rules.yml](../../deploy/prometheus/raftkms.rules.yml) | Alerts. Each alert says what to do. |
                 | [prometheus.yml](../../deploy/prometheus/prometheus.yml) | An example that scrapes three members. |
                 | [raftkms.json](../../deploy/grafana/raftkms.json) | A dashboard to import into Grafana. |
 
@@ -55,9 +55,9 @@ final class MetricsPage {
                 [trial in Docker](../operate/deploy/docker.md).
 
                 Alerts about signing have a `chain` label. A problem on one chain never raises a cluster-wide alert.
-                The recording rule `raftkms:chain_in_use` lists the chains that are expected to sign. These are the
-                chains that are configured on a member and whose key is enrolled and not sealed. A paused key that has
-                never signed in this cluster is still being prepared, so it does not count.
+                The recording rule `raftkms:chain_in_use` lists the chains that are expected to sign. A chain is
+            listed if a member has its key configured, and that key is enrolled and not sealed. A chain that is still
+            being prepared is not listed. Such a chain has a paused key that has never signed in this cluster.
                 """);
         for (MetricFamily family : MetricFamily.values()) {
             String heading = SECTIONS.get(family.metricName());

@@ -308,9 +308,7 @@ class SigningVerdictTest {
         List<ClusterReport.Member> members = List.of(drilling("a", true), absent("b"), absent("c"));
 
         assertThat(NotReady.noLeader("a", members, true).next())
-                .isEqualTo(
-                        "b failed during the drill of site fra, which lasts another 20 s; to end the drill now, restart"
-                                + " c (systemctl restart raftkms there)");
+                .containsSubsequence("b failed", "site fra", "20 s", "restart c", "systemctl restart raftkms");
     }
 
     @Test

@@ -82,7 +82,7 @@ function addresses(chain) {
  */
 function explanation(chain) {
   const rotation = chain.next_key
-    ? `Rotation pending: the cluster switches to key ${chain.next_key} when the chain does.`
+    ? `Rotation pending: the cluster switches to key ${chain.next_key} when the chain starts to use that key.`
     : '';
   const trouble = chain.signs || chain.state === 'no_leader' ? '' : `${chain.cause}\nTo do: ${chain.next}`;
   const labelled = addresses(chain).map(address => `Validator address: ${address}`);

@@ -43,8 +43,8 @@ function ofMember(member) {
       {
         what: `${on} does not answer.`,
         help:
-          "Start it on its host: run systemctl start raftkms, or raftkms start as the member's user." +
-          ` If it is already running, check the connection to ${member.address}.`,
+          "Start the member on its host: run systemctl start raftkms, or raftkms start as the member's user." +
+          ` If the member is already running, check the connection to ${member.address}.`,
       },
     ];
   }
