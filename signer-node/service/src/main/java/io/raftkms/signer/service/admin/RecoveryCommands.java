@@ -17,6 +17,7 @@ import io.raftkms.signer.service.api.KeyReport;
 import io.raftkms.signer.service.api.RecoverReport;
 import io.raftkms.signer.service.api.RecoverRequest;
 import io.raftkms.signer.service.calls.AdminRoute;
+import io.raftkms.signer.service.report.DefinedChain;
 import io.raftkms.signer.signing.reason.PositionText;
 import io.vertx.ext.web.Router;
 import java.util.ArrayList;
@@ -144,12 +145,11 @@ public final class RecoveryCommands implements RouteGroup {
         if (!already && !one.sealed() && !configured.get().contains(one.key())) {
             // A member that lacks an enrolled key does not stand for election: enrolling this one could cost the
             // cluster its leader.
+            String fix = DefinedChain.isPrepared(member.ledger(), one.key())
+                    ? "Send the key's backup to the members with raftkms chain add"
+                    : "Add the chain and its key to raftkms.toml on every member, and restart the members";
             return CompletableFuture.completedFuture(
-                    leftOut(
-                            one,
-                            "this member has no such key. If the cluster defines the chain, push the key. Otherwise"
-                                    + " add the chain and key to every member's configuration, and restart the"
-                                    + " members. Then run the command again"));
+                    leftOut(one, "this member has no such key. " + fix + ". Then run this command again"));
         }
         CompletableFuture<Answer> enrolled = already
                 ? CompletableFuture.completedFuture(new Answer.Done())

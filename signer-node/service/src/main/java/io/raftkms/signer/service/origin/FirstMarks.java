@@ -90,7 +90,13 @@ public final class FirstMarks {
                     + " the key back, stop that signer and import its newest state file: raftkms state import"
                     + chain;
         }
-        return signedUpTo(key).isPresent() ? "raftkms state init" + chain + " --height H, " + ABOVE : IMPORT + chain;
+        OptionalLong upTo = signedUpTo(key);
+        if (upTo.isEmpty()) {
+            return IMPORT + chain;
+        }
+        // The recorded height can be ahead of the chain, and a lower mark is refused.
+        return "raftkms state init" + chain + " --height H, " + ABOVE + ". If the chain's height is below "
+                + upTo.getAsLong() + ", use --height " + upTo.getAsLong();
     }
 
     /**

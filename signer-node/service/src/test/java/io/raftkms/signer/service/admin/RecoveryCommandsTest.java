@@ -11,6 +11,7 @@ import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
+import io.raftkms.consensus.rule.KnownVersions;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.KeyType;
 import io.raftkms.protocol.Secp256k1;
@@ -155,9 +156,20 @@ class RecoveryCommandsTest {
         RecoverReport report = commands.recover(request(key(lacking, 5, false), key(KEY, 170, false)))
                 .join();
 
-        assertThat(report.keys().get(0).leftOut()).contains("no such key");
+        assertThat(report.keys().get(0).leftOut()).contains("no such key", "raftkms.toml");
         assertThat(member.ledger().key(lacking)).isEmpty();
         assertThat(state(KEY).pause()).isPresent();
+    }
+
+    @Test
+    void missingKeyOfADefinedChainNeedsNoConfigurationChange() {
+        KeyId lacking = new KeyId("chain-3", new RecordedKey(3).publicKey());
+        member.commit(new Command.FinalizeUpgrade(KnownVersions.firstWithDefinitions()));
+        member.commit(new Command.Define("chain.chain-3", 0, ByteString.copyFromUtf8("x")));
+
+        RecoverReport report = commands.recover(request(key(lacking, 5, false))).join();
+
+        assertThat(report.keys().get(0).leftOut()).contains("raftkms chain add").doesNotContain("raftkms.toml");
     }
 
     @Test

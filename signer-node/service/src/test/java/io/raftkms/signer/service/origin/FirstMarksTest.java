@@ -87,7 +87,7 @@ class FirstMarksTest {
                 "state init",
                 "--height H");
         assertRefused(() -> marks.requireInit(KEY, new Enrolment.NewChain(1)), "state init", "--height H");
-        assertRefused(() -> marks.requireInit(KEY, floor(159)), "--height H");
+        assertRefused(() -> marks.requireInit(KEY, floor(159)), "--height H", "--height 160");
         marks.requireInit(KEY, floor(160));
         marks.requireInit(NEW_CHAIN, new Enrolment.NewChain(1));
         assertThat(marks.acceptsStateFilesOf("chain-1")).isFalse();
