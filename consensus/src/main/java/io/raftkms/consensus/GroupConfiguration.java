@@ -26,6 +26,26 @@ public record GroupConfiguration(long index, boolean committed, boolean changing
         return new GroupConfiguration(-1, false, false, members);
     }
 
+    /** The same membership, in which each of the configured members has its configured address. */
+    public GroupConfiguration withAddressesFrom(List<MemberSettings.Member> configured) {
+        return new GroupConfiguration(
+                index,
+                committed,
+                changing,
+                members.stream().map(one -> withAddressFrom(configured, one)).toList());
+    }
+
+    /** The member with its configured address, or unchanged if it is not configured. Its role stays the same. */
+    public static MemberSettings.Member withAddressFrom(
+            List<MemberSettings.Member> configured, MemberSettings.Member member) {
+        return configured.stream()
+                .filter(one -> one.id().equals(member.id()))
+                .findFirst()
+                .map(one -> new MemberSettings.Member(
+                        one.id(), one.host(), one.raftPort(), one.peerPort(), member.listener()))
+                .orElse(member);
+    }
+
     public boolean settled() {
         return committed && !changing;
     }

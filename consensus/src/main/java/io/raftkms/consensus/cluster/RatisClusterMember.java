@@ -308,8 +308,13 @@ public final class RatisClusterMember implements ClusterMember {
     /**
      * Handles a membership change that this member missed: accepts calls from the listed members and opens channels to
      * them. If there is no leader, one of them may also need this member's Raft vote.
+     *
+     * <p>Configured addresses take precedence over reported ones, as they do over those in the log. The reporting
+     * member may not know yet that a member has moved. Reports also arrive after an ordinary election, when this
+     * member's log already has the entry, so no later membership change would correct the channel.
      */
-    private void missed(GroupConfiguration group) {
+    void missed(GroupConfiguration reported) {
+        GroupConfiguration group = reported.withAddressesFrom(settings.members());
         group.members().forEach(clients::ensureChannel);
         roster.acceptMessagesFrom(group.ids());
         if (isLeaderless()) {

@@ -151,12 +151,7 @@ public final class DivisionView {
 
     private MemberSettings.Member member(RaftPeer peer, RaftPeerRole role) {
         MemberSettings.Member logged = GroupLayout.member(peer, role == RaftPeerRole.LISTENER);
-        return configured.stream()
-                .filter(one -> one.id().equals(logged.id()))
-                .findFirst()
-                .map(one -> new MemberSettings.Member(
-                        one.id(), one.host(), one.raftPort(), one.peerPort(), logged.listener()))
-                .orElse(logged);
+        return GroupConfiguration.withAddressFrom(configured, logged);
     }
 
     /**

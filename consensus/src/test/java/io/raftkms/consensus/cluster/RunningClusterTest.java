@@ -3,6 +3,7 @@ package io.raftkms.consensus.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftkms.consensus.GroupConfiguration;
 import io.raftkms.consensus.GroupStatus;
 import io.raftkms.consensus.Leadership;
 import io.raftkms.consensus.MemberId;
@@ -66,6 +67,23 @@ class RunningClusterTest {
         assertThat(decision).isEqualTo(new Decision.Reserve(prevote.on(TestCluster.CHAIN)));
         cluster.awaitEqualLedgers();
         assertThat(cluster.follower().ledger().key(TestCluster.KEY)).isPresent();
+    }
+
+    @Test
+    void keepsTheConfiguredAddressOfAMemberWhenAnOldAddressIsReported() {
+        RatisClusterMember leader = cluster.leader();
+        MemberSettings.Member moved = cluster.configured(cluster.follower().self());
+        List<Integer> oldPorts = FreePorts.take(2);
+        MemberSettings.Member old =
+                new MemberSettings.Member(moved.id(), moved.host(), oldPorts.get(0), oldPorts.get(1));
+        List<MemberSettings.Member> reported = leader.group().members().stream()
+                .map(one -> one.equals(moved) ? old : one)
+                .toList();
+
+        leader.missed(new GroupConfiguration(leader.group().index(), true, false, reported));
+
+        assertThat(leader.clients.members()).contains(moved);
+        assertThat(leader.callStatus(moved.id(), new byte[0], SOON)).succeedsWithin(SOON);
     }
 
     @Test
