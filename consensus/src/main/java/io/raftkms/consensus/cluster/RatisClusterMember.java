@@ -109,6 +109,7 @@ public final class RatisClusterMember implements ClusterMember {
     private final AtomicBoolean closed = new AtomicBoolean();
     private volatile boolean stands = true;
     private volatile Supplier<CompletableFuture<Void>> beforeHandover = () -> CompletableFuture.completedFuture(null);
+    private volatile Runnable membershipListener = () -> {};
     private boolean resourcesClosed;
     /** Null until Raft runs. */
     private volatile RunningRaft raft;
@@ -351,6 +352,19 @@ public final class RatisClusterMember implements ClusterMember {
     @Override
     public void onLeadership(Consumer<Leadership> listener) {
         leadershipWatch.onLeadership(listener);
+    }
+
+    /**
+     * Sets the listener that runs once now, and then whenever this member learns that a membership is committed. The
+     * listener may wait for the disk.
+     */
+    public void onMembership(Runnable listener) {
+        membershipListener = listener;
+        announceMembership();
+    }
+
+    void announceMembership() {
+        files.execute(membershipListener);
     }
 
     @Override

@@ -383,6 +383,7 @@ final class RunningRaft {
         }
         if (now.index() >= 0 && now.settled()) {
             member.clients.setMembers(now.members());
+            member.announceMembership();
             if (lastGroup.index() >= 0 && !now.ids().equals(lastGroup.ids())) {
                 LOG.info("membership changed: voters {}, listeners {}", now.voters(), now.listeners());
             }

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
@@ -46,6 +47,24 @@ class MembershipTest extends OwnCluster {
             load.goesOn();
         }
         cluster.awaitEqualLedgers();
+    }
+
+    @Test
+    void everyMemberAnnouncesACommittedMembership() {
+        cluster = TestCluster.running(directory, 3);
+        List<MemberId> first = cluster.ids();
+        Set<MemberId> announced = ConcurrentHashMap.newKeySet();
+        for (RatisClusterMember member : cluster.members()) {
+            member.onMembership(() -> {
+                if (member.group().settled() && member.group().named("d").isPresent()) {
+                    announced.add(member.self());
+                }
+            });
+        }
+
+        join("d", false);
+
+        TestCluster.patiently().untilAsserted(() -> assertThat(announced).containsAll(first));
     }
 
     @Test

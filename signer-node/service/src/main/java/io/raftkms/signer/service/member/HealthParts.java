@@ -46,6 +46,8 @@ record HealthParts(
                 member, cluster.settings().members(), Membership.storeFor(configuration), cluster.leaderless());
         cluster.calls().serve(PeerCalls.MEMBERS, membership);
         membership.start(cluster.checks());
+        member.onMembership(membership::changed);
+        startup.open().onClose(membership::stop);
 
         return new HealthParts(
                 successors,

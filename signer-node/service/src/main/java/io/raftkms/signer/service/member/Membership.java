@@ -58,6 +58,7 @@ final class Membership implements PeerService<Nothing, NewestMembership> {
     private final MembershipStore saving;
     private List<MemberSettings.Member> known;
     private List<MemberSettings.Member> saved = List.of();
+    private boolean stopped;
     private volatile List<String> drift = List.of();
 
     /**
@@ -125,9 +126,26 @@ final class Membership implements PeerService<Nothing, NewestMembership> {
         return drift;
     }
 
-    void saveChange() {
+    /**
+     * Saves a committed membership immediately, because the home of the next new member is created from the file. Skips
+     * the older memberships that a joining member sees while it copies the log, which deserve no warning.
+     */
+    void changed() {
+        if (member.group().ids().contains(member.self())) {
+            saveChange();
+        }
+    }
+
+    /** Saves a last change. Nothing is written afterward, because the data directory is about to be unlocked. */
+    synchronized void stop() {
+        changed();
+        stopped = true;
+    }
+
+    /** Also runs periodically, to retry a failed write. */
+    synchronized void saveChange() {
         GroupConfiguration group = member.group();
-        if (!group.settled()) {
+        if (stopped || !group.settled()) {
             return;
         }
         boolean isNew =

@@ -85,6 +85,27 @@ class NodeMembershipTest {
     }
 
     @Test
+    void savesAChangeWithoutWaitingForThePeriodicCheck() {
+        began(group().subList(0, 2), saved::add).changed();
+
+        assertThat(saved).containsExactly(group());
+    }
+
+    @Test
+    void triesToSaveAtShutdownButNotAfterward() {
+        Membership fromOldFile = began(group().subList(0, 2), members -> {
+            saved.add(members);
+            throw new IOException("disk full");
+        });
+
+        fromOldFile.stop();
+        assertThat(saved).containsExactly(group());
+
+        fromOldFile.changed();
+        assertThat(saved).hasSize(1);
+    }
+
+    @Test
     void membershipOfTheConfigurationIsNotSaved() {
         membership.saveChange();
 
