@@ -170,8 +170,8 @@ final class GroupChanges {
         if (!joiner.listener() && voters.size() < FEWEST_VOTERS - 1) {
             return failed(
                     TOO_FEW,
-                    "cannot add just one voter to a single-member cluster: with two voters, losing "
-                            + "either of them would stop signing");
+                    "cannot add just one voter to a single-member cluster, because a cluster of two voters stops"
+                            + " signing if either voter fails");
         }
         Set<MemberId> upToDate = upToDate();
         if (!joiner.listener()) {

@@ -109,7 +109,7 @@ final class InProcessSubmission {
         // This happens only for a key of a newer type, which cannot be enrolled in a ledger of an older version.
         if (now < command.firstVersion()) {
             return CompletableFuture.completedFuture(new Submission.NoOutcome(
-                    "the key is not enrolled; run raftkms cluster status to see how to enroll it",
+                    "the key is not enrolled; run raftkms cluster status to see how to enroll the key",
                     Optional.empty(),
                     true));
         }

@@ -252,7 +252,8 @@ final class LeadershipTransfer {
         if (!failureSoFar(second).equals(failure)) {
             return second;
         }
-        LOG.warn("giving up leadership: Raft accepts no commands after the failed handover to {}", target.name());
+        LOG.warn("giving up leadership: the handover to {} failed, and Raft no longer accepts commands on this"
+                + " member", target.name());
         return becomeFollower(attempt).exceptionally(late -> null).thenCompose(follower -> first);
     }
 

@@ -137,9 +137,9 @@ final class RunningRaft {
         view = new DivisionView(division, settings.members(), stateMachine::hasReplayed);
         view.changedAddresses()
                 .forEach(moved -> LOG.info(
-                        "new address of member {}. Set this address in raftkms.toml on every member. If"
-                                + " any member cannot reach it, replace the moved member with raftkms cluster "
-                                + "replace",
+                        "new address of member {}. Set the new address in raftkms.toml on every member. If a member"
+                                + " still cannot reach the new address, run `raftkms cluster replace` to replace the"
+                                + " member that moved",
                         moved));
         acknowledgements = new Acknowledgements(division, this::matchIndexes, member.hello);
         member.hello.acknowledgements(acknowledgements::record);

@@ -104,7 +104,8 @@ public final class HelloAnswers {
                 .orElse(0L);
         return new HelloVerdict.Refuse(
                 HelloReason.RUNS_TWICE,
-                "start " + older + " still answers at the member's address; this is start " + told.startNumber());
+                "the process with start number " + older + " still answers at the member's address, and this process"
+                        + " has start number " + told.startNumber());
     }
 
     private static boolean isOtherStart(byte[] answer, HelloFacts told) {

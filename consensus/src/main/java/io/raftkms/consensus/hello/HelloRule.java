@@ -93,7 +93,8 @@ public final class HelloRule {
         if (told.startId().equals(known.startId())) {
             return HelloVerdict.Accept.PLAIN;
         }
-        String seen = "start " + known.startNumber() + " was seen; this is start " + told.startNumber();
+        String seen = "the last known start number is " + known.startNumber() + ", and the member now reports start"
+                + " number " + told.startNumber();
         if (told.startNumber() == known.startNumber()) {
             return refuse(HelloReason.TWIN_START, seen);
         }
@@ -173,20 +174,20 @@ public final class HelloRule {
      * Why a member refuses to let another member run. The number is part of the wire format: never change or reuse it.
      */
     public enum HelloReason {
-        OTHER_CLUSTER(1, MessageCode.HELLO_NOT_A_MEMBER, false, "it belongs to a different cluster"),
+        OTHER_CLUSTER(1, MessageCode.HELLO_NOT_A_MEMBER, false, "the two members belong to different clusters"),
         /** The member exits with the same fault as a running member that detects its own removal. */
         REPLACED(2, MessageCode.MEMBER_REMOVED, false, "the cluster has replaced or removed this member"),
         BEGUN_ANEW(
                 3,
                 MessageCode.HELLO_BEGUN_ANEW,
                 false,
-                "this member used a different data directory before. Either the directory is new, the "
-                        + "disk was lost, or two machines use the same identity"),
+                "this member used a different data directory before. The directory was re-created, or the disk was"
+                        + " lost, or two machines use the same identity"),
         FORMED_BEFORE(
                 4,
                 MessageCode.HELLO_BEGUN_ANEW,
                 false,
-                "this member has run before, but its data directory has no record of that. The "
+                "this member has run before, but its data directory has no record of an earlier run. The "
                         + "directory is an older copy"),
         LOG_OLD(
                 5,
@@ -216,7 +217,7 @@ public final class HelloRule {
         RUNS_TWICE(9, MessageCode.HELLO_RUNS_TWICE, true, "an earlier start of this member is still running");
 
         private static final String REPLACE =
-                "Never restore or copy a member. Replace it with a new member, which starts with an "
+                "Never restore or copy a member. Replace this member with a new member, which starts with an "
                         + "empty data directory and catches up from the others.";
 
         private final int number;
@@ -253,15 +254,17 @@ public final class HelloRule {
             return switch (this) {
                 case OTHER_CLUSTER -> "Make sure that raftkms.toml, tls/ and data/ belong to the same cluster.";
                 case REPLACED ->
-                    "If the removal was intended, shred this member's home directory and never start it"
-                            + " again. Its id cannot be reused. To run a member on this host again, create a new "
+                    "If the removal was intended, shred this member's home directory and never start the member"
+                            + " again. The member's id cannot be reused. To run a member on this host again, create a"
+                            + " new "
                             + "home directory.";
                 case RUNS_TWICE, TWIN_START, NEWER_START ->
-                    "Find the other process with this member's identity and stop one of the two. Use a "
-                            + "data directory on one machine only, and never start a copy of it. If you are not "
+                    "Find the other process with this member's identity and stop one of the two processes. Use a data"
+                            + " directory on one machine only, and never start a member from a copy. If you are not "
                             + "sure which directory is the original, use neither. " + REPLACE;
                 case BEGUN_ANEW, FORMED_BEFORE, LOG_OLD, VOTE_OLD ->
-                    "If a volume is not mounted or the path is wrong, fix that. Otherwise, this member "
+                    "If a volume is not mounted, mount it. If the path is wrong, correct it. In all other cases, this"
+                            + " member "
                             + "cannot run again. " + REPLACE;
             };
         }

@@ -33,8 +33,8 @@ public interface RelayChannel extends AutoCloseable {
         }
         // TLS 1.3 lets the client finish its handshake first, so a refusal can look like a closed connection.
         return root instanceof SSLException || root instanceof ClosedChannelException
-                ? "it does not accept the relay's certificate, or its release does not support relays; "
-                        + "see that member's log"
+                ? "the member does not accept the relay's certificate, or the member's release does not support"
+                        + " relays; see that member's log"
                 : CallFailure.of(failure);
     }
 

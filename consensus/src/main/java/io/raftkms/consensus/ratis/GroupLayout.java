@@ -64,8 +64,9 @@ public final class GroupLayout {
         if (voters % 2 == 0 && !settings.allowEven()) {
             throw new MemberFaultException(
                     MessageCode.EVEN_CLUSTER,
-                    "A cluster of " + voters + " members tolerates no more failures than a cluster of " + (voters - 1)
-                            + ", and loses its majority more easily. Configure an odd number of members, or set "
+                    "A cluster of " + voters + " members tolerates no more failures than a cluster of "
+                            + (voters - 1) + ". The extra member only makes a failure more likely. Configure an odd"
+                            + " number of members, or set "
                             + "allow_even = true.");
         }
         return new GroupLayout(settings, self);

@@ -253,8 +253,8 @@ public interface GroupLog {
                     division.getInfo().getCurrentTerm(),
                     division.getRaftLog().getNextIndex()));
             LOG.info(
-                    "no leader: this member now also grants Raft votes to members that were added while"
-                            + " it was unreachable; the voters are {}",
+                    "no leader: new members were added while this member was unreachable. This member now also grants"
+                            + " Raft votes to the new members. The voters are {}",
                     newest.voters());
         }
 

@@ -73,7 +73,8 @@ public record PortBinding(String purpose, String host, int port) {
                 "The " + purpose + " port " + port + " on " + host
                         + " is in use by another process. Stop that process, or change "
                         + purpose.toLowerCase(Locale.ROOT)
-                        + "_port in this member's [[cluster.member]] table, in raftkms.toml on every member.",
+                        + "_port in this member's [[cluster.member]] table. If you change the port, update"
+                        + " raftkms.toml on every member.",
                 cause);
     }
 

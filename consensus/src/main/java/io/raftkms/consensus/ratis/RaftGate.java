@@ -206,7 +206,8 @@ public final class RaftGate implements GrpcServices.Customizer, AutoCloseable {
                             && envelope.getReplyId().equals(self)
                     ? Optional.empty()
                     : Optional.of(Status.PERMISSION_DENIED.withDescription(
-                            "the message's sender is not the caller, or its recipient is not this " + "member"));
+                            "the message's sender is not the caller, or the message is addressed to a different"
+                                    + " member"));
         }
 
         /** Returns an empty envelope for a message that Raft does not send, so that the message is refused. */

@@ -108,8 +108,8 @@ public final class StalledLeader implements Runnable {
             LOG.info("the disk of the data directory is responding again");
         } else {
             LOG.warn(
-                    "giving up leadership: the disk of the data directory has not responded for {} ms, "
-                            + "and the other members can sign without this member",
+                    "giving up leadership: the disk of the data directory has not responded for {} ms. The other"
+                            + " members can sign without this member",
                     LIMIT.toMillis());
         }
     }

@@ -116,8 +116,9 @@ public record DataDirectory(Path root) {
             throw new MemberFaultException(
                     MessageCode.DATA_DIRECTORY_UNUSABLE,
                     "There is no data directory " + root
-                            + ". If a volume is not mounted or the path is wrong, fix that. The directory is "
-                            + "created only when a new member is initialized, never by raftkms start.");
+                            + ". If a volume is not mounted, mount it. If the path is wrong, correct it. The"
+                            + " directory is created together with a new member's home. `raftkms start` never creates"
+                            + " the directory.");
         }
         try {
             return DataLock.take(this);
@@ -166,8 +167,8 @@ public record DataDirectory(Path root) {
         private static MemberFaultException locked(DataDirectory directory, String holder, Throwable cause) {
             return new MemberFaultException(
                     MessageCode.DATA_DIRECTORY_IN_USE,
-                    "The data directory " + directory.root() + " is in use by " + holder + ". Only one member may use a"
-                            + " directory: stop that process first, or give this member its own home.",
+                    "The data directory " + directory.root() + " is in use by " + holder + ". Only one member may use"
+                            + " a data directory. Either stop that process first, or give this member its own home.",
                     cause);
         }
 

@@ -77,6 +77,6 @@ public final class DirectoryWatch implements Runnable {
 
     static String gone(Path path, String what) {
         return path + " is not the directory that this member started with: " + what
-                + ". Data that Raft has written in the meantime may be lost. " + Remedy.MOUNT_OR_REPLACE;
+                + ". Data that Raft has written since the directory changed may be lost. " + Remedy.MOUNT_OR_REPLACE;
     }
 }

@@ -106,12 +106,14 @@ public final class DiskFault {
          * or double-sign.
          */
         static final String REPLACE =
-                "Replace the member with a new one, which starts with an empty data directory and catches up from the"
-                        + " others. Do not restore or delete single files.";
+                "Replace the member with a new member, which starts with an empty data directory and catches up from"
+                        + " the"
+                        + " others. Do not restore or delete individual files.";
 
         /** For cases in which the directory may simply be the wrong one; replacing the member is the last resort. */
         static final String MOUNT_OR_REPLACE =
-                "If a volume is not mounted or the path is wrong, fix that. Otherwise, this member "
+                "If a volume is not mounted, mount it. If the path is wrong, correct it. In all other cases, this"
+                        + " member "
                         + "cannot run again. " + REPLACE;
 
         /** The state is valid, but the program is too old for it. */
@@ -121,7 +123,7 @@ public final class DiskFault {
 
         /** The problem is in the environment, not in the state. */
         static final String ACCESS =
-                "The directory must be owned by the user that runs raftkms. It must be on a local file "
+                "The directory must be owned by the user that runs raftkms. The directory must also be on a local file "
                         + "system that is writable and supports locks.";
 
         static final String DISK =

@@ -140,8 +140,8 @@ public final class GroupFile {
             throw new MemberFaultException(
                     MessageCode.RAFT_GROUP_FILE_DAMAGED,
                     "The membership file " + files.configurationFile()
-                            + " is missing. The log may no longer contain the membership, because there is a "
-                            + "snapshot or the first entries were purged. "
+                            + " is missing. The membership cannot be recovered from the Raft log, because older log"
+                            + " entries may have been deleted. "
                             + Remedy.REPLACE);
         }
     }
@@ -168,7 +168,7 @@ public final class GroupFile {
         return new MemberFaultException(
                 MessageCode.RAFT_GROUP_FILE_DAMAGED,
                 "The membership file " + file
-                        + " does not contain a valid membership, and the membership cannot be recovered reliably "
+                        + " does not contain a valid membership. The membership cannot be recovered reliably "
                         + "from other files. "
                         + Remedy.REPLACE,
                 cause);

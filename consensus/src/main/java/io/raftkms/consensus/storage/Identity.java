@@ -57,8 +57,8 @@ public record Identity(String clusterId, MemberId member, boolean joins) {
             throw new MemberFaultException(
                     MessageCode.IDENTITY_MISSING,
                     "There is no identity file at " + file
-                            + ". The file is created only when a new member is initialized, never by raftkms "
-                            + "start. "
+                            + ". The file is created together with a new member's home. `raftkms start` never creates"
+                            + " the file. "
                             + Remedy.MOUNT_OR_REPLACE,
                     e);
         } catch (UnknownFormatException e) {

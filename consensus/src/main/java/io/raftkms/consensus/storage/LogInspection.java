@@ -98,7 +98,8 @@ public record LogInspection(Path directory, Optional<Long> holder, List<Segment>
         boolean bridged = segment.start() > due && segment.start() <= snapshot + 1;
         if (damage.isEmpty() && due >= 0 && segment.start() != due && !bridged) {
             damage = Optional.of("The log segment " + segment.file() + " begins at entry " + segment.start()
-                    + ", but entry " + due + " is expected: a segment is missing or does not belong there.");
+                    + ", but entry " + due + " is expected. Either a segment is missing, or this segment does not"
+                    + " belong to this log.");
         }
         return new Segment(
                 segment.file(),

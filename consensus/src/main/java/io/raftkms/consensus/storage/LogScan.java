@@ -159,7 +159,8 @@ public record LogScan(
                 "The log segment " + segment.file() + " begins at entry " + segment.start() + ", but entry " + due
                         + " is expected"
                         + (previous == null ? "" : " after " + previous.file().getFileName())
-                        + ": a segment is missing or does not belong there. " + Remedy.REPLACE);
+                        + ". Either a segment is missing, or this segment does not belong to this log. "
+                        + Remedy.REPLACE);
     }
 
     private static long voteTerm(RaftFiles files) throws IOException, MemberFaultException {
@@ -317,7 +318,7 @@ public record LogScan(
             long expected = last.map(l -> l.index() + 1).orElse(segment.start());
             if (position.index() != expected || last.stream().anyMatch(l -> l.term() > position.term())) {
                 throw new IllegalStateException("found entry " + position + ", but expected entry " + expected
-                        + " with the same term as the previous entry or a later term");
+                        + " with a term at least as high as the previous entry's term");
             }
             int length = entry.getSerializedSize();
             end += CodedOutputStream.computeUInt32SizeNoTag(length) + length + CHECKSUM_BYTES;
@@ -385,8 +386,8 @@ public record LogScan(
                     MessageCode.RAFT_LOG_TORN,
                     "The last record of the log, in " + segment.file() + " at byte " + end + ", is incomplete ("
                             + reason
-                            + "). Power was probably lost during the write. This member cannot tell whether it "
-                            + "acknowledged the entry. " + Remedy.REPLACE,
+                            + "). Power was probably lost during the write. This member cannot tell whether it"
+                            + " acknowledged that record to the leader. " + Remedy.REPLACE,
                     cause);
         }
 

@@ -106,7 +106,8 @@ public record PeersFile(
             throw new MemberFaultException(
                     MessageCode.PEERS_FILE_DAMAGED,
                     "The file " + file + " is damaged: " + e.getMessage()
-                            + ". It is written atomically, so a crash cannot be the cause. " + Remedy.REPLACE,
+                            + ". A crash cannot have caused the damage, because the file is written atomically. "
+                            + Remedy.REPLACE,
                     e);
         } catch (IOException e) {
             throw DiskFault.reading(file, e);

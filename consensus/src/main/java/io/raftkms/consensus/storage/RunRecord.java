@@ -78,7 +78,8 @@ public record RunRecord(
             throw new MemberFaultException(
                     MessageCode.RUN_RECORD_DAMAGED,
                     "The run record " + file + " is damaged: " + e.getMessage()
-                            + ". It is written atomically, so a crash cannot be the cause. " + Remedy.REPLACE,
+                            + ". A crash cannot have caused the damage, because the file is written atomically. "
+                            + Remedy.REPLACE,
                     e);
         } catch (IOException e) {
             throw DiskFault.reading(file, e);

@@ -72,8 +72,8 @@ public final class SignedGuesses implements AutoCloseable {
             return Map.of();
         } catch (IOException | IllegalArgumentException e) {
             LOG.warn(
-                    "cannot read {}, so raftkms state free cannot prove that earlier guesses were never"
-                            + " signed: {}",
+                    "cannot read {}: {}. Without this file, `raftkms state free` cannot check whether this member"
+                            + " signed an earlier guess",
                     path,
                     e.getMessage());
             return Map.of();

@@ -119,9 +119,9 @@ public final class Watermark implements AutoCloseable {
         return new MemberFaultException(
                 MessageCode.WATERMARK_MISSING,
                 "The watermark " + path + " " + found
-                        + ", but run.json says that this member has applied the log up to "
-                        + run.lastApplied().map(LogPosition::toString).orElse("nothing") + " and recorded "
-                        + run.marks() + " keys. " + Remedy.REPLACE);
+                        + ", but run.json says that this member has " + run.lastApplied().map(last -> "applied the"
+                        + " log up to " + last + " and ").orElse("") + "recorded " + run.marks()
+                        + (run.marks() == 1 ? " key. " : " keys. ") + Remedy.REPLACE);
     }
 
     /** Records a mark that an applied entry set. Returns true if it was written, false if the entry is a replay. */
@@ -234,7 +234,7 @@ public final class Watermark implements AutoCloseable {
                                 + record.entry()
                                 + ", but after replaying the log up to entry " + appliedIndex + ", the ledger contains "
                                 + (at == null ? "no such key" : at)
-                                + ". This is not the Raft data that this member wrote. "
+                                + ". The Raft data on disk is therefore not the data that this member wrote. "
                                 + Remedy.REPLACE);
             }
         }
@@ -285,7 +285,7 @@ public final class Watermark implements AutoCloseable {
     }
 
     private IllegalStateException regression(String found, WatermarkSlot record) {
-        String sentence = found + ", which contradicts " + record.at() + " from log entry " + record.entry()
+        String sentence = found + ", which contradicts the mark " + record.at() + " from log entry " + record.entry()
                 + " in the watermark " + file.path()
                 + ". The cluster's log is older than the log that this member has already applied. Stop the other"
                 + " members too and find out which of them was restored. " + Remedy.REPLACE;

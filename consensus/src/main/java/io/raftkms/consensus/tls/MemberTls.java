@@ -378,7 +378,7 @@ public final class MemberTls implements MemberCertificates {
             CertificateSubject subject = CertificateSubject.of(certificate);
             refused.accept(
                     faultOf(why),
-                    "The certificate of " + subject.commonName().orElse("nobody") + " of cluster "
+                    "The certificate of " + subject.commonName().orElse("an unnamed owner") + " of cluster "
                             + subject.organizations()
                             + " was refused by this member of cluster " + clusterId + ": " + why.getMessage()
                             + (isOfOtherAddress(certificate, why)
@@ -426,7 +426,7 @@ public final class MemberTls implements MemberCertificates {
             CertificateSubject subject = CertificateSubject.of(certificate);
             if (!subject.isOfCluster(clusterId) || !accepted.test(certificate)) {
                 throw new CertificateException("certificate of "
-                        + subject.commonName().orElse("nobody") + " of cluster " + subject.organizations()
+                        + subject.commonName().orElse("an unnamed owner") + " of cluster " + subject.organizations()
                         + " does not belong to an expected member of cluster " + clusterId);
             }
         }

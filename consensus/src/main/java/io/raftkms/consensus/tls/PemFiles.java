@@ -122,7 +122,8 @@ public final class PemFiles {
             }
             throw new MemberFaultException(
                     MessageCode.TLS_MISSING,
-                    file + " " + why + ". Copy it from the home directory that raftkms cluster init created for this "
+                    file + " " + why + ". Copy the file from the home directory that `raftkms cluster init` created"
+                            + " for this "
                             + "member.",
                     e);
         }

@@ -267,7 +267,7 @@ record TlsMaterial(
                     || subject.organizations().size() != 1) {
                 throw fault(
                         MessageCode.TLS_MISMATCH,
-                        "belongs to " + subject.commonName().orElse("nobody")
+                        "belongs to " + subject.commonName().orElse("an unnamed owner")
                                 + ", not to a relay. To create a relay certificate, run `raftkms relay init`");
             }
         }

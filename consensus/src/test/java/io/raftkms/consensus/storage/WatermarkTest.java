@@ -378,7 +378,7 @@ class WatermarkTest {
                 directory.watermark(),
                 "is missing",
                 "9 (term 1)",
-                "recorded 1 keys",
+                "recorded 1 key",
                 "Replace the member");
     }
 

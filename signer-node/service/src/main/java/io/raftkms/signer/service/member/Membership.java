@@ -84,14 +84,15 @@ final class Membership implements PeerService<Nothing, NewestMembership> {
                     MessageCode.IDENTITY_MISMATCH,
                     "The data directory " + configuration.dataDirectory() + " belongs to member "
                             + identity.member().name() + " of cluster " + identity.clusterId() + ", but "
-                            + configuration.file() + " has no [cluster] table, so the member would run alone."
+                            + configuration.file() + " has no [cluster] table. Without that table, the member would"
+                            + " run alone."
                             + " Restore the [cluster] and [[cluster.member]] tables.");
         }
         MemberSettings settings =
                 configuration.withSavedMembers().memberSettings(identity.clusterId(), identity.member());
         if (settings.members().size() == 1) {
             LOG.warn("this is a single-member cluster: if this process or its disk fails, signing stops. To expand"
-                    + " it to three members, run `raftkms cluster grow`");
+                    + " the cluster to three members, run `raftkms cluster grow`");
         }
         return settings;
     }
@@ -156,7 +157,7 @@ final class Membership implements PeerService<Nothing, NewestMembership> {
         }
         List<String> now = driftBetween(known, group);
         if (!now.equals(drift)) {
-            now.forEach(one -> LOG.warn("{}; using the replicated membership", one));
+            now.forEach(one -> LOG.warn("{}. This member uses the membership from the Raft log", one));
             drift = now;
         }
     }
@@ -226,7 +227,7 @@ final class Membership implements PeerService<Nothing, NewestMembership> {
             Optional<MemberSettings.Member> there = group.find(one.id());
             if (there.isEmpty()) {
                 drift.add("member " + one.id().name() + " (nonce " + one.id().nonce()
-                        + ") is in raftkms.toml but not in the cluster: remove its [[cluster.member]]");
+                        + ") is in raftkms.toml but not in the cluster: remove its [[cluster.member]] table");
             } else if (!there.get().equals(one)) {
                 drift.add("member " + one.id().name() + " is " + text(one) + " in raftkms.toml but " + text(there.get())
                         + " in the cluster");
@@ -235,7 +236,7 @@ final class Membership implements PeerService<Nothing, NewestMembership> {
         for (MemberSettings.Member one : group.members()) {
             if (configured.stream().noneMatch(known -> known.id().equals(one.id()))) {
                 drift.add("member " + one.id().name() + " (nonce " + one.id().nonce() + ", " + text(one)
-                        + ") is in the cluster but not in raftkms.toml: add its [[cluster.member]]");
+                        + ") is in the cluster but not in raftkms.toml: add its [[cluster.member]] table");
             }
         }
         return List.copyOf(drift);
