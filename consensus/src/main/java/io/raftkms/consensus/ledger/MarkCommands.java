@@ -136,7 +136,18 @@ final class MarkCommands {
                     key);
         }
         if (floor.signBytes().isPresent() && key.recent().at(floor.at()).isPresent()) {
-            return raiseToReservation(state, key, floor, origin);
+            if (!bytesAt(key, floor.at()).equals(floor.signBytes().get())) {
+                return refused(
+                        state,
+                        "different sign bytes are already reserved here at " + floor.at() + ": the key "
+                                + (key.guessAt(floor.at()).isEmpty() ? "has" : "may have") + " signed twice",
+                        key);
+            }
+            if (origin.version() < KnownVersions.firstWithConfirmations()) {
+                // Older entries must replay as they were decided: without the floor's bytes, and without chainWaits.
+                Enrolment.Floor bare = new Enrolment.Floor(floor.at(), Optional.empty());
+                return moved(state, origin.doubted(key.raised(bare), false), new Answer.Raised(floor.at(), false));
+            }
         }
         return moved(
                 state, origin.doubted(key.raised(floor), command.chainWaits()), new Answer.Raised(floor.at(), false));
@@ -173,23 +184,6 @@ final class MarkCommands {
             return unchanged(state.with(key.withStateFile(origin.since())), new Answer.Raised(key.mark(), true));
         }
         return moved(state, key.raised(floor).withStateFile(origin.since()), new Answer.Raised(floor.at(), false));
-    }
-
-    /**
-     * Raises the mark to a position that is already reserved, for example after a lowering. The reserved bytes never
-     * change.
-     */
-    private static Transition raiseToReservation(
-            LedgerState state, KeyState key, Enrolment.Floor floor, Origin origin) {
-        if (!bytesAt(key, floor.at()).equals(floor.signBytes().get())) {
-            return refused(
-                    state,
-                    "different sign bytes are already reserved here at " + floor.at() + ": the key "
-                            + (key.guessAt(floor.at()).isEmpty() ? "has" : "may have") + " signed twice",
-                    key);
-        }
-        Enrolment.Floor bare = new Enrolment.Floor(floor.at(), Optional.empty());
-        return moved(state, origin.doubted(key.raised(bare), false), new Answer.Raised(floor.at(), false));
     }
 
     private static Transition lower(LedgerState state, Command.Lower command, long index) {

@@ -15,7 +15,8 @@ import io.raftkms.protocol.signbytes.CanonicalMessage;
  *   <tr><td>2<td>as version 1<td>as version 1<td>also BLS12-381, ML-DSA-65
  *   <tr><td>3<td>marks from an operator or a file are unconfirmed ({@link Doubt}); open {@link Guess}es<td>also
  *       guess, return<td>as version 2
- *   <tr><td>4<td>the chain can confirm a {@link Jump}; {@link MarkTrust#WITHOUT_FILE}; the sign bytes of forks
+ *   <tr><td>4<td>the chain can confirm a {@link Jump}; {@link MarkTrust#WITHOUT_FILE}; the sign bytes of forks;
+ *       a raise to a reserved position is decided like any other raise
  *       <td>also confirm, distrust, define, rotate<td>also both forms of secp256k1eth
  * </table>
  */

@@ -13,6 +13,7 @@ import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.consensus.rule.Guess;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
+import io.raftkms.consensus.rule.MarkTrust;
 import io.raftkms.consensus.rule.Pause;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import java.util.HashMap;
@@ -197,6 +198,30 @@ class GuessesTest {
     }
 
     @Test
+    void aStateFileWithTheGuessedBytesKeepsThemReserved() {
+        state = state.withVersion(4);
+        Guess guess = taken(precommit(5, 0, 'A'));
+
+        apply(new Command.Raise(KEY, signed(precommit(5, 0, 'A')), true));
+        apply(new Command.Return(KEY, guess));
+
+        assertThat(ask(precommit(5, 0, 'A'))).isEqualTo("REUSE");
+        assertThat(ask(precommit(5, 0, 'B'))).isEqualTo("CONFLICT");
+        assertThat(key().doubt().orElseThrow().trust()).isEqualTo(MarkTrust.WAITING_CHAIN);
+    }
+
+    @Test
+    void inVersionThreeAStateFileWithTheGuessedBytesDropsThem() {
+        taken(precommit(5, 0, 'A'));
+
+        Transition raised = apply(new Command.Raise(KEY, signed(precommit(5, 0, 'A')), true));
+
+        assertThat(raised.answer()).isEqualTo(new Answer.Raised(precommit(5, 0, 'A').position(), false));
+        assertThat(ask(precommit(5, 0, 'A'))).isEqualTo("STEP_REGRESSION");
+        assertThat(key().doubt().orElseThrow().trust()).isEqualTo(MarkTrust.NONE);
+    }
+
+    @Test
     void atMostFourGuessesAreOpenAndSnapshotsKeepThem() throws Exception {
         for (int round = 0; round < Guess.MOST_OPEN; round++) {
             taken(precommit(5, round, 'A'));
@@ -305,7 +330,7 @@ class GuessesTest {
 
     private Transition apply(Command command) {
         try {
-            Entry entry = CommandCodec.decode(CommandCodec.encode(new Entry(3, command)));
+            Entry entry = CommandCodec.decode(CommandCodec.encode(new Entry(state.version(), command)));
             Transition transition = state.apply(entry, ++index);
             state = transition.next();
             return transition;
@@ -320,5 +345,9 @@ class GuessesTest {
 
     private static Enrolment.Floor endOf(long height) {
         return new Enrolment.Floor(HeightRoundStep.endOf(height), Optional.empty());
+    }
+
+    private static Enrolment.Floor signed(Ask ask) {
+        return new Enrolment.Floor(ask.position(), Optional.of(ask.signBytes(CHAIN)));
     }
 }
