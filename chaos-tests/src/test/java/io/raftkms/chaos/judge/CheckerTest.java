@@ -68,6 +68,48 @@ class CheckerTest {
     }
 
     @Test
+    void aGuessedPrecommitMayFollowAHigherSignatureOnlyOnAChainThatGuesses() {
+        Canonical.Vote guess = precommit(5, block(1));
+        signAfterAHigherVote(guess, block(1), guess.timestamp(), 10);
+
+        assertThat(violationsWithGuesses()).isEmpty();
+        assertThat(judge().violations()).extracting(Violation::promise).containsExactly(Promise.S3);
+    }
+
+    @Test
+    void findsALatePrecommitThatNoEarlierPrevoteCouldHaveReserved() {
+        Canonical.Vote late = precommit(5, block(1));
+
+        signAfterAHigherVote(late, block(2), late.timestamp(), 10);
+        assertThat(violationsWithGuesses()).as("different block").containsExactly(Promise.S3);
+        signAfterAHigherVote(late, block(1), new Timestamp(9, 9), 10);
+        assertThat(violationsWithGuesses()).as("different timestamp").containsExactly(Promise.S3);
+        signAfterAHigherVote(late, block(1), late.timestamp(), 45);
+        assertThat(violationsWithGuesses()).as("late prevote").containsExactly(Promise.S3);
+    }
+
+    @Test
+    void findsAGuessThatWasReleasedWithoutARequest() {
+        Canonical.Vote guess = precommit(5, block(1));
+        askAndSign(new Canonical.Vote(1, 5, 0, block(1), guess.timestamp(), guess.chainId()), 10, 20);
+        seen.add(signer.signed(guess, 30, 40));
+
+        assertThat(violationsWithGuesses()).containsExactly(Promise.S3);
+    }
+
+    private void signAfterAHigherVote(Canonical.Vote precommit, Block prevoted, Timestamp time, long prevoteAsked) {
+        seen.clear();
+        seen.add(signer.asked(new Canonical.Vote(1, 5, 0, prevoted, time, TestSigner.CHAIN), prevoteAsked));
+        askAndSign(precommit(6, block(1)), 30, 40);
+        askAndSign(precommit, 50, 60);
+    }
+
+    private List<Promise> violationsWithGuesses() {
+        return new Checker(Set.of(signer.publicKey()), Set.of(), Set.of(TestSigner.CHAIN))
+                .judge(seen).violations().stream().map(Violation::promise).toList();
+    }
+
+    @Test
     void findsTwoBlocksSignedAtOnePosition() {
         askAndSign(precommit(5, block(1)), 10, 20);
         askAndSign(precommit(5, block(2)), 30, 40);

@@ -75,6 +75,9 @@ final class Rules {
      * first higher signature became known. That is a little after its release, so the judge may overlook a violation by
      * that much, but never reports a false one. Reservations from an imported state file were requested from another
      * signer, so the input must include observations of that time.
+     *
+     * <p>On a chain that guesses votes, a request for a prevote also reserves the precommit with the same block and
+     * timestamp. Exactly those bytes may be released later, but only after a node has asked for that precommit.
      */
     static final class AskedBeforeHigher implements Rule {
         private static final long NEVER = Long.MAX_VALUE;
@@ -86,6 +89,7 @@ final class Rules {
             private Observation.Signer signer;
             private Position at;
             private String source;
+            private Digest exact;
 
             void released(Observation seen, Observation.Signer by) {
                 if (seen.endNanos() < released) {
@@ -93,12 +97,16 @@ final class Rules {
                     signer = by;
                     at = seen.at();
                     source = seen.source();
+                    exact = Digest.of(seen.publicKey(), seen.signBytes());
                 }
             }
         }
 
         private final Set<String> guessing;
         private final Map<Digest, Story> stories = new LinkedHashMap<>();
+        /** The earliest time at which each precommit could have been guessed. */
+        private final Map<Digest, Long> guessed = new HashMap<>();
+
         private final Map<Observation.Signer, NavigableMap<Position, Long>> released = new HashMap<>();
         /** One shared instance of each signer, because thousands of stories refer to it. */
         private final Map<Observation.Signer, Observation.Signer> signers = new HashMap<>();
@@ -113,6 +121,7 @@ final class Rules {
             if (seen.event() == Observation.Event.REQUEST) {
                 Story story = story(seen);
                 story.asked = Math.min(story.asked, seen.beginNanos());
+                guessAfter(seen).ifPresent(precommit -> guessed.merge(precommit, seen.beginNanos(), Math::min));
             } else if (seen.isSignedVote()) {
                 Observation.Signer signer = signers.computeIfAbsent(seen.signer(), one -> one);
                 story(seen).released(seen, signer);
@@ -135,7 +144,7 @@ final class Rules {
                     violations.add(violation(story, "nobody asked for these bytes"));
                 } else if (story.asked > story.released) {
                     violations.add(violation(story, "released before anybody asked for it"));
-                } else if (higher != null && story.asked > higher.getValue()) {
+                } else if (higher != null && Math.min(story.asked, guessed.getOrDefault(story.exact, NEVER)) > higher.getValue()) {
                     violations.add(violation(story, "first asked for after something higher was released"));
                 }
             }
@@ -160,16 +169,27 @@ final class Rules {
         }
 
         private String bytes(Observation seen) {
+            return guessable(seen)
+                    .map(vote -> vote.position() + " " + vote.block() + " " + vote.chainId())
+                    .orElse(seen.signBytes());
+        }
+
+        private Optional<Digest> guessAfter(Observation request) {
+            return guessable(request)
+                    .filter(vote -> vote.position().step() == Position.PREVOTE && !vote.block().isNil())
+                    .map(vote -> new Canonical.Vote(vote.type() + 1, vote.height(), vote.round(), vote.block(), vote.timestamp(), vote.chainId()))
+                    .map(vote -> Digest.of(request.publicKey(), HexFormat.of().formatHex(vote.signBytes())));
+        }
+
+        private Optional<Canonical.Vote> guessable(Observation seen) {
             if (!guessing.contains(seen.chainId()) || seen.kind() != Kind.VOTE) {
-                return seen.signBytes();
+                return Optional.empty();
             }
             try {
                 Canonical message = Canonical.decode(seen.kind(), HexFormat.of().parseHex(seen.signBytes()));
-                return message instanceof Canonical.Vote vote
-                        ? vote.position() + " " + vote.block() + " " + vote.chainId()
-                        : seen.signBytes();
+                return message instanceof Canonical.Vote vote ? Optional.of(vote) : Optional.empty();
             } catch (MalformedException | IllegalArgumentException reportedByAnotherRule) {
-                return seen.signBytes();
+                return Optional.empty();
             }
         }
 
@@ -182,6 +202,8 @@ final class Rules {
     static final class SignatureVerifies extends Immediate {
         private final Set<String> enrolled;
         private final Map<String, Ed25519Key> keys = new HashMap<>();
+        /** All nodes of a key get the same signature, and verifying it takes most of the judge's time. */
+        private final Set<Digest> verified = new HashSet<>();
 
         /** @param enrolled public keys in lower-case hex */
         SignatureVerifies(Set<String> enrolled) {
@@ -202,7 +224,10 @@ final class Rules {
          * @param signed what it has to cover, in hex
          */
         void check(Observation seen, String signed) {
-            fault(seen, signed).ifPresent(what -> report(Promise.S6, seen, seen.kind() + ": " + what));
+            Digest signature = Digest.of(seen.publicKey(), signed, seen.signature());
+            if (!verified.contains(signature)) {
+                fault(seen, signed).ifPresentOrElse(what -> report(Promise.S6, seen, seen.kind() + ": " + what), () -> verified.add(signature));
+            }
         }
 
         private Optional<String> fault(Observation seen, String signed) {
