@@ -151,7 +151,33 @@ static void keep_content(int fd, struct unsynced what) {
     close(to);
 }
 
-/* Records the present names in one directory. */
+static int is_directory(const struct dirent *one) {
+    return one->d_type == DT_DIR && strcmp(one->d_name, ".") != 0 && strcmp(one->d_name, "..") != 0;
+}
+
+/* Whether the record lists exactly the directory's current names. It usually does, and rewriting it is slower than the fsync. */
+static int is_recorded(DIR *directory, const char *kept) {
+    char recorded[NAME_MAX + 32];
+    char current[NAME_MAX + 32];
+    struct dirent *one;
+    FILE *in = fopen(kept, "re");
+    if (in == NULL) {
+        return 0;
+    }
+    int same = 1;
+    while (same && (one = readdir(directory)) != NULL) {
+        if (is_directory(one) || one->d_type == DT_REG) {
+            snprintf(current, sizeof current, "%lu %c %s\n", (unsigned long)one->d_ino, is_directory(one) ? 'd' : 'f', one->d_name);
+            same = fgets(recorded, sizeof recorded, in) != NULL && strcmp(recorded, current) == 0;
+        }
+    }
+    same = same && fgetc(in) == EOF;
+    fclose(in);
+    rewinddir(directory);
+    return same;
+}
+
+/* Records the current names in one directory. */
 static void keep_names(const char *directory) {
     char kept[PATH_MAX];
     char made[PATH_MAX + 32];
@@ -159,7 +185,7 @@ static void keep_names(const char *directory) {
     struct stat is;
     struct dirent *one;
     DIR *open = opendir(directory);
-    if (open == NULL || fstat(dirfd(open), &is) != 0 || !in_durable(kept, "names", is.st_ino)) {
+    if (open == NULL || fstat(dirfd(open), &is) != 0 || !in_durable(kept, "names", is.st_ino) || is_recorded(open, kept)) {
         if (open != NULL) {
             closedir(open);
         }
@@ -171,7 +197,7 @@ static void keep_names(const char *directory) {
         give_up();
     }
     while ((one = readdir(open)) != NULL) {
-        if (one->d_type == DT_DIR && strcmp(one->d_name, ".") != 0 && strcmp(one->d_name, "..") != 0) {
+        if (is_directory(one)) {
             fprintf(out, "%lu d %s\n", (unsigned long)one->d_ino, one->d_name);
         } else if (one->d_type == DT_REG && in_durable(held, "held", one->d_ino)) {
             fprintf(out, "%lu f %s\n", (unsigned long)one->d_ino, one->d_name);

@@ -33,7 +33,7 @@ public record Schedule(List<Entry> entries) {
     private static final int WORDS = 4;
     private static final int SHORTEST = 100;
     private static final int LONGEST = 8_000;
-    private static final int LONGEST_PAUSE = 4_000;
+    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(4);
 
     /**
      * One fault.
@@ -68,11 +68,17 @@ public record Schedule(List<Entry> entries) {
      * @param faults kinds to choose from; their order in the set does not matter
      */
     public static Schedule random(long seed, Duration length, Set<Fault> faults) {
+        return random(seed, length, faults, LONGEST_PAUSE);
+    }
+
+    /** Like {@link #random(long, Duration, Set)}, with the longest time from the end of one fault to the next fault. */
+    public static Schedule random(long seed, Duration length, Set<Fault> faults, Duration longestPause) {
+        int pauses = Math.max(1, Math.toIntExact(longestPause.toMillis()));
         Random random = new Random(seed);
         List<Fault> kinds = faults.stream().sorted().toList();
         Victim[] victims = Victim.values();
         List<Entry> entries = new ArrayList<>();
-        Duration at = Duration.ofMillis(random.nextInt(LONGEST_PAUSE));
+        Duration at = Duration.ofMillis(random.nextInt(pauses));
         while (at.compareTo(length) < 0) {
             // Half of them last less than 0.9 s: short interruptions find other errors than long ones.
             double exponent = random.nextDouble();
@@ -83,7 +89,7 @@ public record Schedule(List<Entry> entries) {
                     kinds.get(random.nextInt(kinds.size())),
                     victims[random.nextInt(victims.length)]));
             // Every third fault begins while the last one lasts.
-            long pause = random.nextInt(LONGEST_PAUSE);
+            long pause = random.nextInt(pauses);
             at = at.plusMillis(random.nextInt(3) == 0 ? random.nextInt((int) lasting) : lasting + pause);
         }
         return new Schedule(entries);

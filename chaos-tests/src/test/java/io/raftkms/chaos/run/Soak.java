@@ -49,9 +49,9 @@ import org.awaitility.core.ConditionTimeoutException;
 public final class Soak {
     private static final String USAGE =
             "usage: [--minutes M] [--seed S] [--profile P] [--honest N] [--hostile N] [--rate R]"
-                    + " [--chapter SECONDS] [--out DIR] [--workplace DIR] [--commit TEXT]";
+                    + " [--pause SECONDS] [--chapter SECONDS] [--out DIR] [--workplace DIR] [--commit TEXT]";
     private static final String DEFAULTS =
-            "--minutes 40 --profile lan --honest 2 --hostile 2 --rate 25 --chapter 300 --commit unknown";
+            "--minutes 40 --profile lan --honest 2 --hostile 2 --rate 25 --pause 4 --chapter 300 --commit unknown";
     private static final int SIGNATURES_BEFORE = 20;
 
     /** How the faults of a chapter follow one another. Chapters take turns. All of them end with every member killed. */
@@ -165,7 +165,7 @@ public final class Soak {
         int minutes = options.number("--minutes");
         Plan plan = new Plan(
                 seed,
-                Schedule.random(seed, Duration.ofMinutes(minutes), EnumSet.allOf(Fault.class)),
+                Schedule.random(seed, Duration.ofMinutes(minutes), EnumSet.allOf(Fault.class), Duration.ofSeconds(options.number("--pause"))),
                 options.number("--honest"),
                 options.number("--hostile"),
                 Distance.valueOf(options.text("--profile").toUpperCase(Locale.ROOT)),
