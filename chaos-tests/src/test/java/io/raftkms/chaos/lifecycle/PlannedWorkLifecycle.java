@@ -146,7 +146,7 @@ class PlannedWorkLifecycle {
         assertThat(refused.exitCode()).isEqualTo(22);
         assertThat(refused.errors())
                 .contains(
-                        "RK-2705", "no other member is up to date, undrained and able to sign with every enrolled key");
+                        "RK-2705", "no other member can lead");
     }
 
     /** Gives all members this configuration, restarts those that had another one, and waits until all run. */
