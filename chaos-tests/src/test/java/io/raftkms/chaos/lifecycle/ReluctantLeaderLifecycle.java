@@ -97,7 +97,7 @@ class ReluctantLeaderLifecycle {
         Awaitility.await("the reason in the status")
                 .atMost(LIMIT)
                 .until(() -> only.command("cluster", "status")
-                        .contains("c leads", "although it is drained", "every other member is unreachable"));
+                        .contains("c leads: it was elected although it is drained; every other member is unreachable"));
 
         Member back = cluster.member("a");
         back.stop();
