@@ -82,6 +82,9 @@ final class ChainTakeOverCommand extends ChangingCommand<ChainTakeOverCommand.Re
     /** A block explorer can be a few blocks ahead of a node that follows the chain. */
     private static final long AHEAD = 10;
 
+    /** A block explorer is usually behind the node, because it indexes a block before it shows the block. */
+    private static final long BEHIND = 10;
+
     /** Longer than an election. */
     private static final Duration NEXT_LEADER = Duration.ofSeconds(5);
 
@@ -356,7 +359,8 @@ final class ChainTakeOverCommand extends ChangingCommand<ChainTakeOverCommand.Re
     }
 
     /**
-     * The height that the operator has typed, if it agrees with RPC.
+     * Checks the typed height against RPC, and returns the floor. The answer can raise the floor above {@code before},
+     * but never lower it.
      *
      * @param typed null at the end of the input
      * @param before the height that RPC showed before the question
@@ -365,14 +369,15 @@ final class ChainTakeOverCommand extends ChangingCommand<ChainTakeOverCommand.Re
     static long typedHeight(String typed, long before, long after) {
         String digits = String.valueOf(typed).strip();
         long height = digits.matches("[0-9]{1,18}") ? Long.parseLong(digits) : -1;
-        if (height < before || height - Math.max(before, after) > AHEAD) {
+        if (height < 0 || before - height > BEHIND || height - Math.max(before, after) > AHEAD) {
             throw new CommandException(
                     MessageCode.NOT_CONFIRMED,
-                    "the answer was not the height " + before + " or a slightly higher height",
-                    "Run the command again, and type the height. If the explorer is far ahead, the"
-                            + " RPC node is behind: give a different node with --rpc.");
+                    "RPC showed height " + before + ", but your answer was not a number close to that height",
+                    "Run the command again, and type the height with digits only. If the explorer is far behind,"
+                            + " reload its page or use a different explorer. If the explorer is far ahead, wait"
+                            + " until the RPC node is in sync, or use a different RPC node.");
         }
-        return height;
+        return Math.max(height, before);
     }
 
     /** The newest block of a chain that goes on without the key. */
