@@ -81,10 +81,16 @@ public final class ChainAddCommand extends ChangingCommand<ChainAddCommand.Resul
 
     /**
      * @param already whether the chain had this definition before the command
-     * @param next the command that lets the chain sign; null if its key is enrolled
+     * @param next the command that enrolls the chain's key; null if the key is enrolled
+     * @param recovering whether the key waits for {@code state recover} instead of a take-over
      */
     public record Added(
-            ChainDefinition chain, boolean already, List<ChainText.NodeLine> nodes, List<String> notes, String next) {}
+            ChainDefinition chain,
+            boolean already,
+            List<ChainText.NodeLine> nodes,
+            List<String> notes,
+            String next,
+            boolean recovering) {}
 
     /** @param before null if the cluster has never defined the chain */
     private record Step(ChainDefinition before, ChainDefinition wanted, Added added, GivenKey key) {}
@@ -135,16 +141,20 @@ public final class ChainAddCommand extends ChangingCommand<ChainAddCommand.Resul
         }
         for (Added one : result.chains()) {
             String state = one.already() ? " is already defined" : dryRun() ? " would be added" : " was added";
+            String until = one.recovering() ? "you finish the recovery." : "you take it over.";
             out.println(one.chain().id()
                     + state
                     + (one.next() == null
                             ? ". Its key is enrolled."
-                            : ". The cluster does not sign for it until you take it over."));
+                            : ". The cluster does not sign for it until " + until));
             one.notes().forEach(note -> out.println("  " + note));
             one.nodes().forEach(node -> node.print(out));
             if (one.next() != null) {
-                out.println("  Next, take the chain over. If you use --state, stop the old signer"
-                        + " first. Otherwise the command tells you when to stop it:");
+                out.println(
+                        one.recovering()
+                                ? "  Next, enroll the key from the recovery file. Run this command on the leader:"
+                                : "  Next, take the chain over. If you use --state, stop the old signer first."
+                                        + " Otherwise, the command tells you when to stop that signer:");
                 out.println("    " + one.next());
             }
         }
@@ -277,13 +287,18 @@ public final class ChainAddCommand extends ChangingCommand<ChainAddCommand.Resul
         notes.addAll(network.notes());
         notes.addAll(known.warnings(wanted));
         if (wanted.validators().isEmpty() && wanted.relays().isEmpty()) {
-            notes.add("The chain has no node yet. Before the take-over, run this command with --validator or"
+            notes.add("The chain has no node yet. To add a node, run this command with --validator or"
                     + " --relay: " + commandLine("chain set " + wanted.id()));
         }
         if (!onLoopback(wanted).isEmpty() && !known.isOnOneHost()) {
             notes.add("Each member dials a loopback address on its own host. If the node runs elsewhere, use a relay.");
         }
         Optional<KeyReport> enrolled = known.enrolled(wanted);
+        Optional<Path> recovery = enrolled.isEmpty() ? known.recoveryFile(wanted) : Optional.empty();
+        if (recovery.isPresent()) {
+            String recover = commandLine("state recover " + Text.shellWord(recovery.get()));
+            return new Added(wanted, already, known.nodeLines(wanted), notes, recover, true);
+        }
         boolean sealed =
                 enrolled.filter(one -> one.state().equals(KeyReport.SEALED)).isPresent();
         if (sealed) {
@@ -293,7 +308,7 @@ public final class ChainAddCommand extends ChangingCommand<ChainAddCommand.Resul
                 .map(file -> " " + Text.shellWord(file))
                 .collect(Collectors.joining("", chain.stateFiles().isEmpty() ? "" : " --state", ""));
         String next = enrolled.isEmpty() || sealed ? commandLine("chain take-over " + wanted.id() + state) : null;
-        return new Added(wanted, already, known.nodeLines(wanted), notes, next);
+        return new Added(wanted, already, known.nodeLines(wanted), notes, next, false);
     }
 
     private KeyPush.Result carryOut(List<Step> steps, ChainClient cluster) {

@@ -260,7 +260,12 @@ class ChainMovesTest {
         assertThat(lacking.err())
                 .contains("prepared is defined, but its key "
                         + definitions("new/x").chain("prepared").orElseThrow().publicKey());
-        scene.works("chain add chain-2 --key key --yes -c new/x/raftkms.toml");
+        String added = scene.works("chain add chain-2 --key key --yes -c new/x/raftkms.toml");
+        String advised = "state recover " + directory.resolve("new/recovery.json");
+        assertThat(added).contains("raftkms " + advised).doesNotContain("take-over", "take it over");
+        // The other chains still lack their keys, so the command fails after it has enrolled this key.
+        scene.run(added.substring(added.indexOf(advised)).lines().findFirst().orElseThrow());
+        assertThat(states("new/x")).contains("chain-2 paused");
         successors.remove(0).close();
         try (Stream<Path> keys = Files.list(directory.resolve("m/a/pushed-keys"))) {
             for (Path key : keys.toList()) {
