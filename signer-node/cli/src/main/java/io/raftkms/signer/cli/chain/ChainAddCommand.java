@@ -56,7 +56,7 @@ public final class ChainAddCommand extends ChangingCommand<ChainAddCommand.Resul
     @Parameters(
             paramLabel = "ID",
             arity = "0..*",
-            description = "The chain id, exactly as in the genesis file. With --from, the chains to"
+            description = "The chain id, exactly as in the genesis file. With --from, list the ids of the chains to"
                     + " import (default: all).")
     private List<String> ids = List.of();
 
@@ -211,7 +211,7 @@ public final class ChainAddCommand extends ChangingCommand<ChainAddCommand.Resul
                 exists || from != null || settings.namesNodes(),
                 "give the chain's node: --relay NAME, or --validator ADDRESS");
         chain.settings().obstacle().ifPresent(why -> {
-            throw new CommandException(MessageCode.DEFINITION_REFUSED, why, "Add it without --from.");
+            throw new CommandException(MessageCode.DEFINITION_REFUSED, why, "Add this chain without --from.");
         });
         GivenKey given = key.isGiven() ? key.read(environment) : chain.key().get();
         opened.add(given);

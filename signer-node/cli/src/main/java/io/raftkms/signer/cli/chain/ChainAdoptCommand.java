@@ -56,7 +56,8 @@ public final class ChainAdoptCommand extends ChangingCommand<ChainAdoptCommand.R
     @Parameters(paramLabel = "ID", arity = "0..*", description = "The chains to move. Default: all in the file.")
     private List<String> ids = List.of();
 
-    @Option(names = "--yes", description = "Continue without asking if another member's file cannot be compared.")
+    @Option(names = "--yes", description = "Do not ask for confirmation when the command cannot check another member's"
+            + " raftkms.toml.")
     private boolean yes;
 
     /** What {@code --json} prints. */
@@ -163,8 +164,9 @@ public final class ChainAdoptCommand extends ChangingCommand<ChainAdoptCommand.R
         if (silent.isEmpty()) {
             return;
         }
-        say("The settings of " + String.join(", ", silent) + " cannot be compared: the member does not answer, or its"
-                + " raftkms.toml has errors. The definitions will replace its settings.");
+        say("The settings of " + String.join(", ", silent) + " cannot be compared. This happens if a member does not"
+                + " answer, or if its raftkms.toml has errors. The cluster's definitions will override those"
+                + " settings.");
         if (!yes && !dryRun()) {
             new TerminalQuestion(MessageCode.CHANGE_NOT_CONFIRMED, "--yes")
                     .require("yes", "Type yes to continue: ", "yes");
@@ -202,7 +204,8 @@ public final class ChainAdoptCommand extends ChangingCommand<ChainAdoptCommand.R
         for (RelayReport relay : known.status().relays()) {
             if (wanted.maxHeight() != null && relay.chains().contains(wanted.id())) {
                 throw staysInFile(
-                        "it has a max_height, which in the cluster would also stop the nodes of relay " + relay.name());
+                        "it has a max_height. After the move, that limit would also stop the nodes of"
+                                + " relay " + relay.name());
             }
         }
     }
@@ -254,9 +257,10 @@ public final class ChainAdoptCommand extends ChangingCommand<ChainAdoptCommand.R
                 continue;
             }
             if (node.address() instanceof ValidatorAddress.Unix) {
-                keep.add("Keep its tables: a definition cannot contain the socket " + node.address() + ".");
+                keep.add("Keep the chain's tables: a definition cannot contain the socket " + node.address() + ".");
             } else if (!node.secretKey().equals(file.home().resolve(ValidatorSettings.DEFAULT_SECRET_KEY))) {
-                keep.add("Keep its tables: a definition cannot contain the identity key " + node.secretKey() + ".");
+                keep.add("Keep the chain's tables: a definition cannot contain the identity"
+                        + " key " + node.secretKey() + ".");
             }
         }
         if (own.commits().stream()
@@ -266,7 +270,7 @@ public final class ChainAdoptCommand extends ChangingCommand<ChainAdoptCommand.R
         }
         boolean tablesCanGo = keep.isEmpty();
         if (tablesCanGo && !(own.keyFormat() instanceof KeyFormat.Hex)) {
-            keep.add("Without its key_format, the log shows the public key in hex.");
+            keep.add("If you delete the chain's key_format, the log shows the public key in hex.");
         }
         file.keysOf(chain.id())
                 .forEach(key -> keep.add("Keep the table of its key under [providers]: " + key.name() + "."));
@@ -288,6 +292,7 @@ public final class ChainAdoptCommand extends ChangingCommand<ChainAdoptCommand.R
         return new CommandException(
                 MessageCode.DEFINITION_REFUSED,
                 why,
-                "The chain works as before. To move it, fix this in raftkms.toml, reload, and run this command again.");
+                "The chain works as before. To move the chain, fix the cause in raftkms.toml, reload the member, and"
+                        + " run this command again.");
     }
 }

@@ -31,23 +31,25 @@ final class ChainOptions {
             names = "--relay",
             paramLabel = "NAME[:PORT]",
             description = "Reach the node through this relay. PORT is the loopback port of the node's"
-                    + " priv_validator_laddr. It defaults to the port that the relay already dials for this"
-                    + " chain, or else to a port that no other chain uses. Repeat for several nodes. Append"
-                    + " ,rpc=PORT or ,rpc=off if their RPC ports differ.")
+                    + " priv_validator_laddr. If you omit PORT, the chain keeps its current port on this relay. A chain"
+                    + " that is new to the relay gets a port that no other chain uses. Repeat the option for several"
+                    + " nodes. To give one node its own RPC port, write val-1:27101,rpc=36657. To turn RPC off for one"
+                    + " node, write val-1:27101,rpc=off.")
     private List<String> relays;
 
     @Option(
             names = "--relay-rpc",
             paramLabel = "PORT",
-            description = "Read the node's RPC through the relay, on this loopback port. The port is not"
-                    + " used if the chain has --rpc. Default: 26657.")
+            description = "Read the node's RPC through the relay, on this loopback port. If you set an address with"
+                    + " --rpc, the cluster uses that address instead. Default: 26657.")
     private Integer relayRpc;
 
     @Option(
             names = "--validator",
             paramLabel = "ADDRESS",
-            description = "Connect the members directly to this priv_validator_laddr of a node:"
-                    + " tcp://[id@]host:port or noise://id@host:port. Repeat for several nodes.")
+            description = "Connect the members directly to a node, without a relay. Give the node's"
+                    + " priv_validator_laddr as tcp://[id@]host:port or noise://id@host:port. Repeat for several"
+                    + " nodes.")
     private List<String> validators;
 
     @Option(
@@ -75,7 +77,8 @@ final class ChainOptions {
     @Option(names = "--no-rpc", description = "Remove all RPC addresses.")
     private boolean noRpc;
 
-    @Option(names = "--no-rpc-ca", description = "Trust only the CAs of each member's host for RPC.")
+    @Option(names = "--no-rpc-ca", description = "Remove the CAs that you set with --rpc-ca. Each member then trusts"
+            + " only its host's CAs for RPC.")
     private boolean noRpcCa;
 
     @Option(names = "--no-max-height", description = "Remove the height limit.")
@@ -84,8 +87,8 @@ final class ChainOptions {
     @Option(
             names = "--shared-key",
             negatable = true,
-            description = "Allow several nodes to request signatures with the same key. This is implied if you"
-                    + " list several nodes.")
+            description = "Allow several nodes to request signatures with the same key. This setting is turned on"
+                    + " automatically if you list several nodes.")
     private Boolean sharedKey;
 
     @Option(names = "--network", paramLabel = "NAME", description = NetworkChoice.HELP)
@@ -97,8 +100,8 @@ final class ChainOptions {
     @Option(
             names = "--address-prefix",
             paramLabel = "PREFIX",
-            description = "Also show the validator's address as explorers do, with this bech32 prefix, such as"
-                    + " cosmosvalcons.")
+            description = "Set the bech32 prefix, such as cosmosvalcons. The validator's address is then also shown as"
+                    + " in a block explorer.")
     private String addressPrefix;
 
     @Option(names = "--no-address-prefix", description = "Remove the chain's address prefix.")
@@ -107,7 +110,7 @@ final class ChainOptions {
     @Option(
             names = "--raw-bytes",
             negatable = true,
-            description = "Use --network celestia instead; this option is its older form.")
+            description = "Use --network celestia instead of this older option.")
     private Boolean rawBytes;
 
     @Option(
@@ -119,8 +122,7 @@ final class ChainOptions {
     @Option(
             names = "--stop-on-foreign-signature",
             negatable = true,
-            description = "Pause the key if a block contains a signature by the key that did not come from this"
-                    + " cluster.")
+            description = "Pause the key if a block shows that a signer outside this cluster has used the key.")
     private Boolean stopOnForeignSignature;
 
     /** Refuses options that contradict each other. */
@@ -202,7 +204,7 @@ final class ChainOptions {
                         .map(relay -> relayNode(relay, chain, defaultPort))
                         .toList();
         if (relayRpc != null && relayNodes.isEmpty()) {
-            throw new IllegalArgumentException("--relay-rpc needs a relay. Without one, give --rpc URL");
+            throw new IllegalArgumentException("--relay-rpc needs a relay. If the chain has no relay, give --rpc URL");
         }
         List<String> directNodes = validators == null && !noValidator ? chain.validators() : orEmpty(validators);
         boolean namesSeveral = orEmpty(relays).size() + orEmpty(validators).size() > 1;

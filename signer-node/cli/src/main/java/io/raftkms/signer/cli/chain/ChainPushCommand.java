@@ -13,8 +13,8 @@ import picocli.CommandLine.Parameters;
         name = "push",
         description = {
             "Send this member's whole keys to the members that do not have them, such as a new member.",
-            "Shares are never sent. For a threshold key, the command prepares the member and prints the commands that repair"
-                    + " its share."
+            "Key shares are never sent. If a member lacks a key share, the command prepares that member for a repair,"
+                    + " and prints the repair commands."
         },
         exitCodeList = {
             ExitHelp.OK + "every reachable member has the whole keys; unreachable members are listed",

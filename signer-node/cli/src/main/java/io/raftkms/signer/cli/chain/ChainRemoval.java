@@ -39,8 +39,9 @@ final class ChainRemoval {
             names = "--out",
             paramLabel = "FILE",
             description =
-                    "Write the final state to this file, which is never overwritten. Default: a file in the current"
-                            + " directory that is named after the chain and its last height.")
+                    "Write the final state to this file. An existing file is never overwritten. By default, the file is"
+                            + " created in the current directory, and its name contains the chain id and the last"
+                            + " height.")
     private Path out;
 
     @Option(
@@ -75,7 +76,7 @@ final class ChainRemoval {
             }
             if (file != null) {
                 out.println("final state: " + file);
-                out.println("Give this file to the next signer before it gets the key. If that signer"
+                out.println("Give this file to the next signer before you give that signer the key. If that signer"
                         + " starts with an outdated state file, it can double-sign.");
             }
         }
@@ -138,8 +139,8 @@ final class ChainRemoval {
         Path file = null;
         if (sealed.mark() != null && !sealed.transferable()) {
             say.accept("warning: no state file is written, because chain " + chain.id()
-                    + " has not confirmed the mark: the key may have signed above it. The next"
-                    + " signer needs the state file of the signer that ran before this cluster.");
+                    + " has not confirmed the mark: the key may have signed above it. The next signer needs the state"
+                    + " file of the signer that used the key before this cluster did.");
         } else if (sealed.mark() != null) {
             if (key.filter(KeyHolders::isSealed).isPresent()) {
                 say.accept("warning: the key was already sealed. If another signer has used it since, the state file is"

@@ -16,7 +16,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "remove",
         description = {
-            "Stop signing for a chain: seal its key, write its final state to a file, and remove it from the cluster.",
+            "Stop signing for a chain: seal its key, write its final state to a file, and remove the chain from the"
+                    + " cluster.",
             "No key file is deleted. If the command is interrupted, run it again."
         },
         exitCodeList = {

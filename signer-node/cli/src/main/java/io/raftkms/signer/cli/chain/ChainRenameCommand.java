@@ -61,8 +61,8 @@ final class ChainRenameCommand extends ChangingCommand<ChainRenameCommand.Result
 
     @Option(
             names = "--has-signed",
-            description = "Declare that the key has signed on NEW, or may have. The command then only"
-                    + " prepares NEW for `chain take-over`.")
+            description = "Declare that the key may already have signed under the new chain id. The command then only"
+                    + " prepares the new chain. To start signing, run `chain take-over`.")
     private boolean hasSigned;
 
     @Mixin
@@ -113,7 +113,7 @@ final class ChainRenameCommand extends ChangingCommand<ChainRenameCommand.Result
         if (enrols && oldKey.filter(KeyHolders::isPaused).isPresent()) {
             throw refused(
                     oldId + " is paused, and renaming it to " + newId + " would end the pause",
-                    "Resume it first, or add --has-signed and take " + newId + " over afterwards.");
+                    "Resume signing first, or add --has-signed and take " + newId + " over afterwards.");
         }
         removal.confirm(environment, old, oldKey, dryRun());
         if (!begun) {
@@ -183,8 +183,8 @@ final class ChainRenameCommand extends ChangingCommand<ChainRenameCommand.Result
         }
         String answer = new TerminalQuestion(MessageCode.DEFINITION_REFUSED, "--new-chain or --has-signed")
                 .ask("Has this key ever signed on " + newId
-                        + ", with any signer? Type \"never\" if that chain starts at height 1 and the key"
-                        + " has never signed on it. Type \"yes\" if the key has signed, or may have: ");
+                        + ", with any signer? Type \"never\" if that chain starts at height 1 and the key has never"
+                        + " signed on it. Type \"yes\" if the key has signed, or if you are not sure: ");
         if (!"never".equals(answer) && !"yes".equals(answer)) {
             throw refused(
                     "the answer was neither \"never\" nor \"yes\"; nothing was changed",

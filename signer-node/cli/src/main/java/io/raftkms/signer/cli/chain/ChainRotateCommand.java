@@ -43,9 +43,8 @@ import picocli.CommandLine.Parameters;
         description = {
             "Prepare a new consensus key for an active chain, and print the transaction that"
                     + " switches the validator to that key.",
-            "The cluster switches keys at the same height as the chain. It needs RPC to detect"
-                    + " that height. Repeat the command to finish an interrupted run, or to print the"
-                    + " transaction again."
+            "The cluster switches keys at the same height as the chain. The cluster needs RPC to detect that height."
+                    + " Repeat the command to finish an interrupted run, or to print the transaction again."
         },
         exitCodeList = {
             ExitHelp.OK + "every member with keys has the new key, or the rotation is canceled",
@@ -75,8 +74,8 @@ final class ChainRotateCommand extends ChangingCommand<ChainRotateCommand.Result
 
     @Option(
             names = "--whole",
-            description = "Give every member the whole new key. By default, the new key is split into shares if"
-                    + " the current key is.")
+            description = "Give every member the whole new key. By default, a threshold key is replaced by a threshold"
+                    + " key, and a whole key by a whole key.")
     private boolean whole;
 
     @Option(
@@ -293,8 +292,9 @@ final class ChainRotateCommand extends ChangingCommand<ChainRotateCommand.Result
                             MessageCode.ROTATION_REFUSED,
                             "the key of " + id + " is in " + held.place()
                                     + ", but a generated key would be stored in files",
-                            "Create the new key in the device, add it under [providers] on every member, reload them, and"
-                                    + " give --public-key. For a key in files, give --whole or --threshold.");
+                            "Create the new key in the device, and add it under [providers] on every member. Then"
+                                    + " reload the members, and give --public-key. To store the new key in files"
+                                    + " instead, give --whole or --threshold.");
                 });
     }
 

@@ -16,7 +16,8 @@ import picocli.CommandLine.Parameters;
         name = "set",
         description = {
             "Change a chain's settings on all members and relays, without a restart.",
-            "Settings that you omit stay as they are. A list that you give replaces the whole list."
+            "Settings that you omit stay as they are. The values of --relay, --validator or --rpc replace all earlier"
+                    + " values of that option."
         },
         exitCodeList = {
             ExitHelp.OK + "the chain has these settings",

@@ -63,14 +63,13 @@ import picocli.CommandLine.Parameters;
         name = "take-over",
         description = {
             "Start signing for a prepared chain, and show the progress until a vote appears in a block.",
-            "You need no state file if the cluster can read the chain's RPC, which a relay"
-                    + " provides by default. In that case, start the command while the old signer is"
-                    + " running, and stop that signer when the command tells you to. If the command is"
-                    + " interrupted, run it again."
+            "You need no state file if the cluster can read the chain's RPC. A relay provides RPC by default. Without a"
+                    + " state file, start the command while the old signer is running. Stop that signer when the"
+                    + " command tells you to. If the command is interrupted, run it again."
         },
         exitCodeList = {
             ExitHelp.OK
-                    + "a vote is in a block; without RPC, a precommit is signed; with --no-wait, the key is enrolled",
+                    + "a vote is in a block. Without RPC: a precommit is signed. With --no-wait: the key is enrolled",
             ExitHelp.WRONG_USAGE,
             ExitHelp.BAD_CONFIGURATION_OR_CHAIN,
             ExitHelp.FILE + "the state file is missing or unreadable",
@@ -110,8 +109,8 @@ final class ChainTakeOverCommand extends ChangingCommand<ChainTakeOverCommand.Re
     @Option(
             names = "--height",
             paramLabel = "H",
-            description = "Use this current chain height, taken from a block explorer, instead of asking for it."
-                    + " Applies only without a state file.")
+            description = "Give the chain's current height from a block explorer. The command then does not ask for the"
+                    + " height. Do not combine this option with --state or --new-chain.")
     private Long height;
 
     @Mixin
@@ -191,8 +190,8 @@ final class ChainTakeOverCommand extends ChangingCommand<ChainTakeOverCommand.Re
         }
         say("enrolled: nothing is signed at or below " + Text.mark(mark));
         if (chainWaits.given()) {
-            say("Restart the validator node if it has already requested a signature: it never repeats"
-                    + " a request that was refused.");
+            say("Restart the validator node if it has already requested a signature. A node never repeats a request"
+                    + " that was refused.");
         }
         TakeOverProgress progress =
                 new TakeOverProgress(connection, key, chain, watch.addresses(), nodeSetup, this::say);
@@ -204,7 +203,7 @@ final class ChainTakeOverCommand extends ChangingCommand<ChainTakeOverCommand.Re
         if (newChain.given()) {
             throw refused(
                     "the key of " + id + " is sealed, so another signer may have signed with it",
-                    "Omit --new-chain. Give --rpc, or that signer's newest state file with --state.");
+                    "Omit --new-chain. Give --rpc, or give the other signer's newest state file with --state.");
         }
         if (!dryRun()) {
             connection.requireLeader(this::line);
@@ -352,8 +351,8 @@ final class ChainTakeOverCommand extends ChangingCommand<ChainTakeOverCommand.Re
             throw refused(
                     id + " is read through its relay, so the relay could confirm the mark instead of"
                             + " the node in --rpc",
-                    "To trust only that node, set it as the chain's RPC address, and then repeat"
-                            + " the take-over without --rpc. To set it, run: " + commandLine("chain set " + id)
+                    "To trust only that node, set it as the chain's RPC address, and then repeat the take-over without"
+                            + " --rpc. To set the address, run: " + commandLine("chain set " + id)
                             + " --rpc URL");
         }
     }
@@ -410,7 +409,7 @@ final class ChainTakeOverCommand extends ChangingCommand<ChainTakeOverCommand.Re
             if (height != null && height - newest > AHEAD) {
                 throw refused(
                         "--height is " + height + ", but RPC shows " + id + " at height " + newest,
-                        "Check the height. If it is right, the RPC node is behind: give a"
+                        "Check the height. If the height is right, the RPC node is behind. In that case, give a"
                                 + " different node with --rpc.");
             }
             return newest;

@@ -37,8 +37,8 @@ final class KeyBackup {
     @Option(
             names = "--backup",
             paramLabel = "FILE",
-            description = "Write the new key to this file (mode 0600), which is never overwritten."
-                    + " Without a passphrase, the file has the format of a priv_validator_key.json.")
+            description = "Write the new key to this file (mode 0600). An existing file is never overwritten. Without a"
+                    + " passphrase, the file has the format of a priv_validator_key.json.")
     private Path file;
 
     @Option(

@@ -148,7 +148,7 @@ final class KeyHolders {
                     "the members dial the node of " + chainId
                             + " with different noise identities, but a node accepts only one identity",
                     "Copy " + ValidatorSettings.DEFAULT_SECRET_KEY
-                            + " from one member to the others, and reload them.");
+                            + " from one member to the other members, and reload those members.");
         }
     }
 

@@ -26,15 +26,15 @@ public final class KeyOptions {
     @Option(
             names = "--public-key",
             paramLabel = "KEY",
-            description = "Use a key that a member already has, in a device or as a share, instead of sending a"
-                    + " key. Give its public key " + PublicKeyArgument.FORMS + ".")
+            description = "Use a key that a member already holds in a device or as a key share. Give the public"
+                    + " key " + PublicKeyArgument.FORMS + ".")
     private String publicKey;
 
     @Option(
             names = "--threshold",
             paramLabel = "T",
-            description = "Sign with key shares, of which any T can sign together. A whole key is split"
-                    + " on this host, and each member receives its own share. For a split, all"
+            description = "Use key shares, so that any T members can sign together. If you give a whole key, the"
+                    + " command splits the key on this host, and sends each member its own share. For a split, all"
                     + " members with keys must be running.")
     private Integer threshold;
 

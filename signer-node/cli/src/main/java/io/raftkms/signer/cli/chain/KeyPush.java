@@ -71,7 +71,7 @@ public final class KeyPush {
             }
             for (Repair repair : repairs) {
                 out.println(repair.member()
-                        + " is missing key shares, which must be repaired because they are never copied. Run "
+                        + " is missing key shares. Shares are never copied, so you must repair them. Run "
                         + repair.threshold() + " of these commands within 15 minutes, each on the member shown:");
                 repair.commands().forEach((name, command) -> out.println("  on " + name + ": " + command));
             }
@@ -119,7 +119,7 @@ public final class KeyPush {
                 keys.stream().map(key -> key.publicKey().hex()).toList();
         try (PushPlan plan = plan(new KeyHoldersRequest(publicKeys, List.of()))) {
             keys.forEach(plan::add);
-            requireNone(refusals(plan), "Nothing was sent. Fix this, and repeat the command.");
+            requireNone(refusals(plan), "Nothing was sent. Fix the cause, and repeat the command.");
             Result result = confirmAndSend(plan, dryRun, keys.stream().anyMatch(GivenKey::piped));
             requireNone(plan.problems(), null);
             return result;
@@ -229,12 +229,12 @@ public final class KeyPush {
         table.print(err);
         newReceivers(plan)
                 .forEach(one -> err.println(one.name()
-                        + " is a new receiver of keys from this member. Continue only if you added it to the"
+                        + " is a new receiver of keys from this member. Continue only if you added the receiver to the"
                         + " cluster yourself."));
         if (plan.report().asked().encrypts()
                 && plan.items().stream().anyMatch(item -> !item.to().encrypts())) {
-            err.println("This member encrypts its pushed keys, but a receiver does not. To change that, first"
-                    + " set passphrase_file under [pushed_keys] on the receiver.");
+            err.println("This member encrypts its pushed keys, but a receiver does not. To encrypt the keys there too,"
+                    + " first set passphrase_file under [pushed_keys] on the receiver.");
         }
     }
 

@@ -224,8 +224,8 @@ final class KnownChains {
             throw new CommandException(
                     MessageCode.DEFINITION_REFUSED,
                     dials + ", but a chain definition can contain only a plain TCP port on loopback",
-                    "Give a port: --relay " + relay + ":PORT. The relay uses it only after you have deleted the chain's"
-                            + " [[validator]] from its relay.toml.");
+                    "Give a port: --relay " + relay + ":PORT. The relay uses that port only after you have deleted the"
+                            + " chain's [[validator]] from its relay.toml.");
         }
         List<Integer> ports = addresses.stream()
                 .flatMap(address -> loopbackPort(address).stream())
@@ -293,10 +293,9 @@ final class KnownChains {
                         chain.relays().stream().noneMatch(node -> node.relay().equals(name)))
                 .distinct()
                 .forEach(name -> warnings.add("Relay " + name
-                        + " has a link for this chain, but the definition does not list the relay."
-                        + " If its CA-issued certificate lists the chain, the relay keeps getting"
-                        + " signatures. To close that link, delete the chain's [[validator]] from"
-                        + " its relay.toml and reload it."));
+                        + " has a link for this chain, but the definition does not list the relay. If the relay's"
+                        + " certificate from the CA lists the chain, the relay keeps getting signatures. To close that"
+                        + " link, delete the chain's [[validator]] from relay.toml, and reload the relay."));
         if (chain.validators().stream().anyMatch(address -> address.startsWith(ValidatorAddress.NOISE))) {
             warnings.add("A node on noise:// accepts only one identity. Every member needs the same identity"
                     + " key, by default " + ValidatorSettings.DEFAULT_SECRET_KEY + ".");
@@ -311,8 +310,8 @@ final class KnownChains {
 
     private String howToAdmit(String relay) {
         if (status.relays().stream().anyMatch(heard -> heard.name().equals(relay))) {
-            return "The relay uses a certificate, and serves this chain only after its key is admitted."
-                    + " On its host, `raftkms config check relay.toml` prints the command.";
+            return "The relay uses a certificate, and serves this chain only after you admit the relay's key. To see"
+                    + " the command that admits the key, run `raftkms config check relay.toml` on the relay's host.";
         }
         return "Create it on the node's host: "
                 + connection.get(AdminRoute.RELAYS).initCommand(relay);

@@ -17,8 +17,8 @@ import picocli.CommandLine.Option;
 final class NewChainOption {
     @Option(
             names = "--new-chain",
-            description = "Confirm that the key has never signed on this chain, and that no other signer"
-                    + " will use it there.")
+            description = "Confirm that the key has never signed on this chain, and that no other signer will use the"
+                    + " key on this chain.")
     private boolean given;
 
     @Option(

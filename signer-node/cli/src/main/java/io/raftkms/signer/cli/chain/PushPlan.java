@@ -91,8 +91,8 @@ final class PushPlan implements AutoCloseable {
                             MessageCode.KEY_NOT_STORED,
                             "the members have key " + address + " " + form(present) + ", so it cannot also be used "
                                     + form(key.threshold()) + ". Nothing was sent",
-                            "To use their shares, give --public-key and --threshold " + present
-                                    + ". If they were imported with a wrong threshold, see"
+                            "To use the members' shares, give --public-key and --threshold " + present
+                                    + ". If the shares were imported with a wrong threshold, see"
                                     + " docs/start/move-from-horcrux.md.");
                 });
         if (key.wasTyped() && lacking(address).size() == reachable().size()) {
@@ -156,8 +156,8 @@ final class PushPlan implements AutoCloseable {
                         "Start " + holder.name() + ", and repeat the command.");
             }
         }
-        notes.add("This host has seen the whole key " + address + ". Shares protect it only after you have taken"
-                + " the key file offline, and only if this host is not compromised now.");
+        notes.add("This host has seen the whole key " + address + ". Take the key file offline, or the shares will not"
+                + " protect the key. If this host is already compromised, the key may have been stolen.");
         if (threshold == holders.size()) {
             notes.add(
                     "With threshold " + threshold + " of " + holders.size() + ", signing stops when one member fails.");
@@ -182,11 +182,10 @@ final class PushPlan implements AutoCloseable {
                         holder.name() + " has " + held.get().place()
                                 + " from a different split or a refresh, and shares are never mixed or"
                                 + " overwritten. Nothing was sent",
-                        "If a split was interrupted, repeat it on the member where you started it."
-                                + " To use these shares as they are, give --public-key instead of --key. If"
-                                + " a chain uses the key, run `raftkms chain push`: it says how to repair a"
-                                + " missing share. If no chain has ever used these shares, shred that file"
-                                + " on every member, and repeat the command.");
+                        "If a split was interrupted, repeat it on the member where you started it. To use these shares"
+                                + " as they are, give --public-key instead of --key. If a chain uses the key, run"
+                                + " `raftkms chain push` to see how to repair a missing share. If no chain has ever"
+                                + " used these shares, shred that file on every member, and repeat the command.");
             }
         }
     }
@@ -224,7 +223,8 @@ final class PushPlan implements AutoCloseable {
                                 .count()
                         < chain.threshold()) {
             notes.add("Fewer than " + chain.threshold() + " reachable members have a share of " + chain.id()
-                    + ", so no share can be repaired. Start the members that have one, or give each member its own share with chain "
+                    + ", so no share can be repaired. Start the members that hold a share, or give each member its own"
+                    + " share with chain "
                     + (chain.next() ? "rotate." : "add."));
         } else if (chain.threshold() != null) {
             lacking.forEach(holder -> add(new Item(holder, address, "empty share file", null, chain.id())));

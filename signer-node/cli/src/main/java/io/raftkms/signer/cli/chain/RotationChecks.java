@@ -142,8 +142,8 @@ record RotationChecks(MemberConnection connection, ChainDefinition chain) {
                     MessageCode.ROTATION_NOT_READY,
                     "the rotation of " + chain.id() + " to key " + ConsensusAddress.of(next.publicKey())
                             + " is pending, but " + cause + ". Do not send the transaction yet",
-                    "Fix this, and repeat the command: it keeps the key, and prints the transaction. `raftkms cluster"
-                            + " status` says why a member cannot use a key.");
+                    "Fix the cause, and repeat the command. The command keeps the same new key, and prints the"
+                            + " transaction. `raftkms cluster status` says why a member cannot use a key.");
         }
     }
 

@@ -138,8 +138,8 @@ final class TakeOverProgress {
             chain.halt().ifPresent(halt -> {
                 haltTold = true;
                 say.accept(halt + ". Without new blocks, RPC cannot confirm the mark. If the chain waits for this"
-                        + " validator, repeat this command with --chain-waits, give the old signer's state"
-                        + " file with --state, and omit --height.");
+                        + " validator, repeat this command with --chain-waits and without --height. Give the old"
+                        + " signer's state file with --state.");
             });
         }
     }

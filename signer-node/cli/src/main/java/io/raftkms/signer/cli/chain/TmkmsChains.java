@@ -51,8 +51,8 @@ final class TmkmsChains {
         if (chain.commits().stream()
                 .flatMap(commits -> commits.addresses().stream())
                 .anyMatch(address -> !FileChain.canBeDefined(address))) {
-            notes.add("An RPC address was skipped because it contains a path or a user name. Add an address"
-                    + " with a path to each member's raftkms.toml. User names are not supported.");
+            notes.add("An RPC address was skipped because it contains a path or a user name. If the address contains a"
+                    + " path, add the address to each member's raftkms.toml. User names are not supported.");
         }
         List<String> sockets = file.validators().stream()
                 .filter(node -> node.chainId().equals(chain.id()) && node.address() instanceof ValidatorAddress.Unix)

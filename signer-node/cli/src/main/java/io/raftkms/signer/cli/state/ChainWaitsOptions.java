@@ -6,9 +6,9 @@ import picocli.CommandLine.Option;
 public final class ChainWaitsOptions {
     @Option(
             names = "--chain-waits",
-            description = "Confirm that the chain is halted and waiting for this validator, and that the key has"
-                    + " not signed at that height. The key can then sign at that height while the mark is"
-                    + " still unconfirmed. Restart the validator node afterwards.")
+            description = "Confirm that the chain is halted and waiting for this validator. You also confirm that the"
+                    + " key has not signed at the height where the chain waits. The key can then sign at that height,"
+                    + " although the mark is still unconfirmed. Restart the validator node afterwards.")
     private boolean chainWaits;
 
     @Option(names = "--yes", description = "Accept the detected height without asking.")

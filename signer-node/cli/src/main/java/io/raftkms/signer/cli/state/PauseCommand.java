@@ -16,7 +16,7 @@ import picocli.CommandLine.Option;
         description = {
             "Pause signing on all members until you run `raftkms resume`. Use this command for an"
                     + " emergency stop, or with --at-height for a planned halt.",
-            "If a key is already paused, the stricter pause applies."
+            "If a key is already paused, the pause that starts earlier applies."
         },
         exitCodeList = {
             ExitHelp.OK + "the keys are paused",

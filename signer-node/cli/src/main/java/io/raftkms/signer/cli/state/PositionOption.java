@@ -14,7 +14,8 @@ public final class PositionOption {
             names = "--height",
             required = true,
             paramLabel = "H",
-            description = "Set the high-water mark to the end of this height, or to --round and --step within it.")
+            description = "Set the high-water mark to the end of this height. For a position within the height, add"
+                    + " --round and --step.")
     private long height;
 
     @Option(names = "--round", paramLabel = "R", description = "Set the round of the mark. Requires --step.")

@@ -242,8 +242,8 @@ public final class StateCommand extends CommandGroup {
                 "Lower the high-water mark of a paused key, for a chain that was restarted at a"
                         + " lower height. The command asks for confirmation and for a reason, which is kept"
                         + " in the log.",
-                "Above the new mark, the key signs nothing that conflicts with what it signed before, unless you add"
-                        + " --forget-recent."
+                "The cluster remembers the key's signatures above the new mark, and refuses requests that conflict with"
+                        + " those signatures. To forget the signatures, add --forget-recent."
             },
             exitCodeList = {
                 ExitHelp.OK + "the high-water mark is set",
@@ -262,8 +262,8 @@ public final class StateCommand extends CommandGroup {
 
         @Option(
                 names = "--forget-recent",
-                description = "Also forget what was signed above the new mark. The key can then sign"
-                        + " conflicting messages at those positions.")
+                description = "Also forget the key's signatures above the new mark. The key can then sign conflicting"
+                        + " messages at those positions.")
         private boolean forgetRecent;
 
         StateLowerCommand(Environment environment) {

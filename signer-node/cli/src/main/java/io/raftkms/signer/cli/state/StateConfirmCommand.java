@@ -25,10 +25,10 @@ import picocli.CommandLine.Option;
 @Command(
         name = "confirm",
         description = {
-            "Confirm the high-water mark of a key by reading the chain. This takes about two blocks, and works while the"
-                    + " validator is jailed or its node asks only for nil votes.",
-            "A chain with rpc in its configuration does not need this command: the leader reads"
-                    + " that chain automatically."
+            "Confirm the high-water mark of a key by reading the chain. The command takes about two blocks. It also"
+                    + " works if the validator is jailed, or if the node requests only nil votes.",
+            "You do not need this command if the chain has an rpc setting, because the leader then reads the chain"
+                    + " automatically."
         },
         exitCodeList = {
             ExitHelp.OK + "the mark is confirmed",
@@ -46,7 +46,7 @@ final class StateConfirmCommand extends MemberCommand<ConfirmReport> {
             names = "--rpc",
             paramLabel = "URL",
             description = "Read the chain from this RPC address, such as http://HOST:26657. The leader must be able to"
-                    + " reach it. Use a node that you trust. May be repeated.")
+                    + " reach the address. Use a node that you trust. May be repeated.")
     private List<String> rpc = List.of();
 
     @Mixin

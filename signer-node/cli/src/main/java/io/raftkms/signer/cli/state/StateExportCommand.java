@@ -45,8 +45,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "export",
         description = {
-            "Export the signing state. With --final, the key is first sealed permanently: it can"
-                    + " no longer sign in this cluster, and another signer can continue from the exported file.",
+            "Export the signing state. With --final, the command first seals the key permanently, so the key can no"
+                    + " longer sign in this cluster. Another signer can continue from the exported file.",
             "Without --final, the command can write only a bundle. No signer accepts a bundle as a" + " state file."
         },
         exitCodeList = {
@@ -76,7 +76,8 @@ final class StateExportCommand extends BaseCommand {
 
     @Option(
             names = "--final",
-            description = "Seal the key permanently before the export. It can then no longer sign in this cluster.")
+            description = "Seal the key permanently before the export. The key can then no longer sign in this"
+                    + " cluster.")
     private boolean last;
 
     @Option(names = "--yes", description = "Seal the key without asking.")
@@ -229,7 +230,7 @@ final class StateExportCommand extends BaseCommand {
                 report.sealed()
                         ? "the key " + ConsensusPublicKey.brief(report.publicKey())
                                 + " is sealed: it can no longer sign here"
-                        : "the key can still sign here: do not use the file for another signer");
+                        : "the key can still sign here: do not give the file to another signer");
         if (report.sealed()
                 && ExportFormat.named(report.format())
                         .filter(ExportFormat::isNodeFile)

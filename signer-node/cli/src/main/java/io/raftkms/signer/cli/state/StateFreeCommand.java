@@ -22,12 +22,12 @@ import picocli.CommandLine.Mixin;
 @Command(
         name = "free",
         description = {
-            "Release a vote that a member guessed before it failed, so that the key can sign a"
-                    + " different vote at that position. You need this command only if the whole chain is"
-                    + " waiting for that vote. Otherwise the validator just misses the vote.",
-            "The member usually releases the guess automatically when it restarts. If it does not,"
-                    + " run this command on that member while it is the leader. Then restart the validator"
-                    + " node, so that it repeats its request."
+            "Release a guessed vote that a failed member left behind. The key can then sign a different vote at that"
+                    + " position. You need this command only if the whole chain is waiting for that vote. Otherwise the"
+                    + " validator just misses the vote.",
+            "The member usually releases the guess automatically when it restarts. If the guess remains, run this"
+                    + " command on that member. The member must be the leader. Then restart the validator node, so that"
+                    + " it repeats its request."
         },
         exitCodeList = {
             ExitHelp.OK + "no guessed vote is left",

@@ -62,11 +62,12 @@ final class StateImportCommand extends BaseCommand {
 
     @Option(
             names = "--never-used-elsewhere",
-            description = "Unseal a key with the file that this cluster exported, and confirm that no other"
-                    + " signer ever had the key.")
+            description = "Unseal a key with the state file that this cluster exported. With this option, you confirm"
+                    + " that no other signer ever had the key.")
     private boolean neverUsedElsewhere;
 
-    @Option(names = "--dry-run", description = "Show what would be done, but change nothing. This works on any member.")
+    @Option(names = "--dry-run", description = "Show what would be done, but change nothing. A dry run works on any"
+            + " member.")
     private boolean dryRun;
 
     @Mixin

@@ -29,8 +29,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "inspect",
         description = {
-            "Show the contents of a data directory: identity, starts, marks, latest snapshot and"
-                    + " Raft vote. This command changes nothing. It works offline, and also on a copy.",
+            "Show the contents of a data directory: identity, starts, marks, latest snapshot and Raft vote. This"
+                    + " command changes nothing. It works offline, and also on a copy of the directory.",
             "In the directory of a running member, a file that is being written can look damaged."
         },
         exitCodeList = {

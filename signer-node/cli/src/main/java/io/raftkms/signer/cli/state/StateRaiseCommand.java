@@ -34,10 +34,10 @@ import picocli.CommandLine.Option;
 @Command(
         name = "raise",
         description = {
-            "Raise the high-water mark of an enrolled key: it then signs nothing new at or below the mark. Earlier"
-                    + " signatures are not forgotten.",
-            "With --chain-waits and without --height, the command detects the height at which the"
-                    + " chain is halted, and asks you to confirm it."
+            "Raise the high-water mark of an enrolled key. The key then signs nothing new at or below the mark. The"
+                    + " cluster still remembers earlier signatures.",
+            "If you give --chain-waits without --height, the command detects the height at which the chain is halted."
+                    + " It then asks you to confirm that height."
         },
         exitCodeList = {
             ExitHelp.OK + "the high-water mark is set",
@@ -55,7 +55,8 @@ final class StateRaiseCommand extends MemberCommand<MarkReport> {
     @Option(
             names = "--height",
             paramLabel = "H",
-            description = "Set the high-water mark to the end of this height, or to --round and --step within it.")
+            description = "Set the high-water mark to the end of this height. For a position within the height, add"
+                    + " --round and --step.")
     private Long height;
 
     @Option(names = "--round", paramLabel = "R", description = "Set the round of the mark. Requires --step.")

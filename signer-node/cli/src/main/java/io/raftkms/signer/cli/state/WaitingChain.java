@@ -136,9 +136,9 @@ final class WaitingChain {
                 Collections.max(List.of(floor, mark)),
                 address,
                 true,
-                last -> "import the state file of the signer that signed last, with --chain-waits."
-                        + " If that file is lost, make sure that the key is enrolled and that this"
-                        + " vote was its last. Then run: "
+                last -> "import the state file of the signer that signed last, with --chain-waits. If that file is"
+                        + " lost, make sure that the key is enrolled, and that it has signed nothing after this vote."
+                        + " Then run: "
                         + line(Text.shellWord(connection.configuration().file()), last));
     }
 
