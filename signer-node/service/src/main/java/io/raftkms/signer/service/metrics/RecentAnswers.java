@@ -1,6 +1,7 @@
 package io.raftkms.signer.service.metrics;
 
 import io.raftkms.protocol.privval.PrivvalRequest;
+import io.raftkms.signer.signing.leader.ClusterSignatureService.HoldLimits;
 import io.raftkms.signer.signing.link.LinkEvents;
 import io.raftkms.signer.signing.link.LinkSettings.LinkId;
 import io.raftkms.signer.signing.link.RequestOutcome;
@@ -16,6 +17,9 @@ import java.util.function.LongSupplier;
 public final class RecentAnswers implements LinkEvents {
     /** Enough for some ten seconds of the fastest load, and for hours of an ordinary chain. */
     static final int KEPT = 512;
+
+    /** A relay's hold, less a margin for the request's travel time, which this member cannot measure. */
+    private static final Duration RELAY_STILL_WAITS = HoldLimits.HOLD.minusMillis(500);
 
     private final LongSupplier nanoTime;
     private final AnswerHistory history;
@@ -41,7 +45,7 @@ public final class RecentAnswers implements LinkEvents {
     @Override
     public void answered(
             LinkId link, PrivvalRequest request, RequestOutcome outcome, Optional<Reason> why, Duration took) {
-        if (!(request instanceof PrivvalRequest.Sign)) {
+        if (!(request instanceof PrivvalRequest.Sign) || isSpare(link, outcome, took)) {
             return;
         }
         history.add(link.chainId(), outcome, took);
@@ -49,6 +53,15 @@ public final class RecentAnswers implements LinkEvents {
         if (unanswered || outcome == RequestOutcome.SIGNED) {
             add(took, !unanswered);
         }
+    }
+
+    /**
+     * A relay sends a slow request to several members, and cancels the other calls at the first answer. The member that
+     * answered first counts the request. A relay also cancels its calls when its hold expires, so an answer that is
+     * dropped that late counts as a lost vote.
+     */
+    private static boolean isSpare(LinkId link, RequestOutcome outcome, Duration took) {
+        return outcome == RequestOutcome.DROPPED && link.relay().isPresent() && took.compareTo(RELAY_STILL_WAITS) < 0;
     }
 
     private synchronized void add(Duration took, boolean signed) {

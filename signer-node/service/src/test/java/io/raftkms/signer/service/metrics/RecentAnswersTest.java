@@ -6,6 +6,7 @@ import io.raftkms.protocol.privval.PrivvalRequest;
 import io.raftkms.protocol.signbytes.BlockId;
 import io.raftkms.protocol.signbytes.SignBytes.Proposal;
 import io.raftkms.signer.signing.link.LinkSettings.LinkId;
+import io.raftkms.signer.signing.link.LinkSettings.RelayCopy;
 import io.raftkms.signer.signing.link.RequestOutcome;
 import java.time.Duration;
 import java.time.Instant;
@@ -33,6 +34,19 @@ class RecentAnswersTest {
         assertThat(recent.latest()).extracting(RecentAnswers.Answer::signed).containsExactly(true, false, false);
         assertThat(recent.latest()).extracting(RecentAnswers.Answer::number).containsExactly(1L, 2L, 3L);
         assertThat(recent.latest()).extracting(RecentAnswers.Answer::endNanos).containsOnly(100L);
+    }
+
+    @Test
+    void ignoresAnAnswerThatARelayDidNotNeedButCountsALostVote() {
+        LinkId relay = new LinkId("chain", "relay:val-1", Optional.of(new RelayCopy("10.0.0.5", "val-1", "node")));
+
+        recent.answered(relay, PROPOSAL, RequestOutcome.DROPPED, Optional.empty(), Duration.ofMillis(300));
+        assertThat(recent.latest()).isEmpty();
+        assertThat(recent.history().chains()).isEmpty();
+
+        recent.answered(relay, PROPOSAL, RequestOutcome.DROPPED, Optional.empty(), Duration.ofMillis(3900));
+        recent.answered(relay, PROPOSAL, RequestOutcome.SILENT, Optional.empty(), Duration.ofMillis(1500));
+        assertThat(recent.latest()).extracting(RecentAnswers.Answer::signed).containsExactly(false, false);
     }
 
     @Test
