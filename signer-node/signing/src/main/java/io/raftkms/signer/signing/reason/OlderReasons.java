@@ -70,6 +70,8 @@ public final class OlderReasons {
             row("this member is no longer the leader", ReasonCode.STEPPED_DOWN),
             row(".* nearer", ReasonCode.OTHER_IS_NEARER),
             row("this member is shutting down", ReasonCode.STOPPED),
+            row("reply without an outcome", ReasonCode.BAD_PEER_MESSAGE),
+            row("the ledger answered a reservation|the decision is about|an extension belongs to", ReasonCode.DEFECT),
             row("unexpected failure|signing failed", ReasonCode.DEFECT));
 
     /**

@@ -86,8 +86,8 @@ public enum ReasonCode {
     RAW_BYTES_TOO_EARLY(
             "the node asks to sign raw bytes for a height far above the mark",
             "the raw bytes of %s belong to a height far above the last signed height, %s",
-            s -> "nothing to do if the node has missed blocks, because raw bytes are signed again after its next"
-                    + " vote; otherwise check whether the node is compromised"),
+            s -> "nothing to do if the node has missed blocks, because raw bytes are signed again after the node's"
+                    + " next vote; otherwise check whether the node is compromised"),
     UPGRADE_NOT_FINAL(
             "the log version is too old for the chain's network",
             "the votes of %s need log entries of version %s, but this cluster still writes an older version",
@@ -103,8 +103,9 @@ public enum ReasonCode {
     RELAY_REVOKED(
             "the members refuse the relay",
             "%s",
-            s -> "if the relay is revoked, use raftkms cluster relay add to create a relay with a different name"
-                    + " (docs/operate/relays/ca-certificate.md)"),
+            s -> "if the relay is revoked, set up a relay with a new name and assign the chain to the new relay"
+                    + " (docs/operate/relays/renew.md); if the relay is not admitted or the chain does not list the"
+                    + " relay, finish the steps in docs/operate/relays/set-up.md"),
     RELAY_LACKS_CHAIN(
             "the relay's certificate does not list the chain",
             "the certificate of relay %s does not list chain %s",
@@ -112,15 +113,13 @@ public enum ReasonCode {
     RELAY_PORT_IN_USE(
             "two chains use the same port on the relay's host",
             "%s is already used by the node of chain %s",
-            s -> "choose a different port for the node of "
-                    + s.chainId() + ", and set it both in priv_validator_laddr and with raftkms"
-                    + " chain set --relay; alternatively, delete the other chain's [[validator]] table from the"
-                    + " relay.toml of "
-                    + s.holder()),
+            s -> "give the node of " + s.chainId() + " a different port in its priv_validator_laddr, then set the same"
+                    + " port with raftkms chain set --relay; if the other chain no longer needs the port, you can"
+                    + " instead delete that chain's [[validator]] table from the relay.toml of " + s.holder()),
     RELAY_MISCONFIGURED(
             "the relay cannot use part of its configuration or an identity key",
             "%s",
-            s -> "fix the relay.toml of " + s.holder() + " or the key file that it refers to, then reload the"
+            s -> "fix the relay.toml of " + s.holder() + " or the identity key file, then reload the"
                     + " relay"),
     KEY_NOT_CONFIGURED(
             "the members do not have the key that the relay asks for",
@@ -196,7 +195,7 @@ public enum ReasonCode {
     NODE_SILENT(
             "the node is connected but sends nothing",
             "no data from the validator node for %s s",
-            s -> "check whether the node has hung, and restart it if so"),
+            s -> "if the node has hung, restart the node"),
     WRONG_PORT(
             "addr does not point to the node's remote signer port",
             "%s",

@@ -39,6 +39,10 @@ class OlderReasonsTest {
             NO_HANDSHAKE        | the validator node closed the connection without a handshake; if its priv_validator_laddr is noise://, addr must be noise://NODE-ID@host:port
             NODE_SILENT         | no data from the validator node for 10 s
             WRONG_PORT          | this is the P2P port of a node; addr needs the port of its priv_validator_laddr
+            BAD_PEER_MESSAGE    | held for 4000 ms: reply without an outcome
+            DEFECT              | the ledger answered a reservation with Done
+            DEFECT              | the decision is about another position
+            DEFECT              | an extension belongs to a precommit for a block only
             UNKNOWN             | something else
             """)
     void findsTheCodeAndDropsTheAdvice(ReasonCode code, String sentence) {
