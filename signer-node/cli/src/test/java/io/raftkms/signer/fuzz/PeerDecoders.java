@@ -24,14 +24,14 @@ final class PeerDecoders {
         String peer = "another member";
         return List.of(
                 Decoder.of(
-                        "forwardRequest", peer + ", Sign", ForwardDoor::request, "signer.signing.leader.ForwardCodec"),
+                        "forwardRequest", peer + ", in a `Sign` call", ForwardDoor::request, "signer.signing.leader.ForwardCodec"),
                 Decoder.of(
-                        "forwardReply", "the leader, Sign", ForwardDoor::reply, "signer.signing.leader.ForwardCodec"),
-                Decoder.of("helloRequest", peer + ", Hello", HelloDoor::request, "consensus.hello.HelloMessages"),
-                Decoder.of("helloReply", peer + ", Hello", HelloDoor::reply, "consensus.hello.HelloMessages"),
+                        "forwardReply", "the leader, in a `Sign` call", ForwardDoor::reply, "signer.signing.leader.ForwardCodec"),
+                Decoder.of("helloRequest", peer + ", in a `Hello` call", HelloDoor::request, "consensus.hello.HelloMessages"),
+                Decoder.of("helloReply", peer + ", in a `Hello` call", HelloDoor::reply, "consensus.hello.HelloMessages"),
                 Decoder.of(
                         "memberFacts",
-                        peer + ", Status",
+                        peer + ", in a `Status` call",
                         bytes -> Refusal.orResult(
                                 IllegalArgumentException.class, () -> AdminJson.read(bytes, MemberFacts.class)),
                         "signer.service.api.AdminJson"),
@@ -43,12 +43,12 @@ final class PeerDecoders {
                         "protocol.signbytes.SignBytes"),
                 Decoder.of(
                         "relayReport",
-                        "a relay, RelayStatus",
+                        "a relay, in a `RelayStatus` call",
                         PeerDecoders::relayReport,
                         "signer.service.report.FromRelay"),
                 Decoder.of(
                         "relayAnswer",
-                        "a member, RelayStatus",
+                        "a member, in a `RelayStatus` call",
                         bytes -> Refusal.orResult(IllegalArgumentException.class, () -> ToRelay.read(bytes)),
                         "signer.service.report.ToRelay"),
                 Decoder.of(
