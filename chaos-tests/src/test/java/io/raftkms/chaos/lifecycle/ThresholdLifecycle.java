@@ -51,6 +51,7 @@ class ThresholdLifecycle {
 
             load.awaitMore(10);
             awaitStatus(cluster.other(leader), "2 answer and fit: no member may fail");
+            awaitStatus(cluster.other(leader), "2 of 3 members answer; another failure");
             load.stop();
             assertThat(validator.judge(load.observations()).violations()).isEmpty();
         }

@@ -299,7 +299,8 @@ final class ChainTakeOverCommand extends ChangingCommand<ChainTakeOverCommand.Re
             floor = typedHeight(typed, shown, now);
         }
         if (!oldSignerStopped) {
-            StateImport.askWhetherStopped("Stop the old signer now. " + String.join(" ", nodeSetup));
+            StateImport.askWhetherStopped("Stop the old signer now. If the node signs with its own key file, stop the node and move that file away."
+ + " Skip the move only if your network needs the file (see docs/reference/networks.md).\n" + String.join("\n", nodeSetup) + "\nStart the node after you have answered this question.");
         }
         // The old signer has signed on while the operator answered.
         floor = Math.max(
@@ -437,7 +438,7 @@ final class ChainTakeOverCommand extends ChangingCommand<ChainTakeOverCommand.Re
     }
 
     private static String setup(String node, String line) {
-        return "Set " + line + " in the config.toml of " + node + ", and restart the node.";
+        return "Set " + line + " in the config.toml of " + node + ". The node reads this setting only when it starts.";
     }
 
     /** The address of a noise link names the node's peer id here, and that of the members in the node's file. */

@@ -109,13 +109,12 @@ final class KnownChains {
         Path inHome = file.home().resolve(RecoveryFile.NAME);
         Path written = file.home().resolveSibling(RecoveryFile.NAME);
         try {
-            String text = Files.readString(file.home().resolve(HomeOrigin.FILE));
-            return Optional.ofNullable(Json.LENIENT.readValue(text, HomeOrigin.class))
+            return HomeOrigin.in(file.home())
                     .filter(origin -> HomeOrigin.RECOVER.equals(origin.madeBy())
                             && origin.keys().contains(new HomeOrigin.Key(chain.id(), chain.publicKey())))
                     .map(origin -> !Files.exists(inHome) && Files.exists(written) ? written : inHome);
         } catch (IOException e) {
-            // Most homes have no such file. If it is damaged, the member refuses the take-over and names the file.
+            // If the file is damaged, the member refuses the take-over and names the file.
             return Optional.empty();
         }
     }

@@ -129,7 +129,7 @@ public record NewClusterReport(
         }
         out.println(role + member.id().name() + " on " + member.host() + ": open ports " + member.raftPort()
                 + " and " + member.peerPort() + " to the other members only"
-                + (plan.relay().isPresent() && !member.id().isWitness()
+                + ((plan.relay().isPresent() || plan.chainId() == null) && !member.id().isWitness()
                         ? ", and " + member.peerPort() + " to the relay"
                         : ""));
         out.println("  copy    scp -rp " + home + " "
@@ -145,7 +145,7 @@ public record NewClusterReport(
     private void printMovingIn(PrintWriter out) {
         out.println();
         if (plan.chainId() == null) {
-            out.println("The cluster has no chain yet. Start the members, then follow docs/operate/chains/add.md.");
+            out.println("The cluster has no chain yet. Start the members as docs/start/first-cluster.md describes.");
             return;
         }
         if (shared.isPresent() && !keyImported) {

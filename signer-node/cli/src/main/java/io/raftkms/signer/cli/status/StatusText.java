@@ -77,7 +77,11 @@ final class StatusText {
                 .fault()
                 .map(why -> "NOT HEALTHY: " + why.cause() + ": " + why.next())
                 .orElseGet(() -> "HEALTHY: " + report.leader() + " leads, and "
-                        + report.answering().size() + " of " + report.members().size() + " members answer");
+                        + report.answering().size() + " of " + report.members().size() + " members answer" + (isAtRisk(report) ? "; another failure can stop signing" : ""));
+    }
+
+    private static boolean isAtRisk(ClusterReport report) {
+        return report.answering().size() < report.members().size() && report.tolerance().mayFail() == 0;
     }
 
     /** What needs attention soon, although votes may be signed now. */

@@ -63,7 +63,7 @@ public record HomeOrigin(int format, String note, String madeBy, String clusterI
      *
      * @throws IOException also if the file is damaged
      */
-    static Optional<HomeOrigin> in(Path home) throws IOException {
+    public static Optional<HomeOrigin> in(Path home) throws IOException {
         return read(home.resolve(FILE), HomeOrigin.class);
     }
 

@@ -166,7 +166,12 @@ final class StatusWarnings {
                             + ", while another node's votes are signed: " + last.sentence()));
             // The votes between them are signed, so the chain's line does not show these.
             if (link.signs()) {
-                unsigned("proposal", link.link().reasons().proposal(), link, requests);
+                UnsignedRequests proposal = link.link().reasons().proposal();
+                // A takeover often costs a proposal. Nothing is left to do once the mark is confirmed.
+                boolean confirmed = chain.keys().stream().allMatch(key -> key.unconfirmed() == null);
+                if (proposal != null && !(proposal.reasonCode() == ReasonCode.UNCONFIRMED && confirmed)) {
+                    unsigned("proposal", proposal, link, requests);
+                }
                 UnsignedRequests rawBytes = link.link().reasons().rawBytes();
                 // A mismatch names the right network, while the advice for this refusal can only guess it.
                 if (rawBytes != null

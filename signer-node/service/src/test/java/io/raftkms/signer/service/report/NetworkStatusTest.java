@@ -279,6 +279,18 @@ class NetworkStatusTest {
     }
 
     @Test
+    void refusedProposalIsNoWarningIfTheMarkWasConfirmedSince() {
+        assertThat(warningsAfterRefusedProposal(ReasonCode.CONFLICT)).singleElement().asString().contains("proposal");
+        assertThat(warningsAfterRefusedProposal(ReasonCode.UNCONFIRMED)).isEmpty();
+    }
+
+    private List<String> warningsAfterRefusedProposal(ReasonCode reason) {
+        UnsignedRequests last = new UnsignedRequests(reason.word(), "no", "proposal", true, 1, 5_000, "8/0/proposal", null, false, null);
+        links.put("a", linkWith("admitted", 500L, new LinkReasons(null, null, last, null, null), null));
+        return report().verdict().warnings();
+    }
+
+    @Test
     void lostVotesOfAnOlderMemberAdviseItsUpgrade() {
         older.add("b");
         links.put("a", link("parked", null, null, null));
