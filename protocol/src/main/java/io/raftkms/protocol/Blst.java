@@ -33,7 +33,7 @@ final class Blst implements BlsLibrary {
             System.loadLibrary("blst");
             System.setProperty(RESOURCE_PROPERTY, "none");
         } catch (UnsatisfiedLinkError e) {
-            firstFailure = e.getMessage() + "; from the temporary directory: ";
+            firstFailure = e.getMessage() + ". Loading the library from the temporary directory also failed: ";
         }
         try {
             SecretKey unused = new SecretKey();

@@ -314,7 +314,8 @@ public record EncryptedKeyFile(ScryptAes encryption, ByteString ciphertext, Opti
                         FileProblem.TOO_LARGE,
                         "",
                         "scrypt with N=" + cost + ", r=" + blockSize + ", p=" + lanes,
-                        "at most N=" + MOST_COST + ", p=" + MOST_LANES + " and 32 MiB; OpenSSL's defaults need 16 MiB");
+                        "at most N=" + MOST_COST + ", p=" + MOST_LANES + " and 32 MiB of memory (OpenSSL's defaults"
+                                + " need 16 MiB)");
             }
         }
 
@@ -452,7 +453,7 @@ public record EncryptedKeyFile(ScryptAes encryption, ByteString ciphertext, Opti
                         FileKind.ENCRYPTED_KEY,
                         FileProblem.UNSUPPORTED_KEY,
                         "",
-                        "a key of type " + name,
+                        "a key that uses " + name,
                         "an Ed25519 key");
             } catch (IOException | RuntimeException e) {
                 return EncryptedKeyFile.damaged("a damaged key (the passphrase is correct)");

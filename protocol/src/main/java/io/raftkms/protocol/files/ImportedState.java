@@ -54,22 +54,21 @@ public sealed interface ImportedState {
     private static ImportedState ofSigned(StateFile file, Signed last, String chainId, ConsensusPublicKey key) {
         boolean verified = SignatureVerifier.of(key).verifies(last.signBytes(), last.signature());
         if (!verified && !(file instanceof HorcruxStateFile)) {
-            return new Foreign("its last signature was not created by key " + ConsensusAddress.of(key)
+            return new Foreign("the file's last signature was not created by key " + ConsensusAddress.of(key)
                     + ": the file belongs to a different validator or was modified");
         }
         Optional<CanonicalMessage> message = CanonicalMessage.parse(last.signBytes());
         Optional<HeightRoundStep> signedAt = message.flatMap(CanonicalMessage::at);
         if (signedAt.isEmpty()) {
-            return new FloorOnly(file.at(), "its sign bytes are not a vote or proposal");
+            return new FloorOnly(file.at(), "the file's sign bytes are not a vote or proposal");
         }
         if (!message.get().chainId().equals(chainId)) {
-            return new Foreign("its last signature is for chain "
+            return new Foreign("the file's last signature is for chain "
                     + PrintableText.quote(message.get().chainId()) + ", not for " + chainId);
         }
         if (!signedAt.get().equals(file.at())) {
-            return new Foreign("it states position "
-                    + file.at() + ", but its last signature is for " + signedAt.get() + ": the file was"
-                    + " modified");
+            return new Foreign("the file states position "
+                    + file.at() + ", but its last signature is for " + signedAt.get() + ", so the file was modified");
         }
         // The state file of a Horcrux share contains only a signature share, which does not verify under any key.
         // Callers that know the file name must also call HorcruxStateFile.whyForeign.
@@ -77,6 +76,6 @@ public sealed interface ImportedState {
                 ? new Reusable(file.at(), last.signBytes())
                 : new FloorOnly(
                         file.at(),
-                        "its signature may be a signature share, which does not prove which key" + " signed");
+                        "the file's signature may be a signature share, which does not prove which key" + " signed");
     }
 }

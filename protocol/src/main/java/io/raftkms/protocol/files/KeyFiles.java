@@ -36,7 +36,7 @@ public final class KeyFiles {
                     FileProblem.OTHER_KIND,
                     "",
                     "a Horcrux shard",
-                    "a share file; softsign import --threshold T converts the shard");
+                    "a share file. The command softsign import --threshold T converts the shard");
         }
         if (hasPrivateKeyField(content)
                 && NodeIdentityFile.in(FileKind.KEY_SHARE, content).isPresent()) {
@@ -128,21 +128,22 @@ public final class KeyFiles {
                         kind,
                         text,
                         "softsign import -f hex",
-                        "converts the file, but first make sure that it" + " contains the private key");
+                        "converts the file. First make sure that the file contains the private key");
             case ETHEREUM ->
                 new FileFormatException(
                         kind,
                         FileProblem.UNSUPPORTED_KEY,
                         "",
                         text.found(),
-                        "a file that states the key type; softsign import --algorithm TYPE converts the file");
+                        "a file that states the key type. The command softsign import --algorithm TYPE converts the"
+                                + " file");
             default -> new FileFormatException(kind, problem(text), "", text.found(), EXPECTED);
         };
     }
 
     private static FileFormatException refusal(FileKind kind, KeyText text, String command, String does) {
         return new FileFormatException(
-                kind, problem(text), "", text.found(), EXPECTED + "; " + command + " " + does, command);
+                kind, problem(text), "", text.found(), EXPECTED + ". The command " + command + " " + does, command);
     }
 
     /**
@@ -155,7 +156,7 @@ public final class KeyFiles {
                 problem(text),
                 "",
                 text.found(),
-                EXPECTED + ", which must not be a validator's" + " key");
+                EXPECTED + ". An identity key must not be a validator's key");
     }
 
     private static FileProblem problem(KeyText text) {

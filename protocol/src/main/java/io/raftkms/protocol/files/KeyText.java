@@ -86,7 +86,8 @@ record KeyText(Form form, String found, Optional<SecretSeed> seed) {
         }
         seed.destroy();
         return without(
-                Form.EXPANDED, found + " (possibly a tmkms expanded secret; not a seed followed by its public key)");
+                Form.EXPANDED, found + " that are not a seed followed by its public key (possibly a tmkms expanded"
+                        + " secret)");
     }
 
     /**

@@ -8,7 +8,7 @@ import java.util.Optional;
  * public key and address. It identifies a connection, and is never a consensus key.
  */
 final class NodeIdentityFile {
-    static final String FOUND = "a connection identity key (the identity.json of cosmos/kms or a node_key.json)";
+    static final String FOUND = "a connection identity key (the identity.json of cosmos/kms, or a node_key.json)";
 
     private NodeIdentityFile() {}
 
@@ -41,7 +41,7 @@ final class NodeIdentityFile {
                 FileProblem.OTHER_KIND,
                 "",
                 FOUND,
-                expected + ". To keep the identity of cosmos/kms, set secret_key in [[validator]] to its"
+                expected + ". To keep the identity of cosmos/kms, set secret_key in [[validator]] to the path of"
                         + " identity.json");
     }
 }

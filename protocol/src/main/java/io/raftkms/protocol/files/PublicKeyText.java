@@ -62,7 +62,7 @@ public final class PublicKeyText {
         } catch (FileFormatException e) {
             throw new IllegalArgumentException(
                     e.problem() == FileProblem.MALFORMED
-                            ? "this is not valid JSON; put it in single quotes for the shell"
+                            ? "this is not valid JSON; in a shell, put the JSON in single quotes"
                             : "the JSON contains no usable public key",
                     e);
         }
@@ -70,7 +70,8 @@ public final class PublicKeyText {
 
     private static ConsensusPublicKey ofJson(JsonFields json) throws FileFormatException {
         if (json.has("priv_key")) {
-            throw new IllegalArgumentException("the JSON contains a private key; remove it from your shell history");
+            throw new IllegalArgumentException("the JSON contains a private key; remove the key from your shell"
+                    + " history");
         }
         Optional<String> inner = WRAPPERS.stream().filter(json::isObject).findFirst();
         if (inner.isPresent()) {

@@ -48,7 +48,7 @@ public sealed interface StateFile {
                     FileProblem.UNKNOWN_FIELD,
                     "priv_key",
                     "a private key",
-                    "a state file; this is a priv_validator_key.json");
+                    "a state file. This file is a priv_validator_key.json");
         }
         boolean filePv = file.has("signature") || file.has("signbytes");
         boolean tmkms = file.has("block_id");
@@ -254,12 +254,12 @@ public sealed interface StateFile {
             boolean mayBeShare = !whole && (name.contains(SHARE_NAME) || keyProven);
             return last.filter(signed ->
                             !mayBeShare && !SignatureVerifier.of(key).verifies(signed.signBytes(), signed.signature()))
-                    .map(signed -> "its last signature was not created by key " + ConsensusAddress.of(key)
+                    .map(signed -> "the file's last signature was not created by key " + ConsensusAddress.of(key)
                             + ": the file belongs to a different validator or was modified"
                             + (whole
                                     ? ""
-                                    : ". If it is the state file of a Horcrux share, restore its original name,"
-                                            + " CHAIN_" + SHARE_NAME + ".json"));
+                                    : ". If this state file belongs to a Horcrux share, restore the file's original"
+                                            + " name, CHAIN_" + SHARE_NAME + ".json"));
         }
 
         /** True if the file has a field that only Horcrux writes. */

@@ -252,9 +252,9 @@ public interface Network {
         }
         Optional<String> fault = raw.rawBytes().isEmpty() ? Optional.of("are missing") : fault(raw);
         if (fault.isEmpty() && RawBytesGuard.mayBeSignBytes(signBytes(raw))) {
-            fault = Optional.of("could be read as a vote, a proposal or an extension");
+            fault = Optional.of("could be read as a vote, a proposal or a vote extension");
         }
-        return fault.map(end -> "the raw bytes of " + raw.uniqueId() + " " + end);
+        return fault.map(end -> "the raw bytes with the unique id " + raw.uniqueId() + " " + end);
     }
 
     /** Returns the exact bytes to sign for a request that has no {@link #violation}. */

@@ -182,7 +182,7 @@ public final class SecretConnection {
         byte[] ownEphemeralKey = ephemeral.publicKey();
         if (Arrays.equals(ownEphemeralKey, peerEphemeralKey)) {
             throw new SecretConnectionException(
-                    Reason.REFLECTED_EPHEMERAL_KEY, "the peer sent our own ephemeral key back");
+                    Reason.REFLECTED_EPHEMERAL_KEY, "the peer sent back the ephemeral key of this process");
         }
         SessionKeys keys = sessionKeys(ownEphemeralKey, peerEphemeralKey);
         challenge = keys.challenge();
@@ -210,7 +210,8 @@ public final class SecretConnection {
         }
         byte[] peerKey = AuthMessage.decode(authMessage.body()).verify(challenge);
         if (Arrays.equals(peerKey, identity.publicKey())) {
-            throw new SecretConnectionException(Reason.REFLECTED_IDENTITY_KEY, "the peer presented our own identity");
+            throw new SecretConnectionException(Reason.REFLECTED_IDENTITY_KEY, "the peer presented the same"
+                    + " identity as this process");
         }
         peerId = NodeId.of(peerKey);
         challenge = null;

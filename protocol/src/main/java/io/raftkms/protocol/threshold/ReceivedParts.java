@@ -59,7 +59,7 @@ public final class ReceivedParts {
                         .mapToObj(power -> Scalars.of(BigInteger.valueOf(index).pow(power)))
                         .toList());
         if (!expected.encode().equals(Point.baseTimes(part.get(0)).encode())) {
-            throw new IllegalArgumentException("the part does not match the commitments");
+            throw new IllegalArgumentException("the dealer's part of the new key share does not match the commitments");
         }
         parts.put(dealer, part);
         commitments.put(dealer, committed);

@@ -56,7 +56,7 @@ public final class ReceivingKey {
     /** @throws IllegalArgumentException unless the message was encrypted to this key, with this context */
     byte[] decrypt(ByteString context, ByteString message) {
         if (message.size() < Scalars.BYTES) {
-            throw new IllegalArgumentException("the part is too short");
+            throw new IllegalArgumentException("the dealer's part of the new key share is too short");
         }
         ByteString ephemeral = message.substring(0, Scalars.BYTES);
         return cipher(
@@ -94,7 +94,7 @@ public final class ReceivingKey {
             cipher.doFinal(out, cipher.processBytes(in, 0, in.length, out, 0));
             return out;
         } catch (InvalidCipherTextException e) {
-            throw new IllegalArgumentException("the part cannot be decrypted", e);
+            throw new IllegalArgumentException("the dealer's part of the new key share cannot be decrypted", e);
         } finally {
             Arrays.fill(key, (byte) 0);
             Arrays.fill(agreed, (byte) 0);

@@ -15,6 +15,10 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.Optional;
+import org.bouncycastle.asn1.ASN1ObjectIdentifier;
+import org.bouncycastle.asn1.DEROctetString;
+import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
+import org.bouncycastle.asn1.x509.AlgorithmIdentifier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -148,6 +152,17 @@ class EncryptedKeyFileTest {
 
         assertThat(e.problem()).isEqualTo(FileProblem.UNSUPPORTED_KEY);
         assertThat(e).hasMessageContaining("ECDSA");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, algorithm 1.2.3", "40, an unknown algorithm"})
+    void refusalOfAnUnnamedAlgorithmIsGrammatical(int arcs, String name) throws Exception {
+        AlgorithmIdentifier algorithm = new AlgorithmIdentifier(new ASN1ObjectIdentifier("1.2" + ".3".repeat(arcs)));
+        byte[] plain = new PrivateKeyInfo(algorithm, new DEROctetString(new byte[SecretSeed.BYTES])).getEncoded();
+
+        assertThatExceptionOfType(FileFormatException.class)
+                .isThrownBy(() -> EncryptedKeyFile.Ed25519Pkcs8.parse(plain))
+                .withMessageContaining("found a key that uses " + name + ",");
     }
 
     @ParameterizedTest
