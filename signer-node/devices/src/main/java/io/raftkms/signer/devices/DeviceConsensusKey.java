@@ -121,10 +121,10 @@ public final class DeviceConsensusKey implements ConsensusKey {
     }
 
     private static String otherKey(String name, ConsensusPublicKey found, ConsensusPublicKey expected) {
-        return "the device holds a different key under the name " + name + ": its address is "
+        return "the device holds a different key under the name " + name + ": that key's address is "
                 + ConsensusAddress.of(found) + ", not " + ConsensusAddress.of(expected) + ". Put the correct key"
-                + " in the device. If the device's key is the correct one, fix its table in raftkms.toml and run"
-                + " raftkms reload";
+                + " in the device. If the device already holds the correct key, fix the key's settings in"
+                + " raftkms.toml and run raftkms reload";
     }
 
     @Override
@@ -221,12 +221,12 @@ public final class DeviceConsensusKey implements ConsensusKey {
         String last = trouble;
         String said = last.isEmpty()
                 ? device.traits().place() + " did not sign with key " + name
-                        + " in time: check that it works and is reachable from this host"
+                        + " in time: check that the device works and is reachable from this host"
                 : last;
         return thread.busy().compareTo(STUCK) < 0
                 ? said
                 : said + ". A call to the device has been stuck for more than " + STUCK.toSeconds()
-                        + " s: restart this member once the device works";
+                        + " s. When the device works again, restart this member";
     }
 
     private ByteString signNow(ByteString bytes) throws KeyUnusableException {

@@ -156,7 +156,7 @@ public final class KeyRing implements AutoCloseable {
                 return place.key;
             }
         }
-        String others = found.isEmpty() ? "it has none" : "it has " + names(found);
+        String others = found.isEmpty() ? "the chain has no keys at all" : "the chain has only " + names(found);
         throw new KeyFaultException(
                 MessageCode.CONFIGURATION_NO_KEY, "chain " + chainId + " has no key " + name + "; " + others);
     }

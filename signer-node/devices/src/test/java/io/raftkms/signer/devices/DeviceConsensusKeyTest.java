@@ -91,13 +91,13 @@ class DeviceConsensusKeyTest {
             CountDownLatch hanging = new CountDownLatch(1);
             device.hanging = hanging;
             assertThatThrownBy(() -> key.sign(BYTES, LONG).get())
-                    .hasMessageContaining("check that it works")
+                    .hasMessageContaining("check that the device works")
                     .hasMessageNotContaining("restart");
 
             now.addAndGet(Duration.ofSeconds(11).toNanos());
             assertThatThrownBy(() -> key.sign(BYTES, LONG).get())
                     .hasMessageContaining("a fake did not sign with key k in time")
-                    .hasMessageContaining("more than 10 s: restart");
+                    .hasMessageContainingAll("more than 10 s", "restart");
 
             hanging.countDown();
             assertThat(key.sign(BYTES, LONG).get()).isNotEmpty();

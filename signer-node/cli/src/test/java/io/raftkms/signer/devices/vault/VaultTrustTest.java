@@ -64,12 +64,12 @@ class VaultTrustTest {
             assertThatThrownBy(() -> device(vault.address(), Optional.empty()).open())
                     .isInstanceOf(KeyUnusableException.class)
                     .hasMessageContaining("not trusted")
-                    .hasMessageContaining("set ca in [[providers.vault]]");
+                    .hasMessageContaining("set `ca` in [[providers.vault]]");
             assertThatThrownBy(() -> device(vault.address(), Optional.of(other)).open())
                     .hasMessageContaining("issued by the CA in " + other);
             assertThatThrownBy(
                             () -> device(elsewhere.address(), Optional.of(ca)).open())
-                    .hasMessageContaining("it must name 127.0.0.1");
+                    .hasMessageContaining("must name 127.0.0.1");
 
             assertThat(vault.asked).isEmpty();
             assertThat(elsewhere.asked).isEmpty();

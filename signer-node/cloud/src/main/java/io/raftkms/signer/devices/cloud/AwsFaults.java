@@ -31,8 +31,8 @@ import software.amazon.awssdk.services.kms.model.KeySpec;
  */
 final class AwsFaults {
     static final String LATE_CREDENTIALS =
-            "cannot be used: the request for AWS credentials timed out; check the connection from this host to AWS"
-                    + " STS, or to the service that provides this host's role";
+            "cannot be used: the request for AWS credentials timed out. Check the connection from this host to AWS"
+                    + " STS, or to the service that provides credentials for this host's IAM role";
 
     /** The signature covers the time, too. */
     private static final Set<String> BAD_SIGNATURE = Set.of(
@@ -93,17 +93,18 @@ final class AwsFaults {
     KeyUnusableException noCredentials(SdkException failure) {
         String reason = CredentialSearch.failures(String.valueOf(failure.getMessage()));
         String cause = reason.isEmpty()
-                ? "no credentials were found; set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or give the host a role"
+                ? "no credentials were found. Set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or give the host an"
+                        + " IAM role"
                 : "AWS returned no credentials: " + PrintableText.quote(reason, LONGEST_TEXT);
         return of("cannot be used: " + cause
-                + ". Check that aws sts get-caller-identity works for the user that runs the member");
+                + ". Check that `aws sts get-caller-identity` works for the user that runs the member");
     }
 
     /** @param failure of the SDK's reader, which does not ignore a byte-order mark */
     KeyUnusableException damagedFiles(IllegalArgumentException failure) {
         return of("cannot be used: an AWS configuration file (usually in ~/.aws) is invalid: "
                 + PrintableText.quote(String.valueOf(failure.getMessage()), LONGEST_TEXT)
-                + ". If that line looks right, save the file as UTF-8 without a byte-order mark");
+                + ". If the file looks correct, save the file as UTF-8 without a byte-order mark");
     }
 
     /** Whether other credentials might help. */
@@ -134,22 +135,23 @@ final class AwsFaults {
         }
         return switch (code) {
             case "AccessDeniedException", "AccessDenied" ->
-                "cannot be used: allow the actions kms:GetPublicKey and kms:Sign in the policy of the key or of"
-                        + " the caller" + said(refusal);
+                "cannot be used: access was denied. In the key policy or the caller's IAM policy, allow the actions"
+                        + " kms:GetPublicKey and kms:Sign" + said(refusal);
             case "ExpiredTokenException", "ExpiredToken" -> "cannot be used: the credentials have expired; renew them";
             case "UnrecognizedClientException", "InvalidClientTokenId", "MissingAuthenticationToken" ->
-                "cannot be used: AWS does not know the access key; check AWS_ACCESS_KEY_ID, and AWS_SESSION_TOKEN"
-                        + " if it is temporary";
+                "cannot be used: AWS does not know the access key. Check AWS_ACCESS_KEY_ID. With temporary"
+                        + " credentials, also check AWS_SESSION_TOKEN";
             case "DisabledException" -> "is disabled; run: aws kms enable-key --key-id " + key;
             case "KMSInvalidStateException" ->
-                "cannot sign in its current state; if it is pending deletion, run: aws kms cancel-key-deletion and"
-                        + " aws kms enable-key" + said(refusal);
-            case "NotFoundException", "InvalidArnException" -> "does not exist; check key and region" + said(refusal);
+                "cannot sign in its current state. If the key is pending deletion, use `aws kms"
+                        + " cancel-key-deletion` and then `aws kms enable-key`" + said(refusal);
+            case "NotFoundException", "InvalidArnException" -> "does not exist; check the `key` and `region`"
+                    + " settings" + said(refusal);
             case "InvalidKeyUsageException", "UnsupportedOperationException" ->
                 wrongSpec(KeySpec.UNKNOWN_TO_SDK_VERSION);
             case "ThrottlingException", "Throttling", "RequestLimitExceeded", "TooManyRequestsException" ->
-                "is throttled: this account makes too many requests in the region; find their source, or ask AWS"
-                        + " for a higher quota";
+                "is throttled: this account makes too many requests in the region. Find out which program sends the"
+                        + " requests, or ask AWS for a higher quota";
             default -> other(refusal, code);
         };
     }

@@ -264,7 +264,8 @@ public final class AwsKmsDevice implements KeyDevice {
             Optional<String> set = settings.region();
             if (named.isPresent() && set.isPresent() && !named.equals(set)) {
                 throw new KeyUnusableException("AWS KMS: the key's ARN is in region " + named.get()
-                        + ", but region is set to " + set.get() + "; remove the setting, or correct one of them");
+                        + ", but `region` is set to " + set.get() + ". Remove the `region` setting, or use the same"
+                        + " region in both places");
             }
             Optional<String> region = set.or(() -> named);
             return region.isPresent() ? Region.of(region.get()) : ofEnvironment();

@@ -31,10 +31,11 @@ final class CloudKms {
     static String otherCurve(KeyType configured, boolean ed25519, boolean secp256k1, String options) {
         String fault = "does not sign with " + (configured.onSecp256k1() ? "secp256k1" : "Ed25519");
         if (secp256k1 && !configured.onSecp256k1()) {
-            return fault + ", but with secp256k1; " + DeviceEcdsa.SET_ALGORITHM;
+            return fault + ", because it is a secp256k1 key; " + DeviceEcdsa.SET_ALGORITHM;
         }
         if (ed25519 && configured.onSecp256k1()) {
-            return fault + ", but with Ed25519; remove `algorithm`, or create a key with " + options;
+            return fault + ", because it is an Ed25519 key; remove the `algorithm` setting, or create a key"
+                    + " with " + options;
         }
         return fault + "; create a key with " + options;
     }

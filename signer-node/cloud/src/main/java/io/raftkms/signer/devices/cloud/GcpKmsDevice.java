@@ -150,9 +150,9 @@ public final class GcpKmsDevice implements KeyDevice {
         try {
             return search.answer(patience);
         } catch (ExecutionException e) {
-            throw new KeyUnusableException("Google Cloud KMS: no usable credentials were found; set"
-                    + " credentials_file or GOOGLE_APPLICATION_CREDENTIALS to the key file of a service account,"
-                    + " or attach a service account to this host");
+            throw new KeyUnusableException("Google Cloud KMS: no usable credentials were found. Set"
+                    + " credentials_file or GOOGLE_APPLICATION_CREDENTIALS to the key file of a service account."
+                    + " Alternatively, attach a service account to this host");
         } catch (TimeoutException e) {
             throw new KeyUnusableException("Google Cloud KMS: no credentials were found in time; set"
                     + " credentials_file, or check that the metadata service of this host answers");

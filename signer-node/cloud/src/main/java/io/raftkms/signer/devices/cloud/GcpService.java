@@ -77,7 +77,7 @@ final class GcpService {
         try {
             return new URI(base.getScheme(), base.getAuthority(), root + "/v1/" + key + method, null, null);
         } catch (URISyntaxException e) {
-            throw fault("has no valid resource name");
+            throw fault("has an invalid resource name");
         }
     }
 
@@ -139,11 +139,12 @@ final class GcpService {
             case UNAUTHENTICATED ->
                 "cannot be used: the access token was rejected; check the credentials and this host's clock";
             case FORBIDDEN ->
-                "cannot be used: give the service account the role roles/cloudkms.signerVerifier on the key";
+                "cannot be used: access was denied. Give the service account the role roles/cloudkms.signerVerifier"
+                        + " on the key";
             case NOT_FOUND -> "does not exist; check the resource name";
             case TOO_MANY ->
-                "is throttled: the project makes too many requests; find their source, or ask Google for a higher"
-                        + " quota";
+                "is throttled: the project makes too many requests. Find out which program sends the requests, or"
+                        + " ask Google for a higher quota";
             default ->
                 status >= SERVER_ERROR
                         ? "is unavailable because of a Google server error (status " + status

@@ -134,7 +134,7 @@ class AwsKmsDeviceTest {
         InvalidSignatureException   | 400 | clock is wrong
         DisabledException           | 400 | aws kms enable-key
         KMSInvalidStateException    | 400 | pending deletion
-        NotFoundException           | 400 | check key and region
+        NotFoundException           | 400 | does not exist
         InvalidKeyUsageException    | 400 | ECC_NIST_EDWARDS25519
         ThrottlingException         | 400 | is throttled
         KMSInternalException        | 500 | server error (500

@@ -305,7 +305,7 @@ class GcpKmsDeviceTest {
             assertThat(device.traits().deterministic()).isFalse();
 
             google.handler = this::works;
-            assertThatThrownBy(device::open).hasMessageContaining("but with Ed25519; remove `algorithm`");
+            assertThatThrownBy(device::open).hasMessageContainingAll("is an Ed25519 key", "`algorithm`");
         }
     }
 

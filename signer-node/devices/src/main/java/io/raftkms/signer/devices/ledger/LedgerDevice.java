@@ -72,8 +72,8 @@ public final class LedgerDevice implements KeyDevice {
     public LedgerDevice(LedgerSettings settings) {
         this(settings, TRAITS.deadline());
         LOG.warn(
-                "the Ledger's validator app cannot sign vote extensions or messages larger than {} bytes; each"
-                        + " time the app starts, confirm the height with the buttons",
+                "the Ledger's validator app cannot sign vote extensions. It also cannot sign messages larger than"
+                        + " {} bytes. Each time the app starts, confirm the height with the Ledger's buttons",
                 LARGEST_MESSAGE);
     }
 
@@ -111,7 +111,7 @@ public final class LedgerDevice implements KeyDevice {
         } catch (IOException e) {
             // LedgerFinder also sees devices that are hidden from a service.
             throw new KeyUnusableException(
-                    "the Ledger cannot be opened: plug it in and check the device setting; a systemd service also"
+                    "the Ledger cannot be opened: plug it in and check the `device` setting. A systemd service also"
                             + " needs access to the device (see docs/operate/keys/device-access.md)",
                     e);
         }
@@ -166,8 +166,8 @@ public final class LedgerDevice implements KeyDevice {
             answer = link.exchange(command, limit);
         } catch (IOException e) {
             throw new KeyUnusableException(
-                    "the Ledger does not answer: unlock it, open its validator app, and if it shows a height, accept it"
-                            + " with the buttons",
+                    "the Ledger does not answer: unlock it and open its validator app. If the app shows a height,"
+                            + " accept the height with the buttons",
                     e);
         }
         if (answer.status() != OK) {
@@ -178,15 +178,15 @@ public final class LedgerDevice implements KeyDevice {
 
     private static String refusal(int status) {
         return switch (status) {
-            case UNREADABLE -> "the Ledger app refused the message: it signs only votes and proposals";
+            case UNREADABLE -> "the Ledger app refused the message, because the app signs only votes and proposals";
             case ALREADY_SIGNED ->
-                "the Ledger app refused to sign: it has already signed this step or a later one; signing resumes"
+                "the Ledger app refused to sign: it has already signed this step or a later step. Signing resumes"
                         + " at the next step";
             case REJECTED ->
                 "the Ledger refused to sign: the height was rejected with the buttons, or the key is not ready";
             default ->
                 "the Ledger refused with status " + Integer.toHexString(status)
-                        + ": unlock it, and open its Tendermint validator app";
+                        + ": unlock the Ledger, and open its Tendermint validator app";
         };
     }
 
@@ -223,8 +223,10 @@ public final class LedgerDevice implements KeyDevice {
             }
             throw new KeyUnusableException(
                     found.isEmpty()
-                            ? "no Ledger is connected to this host; plug it in, unlock it, and open its validator app"
-                            : "this host has several Ledgers; set device in [[providers.ledgertm]] to one of " + found);
+                            ? "no Ledger is connected to this host. Plug the Ledger in, unlock it, and open its"
+                                    + " validator app"
+                            : "this host has several Ledgers; set `device` in [[providers.ledgertm]] to one"
+                                    + " of " + found);
         }
 
         private List<Path> found() throws KeyUnusableException {

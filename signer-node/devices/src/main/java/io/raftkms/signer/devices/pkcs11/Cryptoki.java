@@ -166,7 +166,8 @@ interface Cryptoki {
         OK(0x0, "success"),
         HOST_MEMORY(0x2, "the module is out of memory: give this process more memory"),
         SLOT_ID_INVALID(0x3, "the token is no longer in its slot: plug it in"),
-        GENERAL_ERROR(0x5, "the module failed: check its log, and that it can find its configuration"),
+        GENERAL_ERROR(0x5, "the module failed: read the module's log, and check that the module can find its"
+                + " configuration"),
         FUNCTION_FAILED(0x6, "the device failed: see the module's own log"),
         ARGUMENTS_BAD(0x7, "the module rejected the arguments: install a newer version"),
         CANT_LOCK(0xA, "the module does not support multiple threads: install a newer version"),
@@ -174,13 +175,14 @@ interface Cryptoki {
         ATTRIBUTE_TYPE_INVALID(0x12, "the device does not have this attribute"),
         DATA_INVALID(0x20, "the device cannot sign this kind of message"),
         DATA_LEN_RANGE(0x21, "the message is too long for the device: make vote extensions shorter"),
-        DEVICE_ERROR(0x30, "the device failed or cannot be reached: check it, its connection and the module's own log"),
+        DEVICE_ERROR(0x30, "the device failed or cannot be reached: check the device, its connection and the"
+                + " module's own log"),
         DEVICE_MEMORY(0x31, "the device is out of memory: close other programs' sessions"),
         DEVICE_REMOVED(0x32, "the device was disconnected: plug it in, or restore its connection"),
-        FUNCTION_CANCELED(0x50, "the device canceled the operation: check whether another program is using it"),
+        FUNCTION_CANCELED(0x50, "the device canceled the operation: check whether another program is using the device"),
         FUNCTION_NOT_SUPPORTED(
                 0x54,
-                "the device does not support this operation: it needs CKM_EDDSA for Ed25519, or CKM_ECDSA"
+                "the device does not support this operation: raftkms needs CKM_EDDSA for Ed25519, or CKM_ECDSA"
                         + " for secp256k1"),
         KEY_HANDLE_INVALID(0x60, "the key no longer exists: check whether it was deleted"),
         KEY_SIZE_RANGE(0x62, "the key does not match `algorithm`: correct the setting, or create a new key"),
@@ -188,8 +190,9 @@ interface Cryptoki {
         KEY_FUNCTION_NOT_PERMITTED(0x68, "the key is not permitted to sign: create a key with CKA_SIGN"),
         MECHANISM_INVALID(
                 0x70,
-                "the device cannot sign with this key, or does not support Ed25519 (CKM_EDDSA) or secp256k1"
-                        + " (CKM_ECDSA): see `pkcs11-tool -M`, and the vendor's notes on firmware and FIPS mode"),
+                "the device cannot sign with this key. The device may lack the mechanism for Ed25519 (CKM_EDDSA) or"
+                        + " secp256k1 (CKM_ECDSA). List the mechanisms with `pkcs11-tool -M`, and read the vendor's"
+                        + " notes on firmware and FIPS mode"),
         MECHANISM_PARAM_INVALID(0x71, "the device rejected the signing parameters: update its firmware and module"),
         PIN_INCORRECT(0xA0, "the PIN is wrong"),
         PIN_INVALID(0xA1, "the PIN contains characters that the device does not accept"),
@@ -205,8 +208,8 @@ interface Cryptoki {
         USER_ALREADY_LOGGED_IN(0x100, "a user is already logged in"),
         USER_NOT_LOGGED_IN(
                 0x101,
-                "the device logged this process out, or the key requires the PIN for each signature; in the second"
-                        + " case, create a key without CKA_ALWAYS_AUTHENTICATE"),
+                "the device logged this process out, or the key requires the PIN for each signature. If the key has"
+                        + " the attribute CKA_ALWAYS_AUTHENTICATE, create a key without that attribute"),
         USER_PIN_NOT_INITIALIZED(0x102, "the token has no user PIN: set one as security officer"),
         USER_ANOTHER_ALREADY_LOGGED_IN(0x104, "the security officer is logged in: close that session"),
         BUFFER_TOO_SMALL(0x150, "the device returned more data than expected: the key does not match `algorithm`"),

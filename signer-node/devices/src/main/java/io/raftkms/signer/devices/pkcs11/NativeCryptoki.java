@@ -80,15 +80,15 @@ final class NativeCryptoki implements Cryptoki {
             module = NativeLibrary.getInstance(library.toString(), Map.of(Library.OPTION_OPEN_FLAGS, RTLD_NOW));
         } catch (UnsatisfiedLinkError e) {
             throw new KeyUnusableException(
-                    "the PKCS#11 module " + library + " cannot be loaded: install the build for "
-                            + System.getProperty("os.arch") + " and its dependencies, which `ldd " + library
-                            + "` lists (" + reason(e) + ")",
+                    "the PKCS#11 module " + library + " cannot be loaded (" + reason(e) + "). Install the build for "
+                            + System.getProperty("os.arch") + " and its dependencies. To list the dependencies, run"
+                            + " `ldd " + library + "`",
                     e);
         }
         try {
             getFunctionList = module.getFunction("C_GetFunctionList");
         } catch (UnsatisfiedLinkError e) {
-            throw new KeyUnusableException(library + " is not a PKCS#11 module: correct `module`", e);
+            throw new KeyUnusableException(library + " is not a PKCS#11 module: correct the `module` setting", e);
         }
         try (Memory list = new Memory(Native.POINTER_SIZE)) {
             check("C_GetFunctionList", getFunctionList.invokeLong(new Object[] {list}));
@@ -104,7 +104,8 @@ final class NativeCryptoki implements Cryptoki {
         } catch (LinkageError e) {
             throw new KeyUnusableException(
                     "raftkms cannot load its PKCS#11 helper library. The library is unpacked to XDG_CACHE_HOME,"
-                            + " ~/.cache or the temporary directory: mount that directory without noexec ("
+                            + " ~/.cache or the temporary directory. Make sure that the directory in use is mounted"
+                            + " without noexec ("
                             + e.getMessage() + ")",
                     e);
         }

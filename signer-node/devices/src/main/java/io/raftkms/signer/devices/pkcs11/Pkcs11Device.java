@@ -83,7 +83,7 @@ public final class Pkcs11Device implements KeyDevice {
         boolean found = false;
         try {
             session = Pkcs11Session.open(modules.at(settings.module()), settings.token());
-            session.login(settings.pinFile(), secrets, notes);
+            session.login(settings.module(), settings.pinFile(), secrets, notes);
             key = SigningKey.find(session, settings);
             found = true;
             return key.publicKey();
@@ -263,8 +263,8 @@ public final class Pkcs11Device implements KeyDevice {
                 return found.get(0);
             }
             if (found.size() > 1) {
-                throw new KeyUnusableException("several keys match, " + names(session, found)
-                        + ": set both `label` and `id`, or delete the keys that you do not need");
+                throw new KeyUnusableException("several keys match: " + names(session, found)
+                        + ". Set both `label` and `id`, or delete the keys that you do not need");
             }
             List<Long> others = session.find(List.of(Attribute.ofClass(Attribute.PRIVATE_KEY)));
             throw new KeyUnusableException(

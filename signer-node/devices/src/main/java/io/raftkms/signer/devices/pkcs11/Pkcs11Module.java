@@ -129,16 +129,17 @@ final class Pkcs11Module {
                 return fitting.get(0);
             }
             if (fitting.size() > 1) {
-                throw new KeyUnusableException("several tokens have this label, " + names(fitting)
-                        + ": give the correct token a unique label, or unplug the others");
+                throw new KeyUnusableException("several tokens have this label: " + names(fitting)
+                        + ". Give the correct token a unique label, or unplug the others");
             }
             String there = names(present.stream().filter(Token::isInitialized).toList());
             throw new KeyUnusableException(
                     there.isEmpty()
-                            ? "no token was found: plug it in, then check that the module can find its"
-                                    + " configuration and that the systemd unit allows access to the device (see"
-                                    + " docs/operate/keys/device-access.md)"
-                            : "there is no such token, only " + there + ": correct `token`, or plug it in");
+                            ? "no token was found. Plug the token in, and check that the module can find its"
+                                    + " configuration. Also check that the systemd unit allows access to the device"
+                                    + " (see docs/operate/keys/device-access.md)"
+                            : "there is no such token, only " + there + ": correct the `token` setting, or plug the"
+                                    + " token in");
         }
 
         private static String names(List<Token> tokens) {
@@ -150,8 +151,9 @@ final class Pkcs11Module {
         }
 
         /** Logs in as {@link Logins#login} does. */
-        void login(Path pinFile, SecretFile secrets, DeviceNotes notes) throws KeyUnusableException, CryptokiException {
-            module.logins().login(functions, handle, token, pinFile, secrets, notes);
+        void login(Path library, Path pinFile, SecretFile secrets, DeviceNotes notes)
+                throws KeyUnusableException, CryptokiException {
+            module.logins().login(functions, handle, token, library, pinFile, secrets, notes);
         }
 
         List<Long> find(List<Attribute> attributes) throws CryptokiException {
@@ -203,12 +205,14 @@ final class Pkcs11Module {
         /**
          * Logs this process in, unless it is.
          *
+         * @param library the module's path, for messages
          * @param pinFile has the PIN
          * @param notes of refused PINs
          * @throws KeyUnusableException if the PIN cannot be read, or is or was refused
          */
         synchronized void login(
-                Cryptoki functions, long session, Token token, Path pinFile, SecretFile secrets, DeviceNotes notes)
+                Cryptoki functions, long session, Token token, Path library, Path pinFile,
+                SecretFile secrets, DeviceNotes notes)
                 throws KeyUnusableException, CryptokiException {
             if (Files.notExists(pinFile)) {
                 throw new KeyUnusableException(
@@ -233,8 +237,9 @@ final class Pkcs11Module {
                 }
                 if (token.hasOneTryLeft()) {
                     throw new KeyUnusableException("one more wrong PIN would lock the token, so the PIN in "
-                            + pinFile + " was not tried: log in manually with the correct PIN to reset the retry"
-                            + " counter (pkcs11-tool --module MODULE --token-label TOKEN --login --list-objects)");
+                            + pinFile + " was not tried. To reset the retry counter, log in manually with the"
+                            + " correct PIN (pkcs11-tool --module " + library + " --token-label"
+                            + " '" + token.label().replace("'", "'\\''") + "' --login --list-objects)");
                 }
                 login(functions, session, token, pin, secret, notes);
             }

@@ -122,7 +122,8 @@ final class TokenRenewal {
     private VaultToken renew(VaultToken old) throws KeyUnusableException {
         VaultAnswer answer = ask(old.text(), caller -> server.post("auth/token/renew-self", "{}", caller, LIMIT));
         if (answer.status() == FORBIDDEN) {
-            throw new KeyUnusableException("its policy needs " + VaultServer.policy("auth/token/renew-self", "update"));
+            throw new KeyUnusableException("the token's policy"
+                    + " needs " + VaultServer.policy("auth/token/renew-self", "update"));
         }
         if (!answer.isOk()) {
             throw server.refused("auth/token/renew-self", answer);
@@ -197,8 +198,8 @@ final class TokenRenewal {
         long now = nanoTime.getAsLong();
         if (token.isLost(now)) {
             LOG.warn(
-                    "the token for {} in {} expires at {} and cannot be renewed: write a new token to the file"
-                            + " before then. No restart is needed",
+                    "the token for {} in {} expires at {} and cannot be renewed. Before the token expires, write a"
+                            + " new token to the file. No restart is needed",
                     server,
                     file,
                     Instant.now().plus(token.leftAt(now)).truncatedTo(ChronoUnit.SECONDS));

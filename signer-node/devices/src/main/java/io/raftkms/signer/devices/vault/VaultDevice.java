@@ -67,7 +67,8 @@ public final class VaultDevice implements KeyDevice {
         ConsensusPublicKey publicKey = key.publicKey(answer.data());
         if (!found.known()) {
             LOG.warn(
-                    "cannot renew the token for {} in {} or check when it expires: its policy lacks {} and {}",
+                    "cannot renew the token for {} in {} or check when the token expires. The token's policy lacks"
+                            + " {} and {}",
                     server,
                     settings.tokenFile(),
                     VaultServer.policy("auth/token/lookup-self", "read"),

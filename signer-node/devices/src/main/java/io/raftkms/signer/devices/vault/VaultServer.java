@@ -176,7 +176,8 @@ final class VaultServer {
         }
         return new KeyUnusableException(
                 this + " cannot be reached (" + text(failure)
-                        + "): check that it is running and that address in [[providers.vault]] is correct."
+                        + "): check that Vault is running and that the `address` setting in [[providers.vault]] is"
+                        + " correct."
                         + (failure instanceof ConnectException ? "" : perhapsRefused()),
                 failure);
     }
@@ -184,15 +185,15 @@ final class VaultServer {
     private String noTls(Throwable root) {
         if (root instanceof java.security.GeneralSecurityException) {
             String remedy = settings.ca()
-                    .map(file -> "it must name " + settings.address().getHost()
+                    .map(file -> "the certificate must name " + settings.address().getHost()
                             + ", be valid now and be issued by the CA in " + file)
-                    .orElse("set ca in [[providers.vault]] to the certificate of the CA that issued it");
+                    .orElse("set `ca` in [[providers.vault]] to the certificate of the server's CA");
             return this + " presented a certificate that is not trusted (" + text(root) + "): " + remedy;
         }
         if (REFUSED.matcher(text(root)).find()) {
             return this + " refused the TLS handshake (" + text(root) + "): " + ownCertificate();
         }
-        return this + " cannot be reached with TLS (" + text(root) + "): check that it serves https on this port."
+        return this + " cannot be reached with TLS (" + text(root) + "): check that Vault serves https on this port."
                 + perhapsRefused();
     }
 
@@ -200,14 +201,15 @@ final class VaultServer {
     private String perhapsRefused() {
         return accepted || settings.address().getScheme().equals("http")
                 ? ""
-                : " It may have rejected this member: " + ownCertificate();
+                : " Vault may have rejected this member: " + ownCertificate();
     }
 
     private String ownCertificate() {
         return settings.client()
                 .map(client -> "client_cert " + client.certificate() + " in [[providers.vault]] must be valid now,"
                         + " be issued by a CA that the server trusts, and match client_key")
-                .orElse("if it requires a client certificate, set client_cert and client_key in [[providers.vault]]");
+                .orElse("if Vault requires a client certificate, set client_cert and client_key in"
+                        + " [[providers.vault]]");
     }
 
     private static boolean has(Throwable failure, Class<? extends Throwable> type) {
@@ -248,7 +250,8 @@ final class VaultServer {
     KeyUnusableException refusedToRead(VaultAnswer answer, boolean tokenValid) {
         if (answer.status() == FORBIDDEN && !tokenValid) {
             return new KeyUnusableException(this + " does not accept the token in " + settings.tokenFile()
-                    + ": it has expired or was revoked. Write a new token to the file, with a policy that has "
+                    + ": the token has expired or was revoked. Write a new token to the file. The new token's"
+                    + " policy needs "
                     + policies());
         }
         if (answer.status() == FORBIDDEN) {
@@ -256,11 +259,12 @@ final class VaultServer {
         }
         if (answer.status() == NOT_FOUND && answer.reason().isEmpty()) {
             return new KeyUnusableException(this + " has no key " + settings.key() + " in the transit engine at "
-                    + settings.mount() + ": correct key in [[providers.vault]], or create it with type=ed25519");
+                    + settings.mount() + ": correct the `key` setting in [[providers.vault]], or create the key"
+                    + " with type=ed25519");
         }
         if (answer.status() == NOT_FOUND) {
             return new KeyUnusableException(this + " has no transit engine at " + settings.mount() + " ("
-                    + answer.reason() + "): correct mount or namespace in [[providers.vault]]");
+                    + answer.reason() + "): correct the `mount` or `namespace` setting in [[providers.vault]]");
         }
         return refused(settings.mount() + "/keys/" + settings.key(), answer);
     }
@@ -276,15 +280,16 @@ final class VaultServer {
     KeyUnusableException refused(String path, VaultAnswer answer) {
         if (answer.status() >= REDIRECTS && answer.status() < ERRORS) {
             return new KeyUnusableException(this + " redirects to another server, so it is probably a standby."
-                    + " raftkms does not follow redirects: set address in [[providers.vault]] to the active server");
+                    + " raftkms does not follow redirects: set `address` in [[providers.vault]] to the active server");
         }
         if (answer.status() == NOT_YET) {
             return new KeyUnusableException(
-                    this + " is a standby that lags behind the active server: if this persists, set address in"
+                    this + " is a standby that lags behind the active server: if this persists, set `address` in"
                             + " [[providers.vault]] to the active server");
         }
         if (answer.reason().contains("active cluster node not found")) {
-            return new KeyUnusableException(this + " is a standby and finds no active server: unseal or start one");
+            return new KeyUnusableException(this + " is a standby and finds no active server: start or unseal the"
+                    + " other Vault servers");
         }
         return answer.status() == UNAVAILABLE ? unavailable(path, answer) : plain(path, answer);
     }
@@ -312,7 +317,7 @@ final class VaultServer {
 
     private KeyUnusableException forbidden(String what) {
         return new KeyUnusableException("the token in " + settings.tokenFile() + " is not permitted to " + what
-                + " the key " + settings.key() + " on " + this + ". Its policy needs " + policies());
+                + " the key " + settings.key() + " on " + this + ". The token's policy needs " + policies());
     }
 
     private String policies() {

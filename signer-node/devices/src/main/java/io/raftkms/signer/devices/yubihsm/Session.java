@@ -102,7 +102,8 @@ final class Session implements AutoCloseable {
             case OBJECT_NOT_FOUND ->
                 device + " has no authentication key " + id + ": correct auth.key, or create that key";
             case SESSIONS_FULL ->
-                device + " has no free session: all 16 are in use; stop other programs that use it, and wait 30 s";
+                device + " has no free session: all 16 are in use. Stop other programs that use the device, and"
+                        + " wait 30 s";
             default -> device + " did not open a session: " + error;
         };
     }
@@ -127,7 +128,7 @@ final class Session implements AutoCloseable {
         if (outer.error().isPresent()) {
             ended = true;
             throw new KeyUnusableException("the YubiHSM 2 at " + connector + " closed the session: "
-                    + outer.error().get() + "; if this persists, check which other programs use it");
+                    + outer.error().get() + ". If this persists, check which other programs use the device");
         }
         Optional<Message> answer =
                 outer.code() == SESSION_MESSAGE + Message.ANSWER ? channel.decrypted(outer) : Optional.empty();
@@ -215,13 +216,14 @@ final class Session implements AutoCloseable {
         private String refusal(int status) {
             if (status == FAILED) {
                 return isWithoutDevice()
-                        ? "the yubihsm-connector at " + address + " has no device: plug the YubiHSM 2 in again; if"
-                                + " it is already plugged in, restart the connector"
+                        ? "the yubihsm-connector at " + address + " has no device: plug the YubiHSM 2 in again. If"
+                                + " the device is already plugged in, restart the connector"
                         : "the yubihsm-connector at " + address + " could not reach its device; if this persists,"
                                 + " unplug the YubiHSM 2, plug it in again, and restart the connector";
             }
             return status == FORBIDDEN
-                    ? "the yubihsm-connector at " + address + " refuses this host name: add it to its allow list"
+                    ? "the yubihsm-connector at " + address + " refuses this host name: add the name to the"
+                            + " connector's allow list"
                     : "the server at " + address + " returned HTTP " + status
                             + " and is not a yubihsm-connector: correct adapter.addr";
         }
@@ -243,9 +245,9 @@ final class Session implements AutoCloseable {
                 return BoundedCall.send(http, request, MAX_ANSWER, left);
             } catch (TimeoutException e) {
                 throw new KeyUnusableException(
-                        "the YubiHSM 2 at " + address + " did not answer in time: it is busy with another program,"
-                                + " or it hangs. If it hangs, unplug it, plug it in again, and restart the"
-                                + " connector",
+                        "the YubiHSM 2 at " + address + " did not answer in time. The device is busy with another"
+                                + " program, or is stuck. If the device is stuck, unplug it, plug it in again, and"
+                                + " restart the connector",
                         e);
             } catch (ExecutionException e) {
                 throw new KeyUnusableException(reason(e.getCause()), e);
@@ -260,7 +262,7 @@ final class Session implements AutoCloseable {
                 return "no yubihsm-connector answers at " + address + ": start the connector, or correct adapter.addr";
             }
             return "the connection to the yubihsm-connector at " + address + " failed (" + PlainCause.of(failure)
-                    + "): check that it is running";
+                    + "): check that the connector is running";
         }
 
         @Override
@@ -309,13 +311,13 @@ final class Session implements AutoCloseable {
         INVALID_COMMAND(0x01, "the command is unknown"),
         INVALID_DATA(0x02, "the command contains invalid data"),
         INVALID_SESSION(0x03, "the session is no longer valid"),
-        AUTHENTICATION_FAILED(0x04, "it did not accept the password"),
+        AUTHENTICATION_FAILED(0x04, "the device did not accept the password"),
         SESSIONS_FULL(0x05, "all 16 sessions are in use"),
-        SESSION_FAILED(0x06, "it could not open a session"),
-        STORAGE_FAILED(0x07, "its storage is full or broken"),
+        SESSION_FAILED(0x06, "the device could not open a session"),
+        STORAGE_FAILED(0x07, "the device's storage is full or broken"),
         WRONG_LENGTH(0x08, "the command has the wrong length"),
         INSUFFICIENT_PERMISSIONS(0x09, "a capability is missing"),
-        LOG_FULL(0x0a, "its audit log is full"),
+        LOG_FULL(0x0a, "the device's audit log is full"),
         OBJECT_NOT_FOUND(0x0b, "there is no such object"),
         INVALID_ID(0x0c, "the id cannot be used"),
         OBJECT_EXISTS(0x11, "the id is already in use"),

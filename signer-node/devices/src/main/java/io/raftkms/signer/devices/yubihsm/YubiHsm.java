@@ -118,8 +118,8 @@ public final class YubiHsm implements AutoCloseable {
             throw refused(e, key, "did not return the public key of key " + key);
         }
         if (answer.length != 1 + KeyType.ED25519.publicKeyBytes() || answer[0] != ED25519) {
-            throw new KeyUnusableException("key " + key + " in " + session + " is not an Ed25519 key, the only"
-                    + " type that this provider supports: correct the key id, or create a key with `raftkms"
+            throw new KeyUnusableException("key " + key + " in " + session + " is not an Ed25519 key. This provider"
+                    + " supports only Ed25519. Correct the key id, or create a key with `raftkms"
                     + " yubihsm keys generate`");
         }
         return new ConsensusPublicKey(KeyType.ED25519, ByteString.copyFrom(answer, 1, answer.length - 1));
@@ -160,8 +160,9 @@ public final class YubiHsm implements AutoCloseable {
                         e);
             case INSUFFICIENT_PERMISSIONS ->
                 new KeyUnusableException(
-                        session + " " + failed + ": authentication key " + authKey + " or the key itself lacks the"
-                                + " capability sign-eddsa; create it again with that capability",
+                        session + " " + failed + ": authentication key " + authKey + " or the signing key lacks the"
+                                + " capability sign-eddsa. Both keys need that capability. Create or import the"
+                                + " affected key again with sign-eddsa",
                         e);
             default -> new KeyUnusableException(session + " " + failed + ": " + reason(e), e);
         };
@@ -169,7 +170,8 @@ public final class YubiHsm implements AutoCloseable {
 
     private String reason(RefusedException e) {
         return switch (e.error()) {
-            case LOG_FULL -> "its audit log is full, and it is configured to refuse commands until the log is read";
+            case LOG_FULL -> "the device's audit log is full. The device is configured to refuse commands until the"
+                    + " log is read";
             case INSUFFICIENT_PERMISSIONS -> "authentication key " + authKey + " lacks the required capability";
             default -> e.error().toString();
         };

@@ -98,7 +98,7 @@ public final class YubiHsmDevice implements KeyDevice {
         if (bytes.size() > largestMessage) {
             throw new KeyUnusableException("the YubiHSM 2 at " + settings.connector() + " signs at most "
                     + largestMessage + " bytes, but the message has " + bytes.size()
-                    + ": the chain's vote extensions are too large for it");
+                    + ": the chain's vote extensions are too large for this device");
         }
         open.setTimeLimit(SIGNING);
         return open.sign(settings.key(), bytes);

@@ -253,7 +253,8 @@ class Pkcs11DeviceTest {
     @Test
     void lastTryIsLeftToPeople() throws Exception {
         token.flags = 0x20400;
-        assertThat(refusal(device())).contains("one more wrong PIN", "log in manually");
+        assertThat(refusal(device()))
+                .contains("one more wrong PIN", "--module module.so", "'" + FakeCryptoki.LABEL + "'");
         assertThat(token.tried).isEmpty();
 
         token.flags = 0x400;
@@ -301,7 +302,7 @@ class Pkcs11DeviceTest {
         token.removed = true;
         token.others.add(new Token(1, "spare", "77", 0x400));
         token.others.add(new Token(2, "", "", 0));
-        assertThat(refusal(device())).contains("no such token, only \"spare\" (serial number 77): correct `token`");
+        assertThat(refusal(device())).contains("no such token, only \"spare\" (serial number 77)", "`token`");
     }
 
     @Test
@@ -332,7 +333,7 @@ class Pkcs11DeviceTest {
     void unsupportedMechanismIsExplained() {
         token.failures.put("C_Sign", 0x70L);
 
-        assertThat(refusal(device())).contains("does not support Ed25519", "C_Sign: CKR_MECHANISM_INVALID");
+        assertThat(refusal(device())).contains("CKM_EDDSA", "C_Sign: CKR_MECHANISM_INVALID");
     }
 
     @Test

@@ -194,12 +194,12 @@ class SoftHsmTest {
         assertThat(refusal(device(missing, "t", "k", hsm.pinFile))).contains(missing + " does not exist");
 
         Path text = Files.writeString(directory.resolve("text.so"), "no library");
-        assertThat(refusal(device(text, "t", "k", hsm.pinFile))).contains(text + " cannot be loaded: install");
+        assertThat(refusal(device(text, "t", "k", hsm.pinFile))).contains(text + " cannot be loaded", "ldd ");
 
         byte[] program = Files.readAllBytes(hsm.library);
         // The processor for which it was compiled: IBM S/390.
         program[18] = 22;
         Path foreign = Files.write(directory.resolve("foreign.so"), program);
-        assertThat(refusal(device(foreign, "t", "k", hsm.pinFile))).contains(foreign + " cannot be loaded: install");
+        assertThat(refusal(device(foreign, "t", "k", hsm.pinFile))).contains(foreign + " cannot be loaded", "ldd ");
     }
 }

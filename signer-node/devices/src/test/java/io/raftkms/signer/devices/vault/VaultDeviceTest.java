@@ -154,7 +154,7 @@ class VaultDeviceTest {
     void followsNoRedirect() {
         vault.answers.put(FakeVault.LOOK_UP, new Answer(307, vault.address() + "/elsewhere"));
 
-        assertThatThrownBy(device::open).hasMessageContaining("set address");
+        assertThatThrownBy(device::open).hasMessageContaining("set `address`");
         assertThat(vault.asked).containsExactly(FakeVault.LOOK_UP);
     }
 
@@ -246,7 +246,7 @@ class VaultDeviceTest {
         vault.ttl = 0;
         vault.answers.put(FakeVault.READ, new Answer(403, "{\"errors\":[\"permission denied\"]}"));
 
-        assertThatThrownBy(device::open).hasMessageContaining("it has expired");
+        assertThatThrownBy(device::open).hasMessageContaining("has expired");
     }
 
     @Test
@@ -265,7 +265,7 @@ class VaultDeviceTest {
         device.open();
 
         assertThat(device.sign(BYTES)).isNotEmpty();
-        assertThat(said()).anyMatch(line -> line.contains("its policy lacks path \"auth/token/lookup-self\""));
+        assertThat(said()).anyMatch(line -> line.contains("policy lacks path \"auth/token/lookup-self\""));
     }
 
     @ParameterizedTest

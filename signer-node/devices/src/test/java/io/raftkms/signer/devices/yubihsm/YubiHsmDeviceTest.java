@@ -196,7 +196,7 @@ class YubiHsmDeviceTest {
             assertThatThrownBy(() -> key.sign(BYTES, LONG).get())
                     .hasMessageContaining("lacks the capability sign-eddsa");
             hsm.refuseSignatures = 10;
-            assertThatThrownBy(() -> key.sign(BYTES, LONG).get()).hasMessageContaining("its audit log is full");
+            assertThatThrownBy(() -> key.sign(BYTES, LONG).get()).hasMessageContaining("audit log is full");
         }
         hsm.remove(FakeYubiHsm.AUTH_KEY, AUTH_KEY);
         assertThatThrownBy(() -> device().open()).hasMessageContaining("has no authentication key 5");
