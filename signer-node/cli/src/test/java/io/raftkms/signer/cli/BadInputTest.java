@@ -128,11 +128,11 @@ class BadInputTest {
                         10,
                         "did you mean \"raft_port\"?"),
                 start(
-                        "unknown key",
+                        "unknown setting",
                         home -> home.append("colour = \"red\"\n"),
                         "RK-1004",
                         10,
-                        "raftkms.toml:47:1: unknown key \"colour\""),
+                        "raftkms.toml:47:1: unknown setting \"colour\""),
                 start(
                         "missing key",
                         home -> home.edit("[[chain]]\nid", "[[chain]]\n#"),

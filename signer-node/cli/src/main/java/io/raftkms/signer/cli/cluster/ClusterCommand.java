@@ -128,13 +128,13 @@ public final class ClusterCommand extends CommandGroup {
     /** {@code raftkms cluster drain}. */
     @Command(
             name = "drain",
-            description = "Drain this member before maintenance on its host. The member gives up"
-                    + " leadership and does not stand for election until you run `cluster undrain`,"
-                    + " even after a restart. It keeps signing and taking part in Raft votes.")
+            description = "Drain this member before maintenance on its host. The member gives up leadership and"
+ + " stops standing for election. It still takes part in signing and in Raft votes. A"
+ + " restart does not undo the drain: run `cluster undrain`.")
     static final class ClusterDrainCommand extends DrainingCommand {
         @Option(
                 names = "--allow-outage",
-                description = "Drain this member even if the others have too few shares to sign while it is stopped.")
+                description = "Drain this member even if the cluster cannot sign without this member's key share.")
         private boolean allowOutage;
 
         ClusterDrainCommand(Environment environment) {

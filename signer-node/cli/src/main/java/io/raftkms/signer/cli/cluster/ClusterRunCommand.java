@@ -26,8 +26,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "run",
         description = {
-            "Run all members that `cluster init` created in a directory, in the foreground. Each"
-                    + " log line starts with the member's name.",
+            "Run a whole cluster in the foreground. Give the directory that `cluster init`"
+ + " created. Each log line starts with the member's name.",
             "If a member exits, the command shows its exit code or signal, and what to do. The"
                     + " other members keep running.",
             "Use this command only to try out a cluster on one machine: if that machine fails, all" + " members fail."

@@ -202,8 +202,8 @@ public final class ConfigCommand extends CommandGroup {
     @Command(
             name = "show",
             description = {
-                "Show the effective configuration as TOML. Each setting is followed by the line of"
-                        + " the file that sets it, or by `default`.",
+                "Show the effective configuration as TOML. A comment after each setting shows its"
+ + " line number in the file, or says `default`.",
                 "The output is a valid configuration for the same home. It contains the paths of"
                         + " keys, but no secrets."
             },

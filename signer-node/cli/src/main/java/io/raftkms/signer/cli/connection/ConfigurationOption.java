@@ -38,9 +38,10 @@ public final class ConfigurationOption {
             names = {"-c", "--config"},
             paramLabel = "FILE",
             preprocessor = SameFileAgain.class,
-            description = "Use this member configuration file. Default: RAFTKMS_CONFIG_FILE or"
-                    + " TMKMS_CONFIG_FILE, then raftkms.toml or tmkms.toml in the current directory,"
-                    + " then in /var/lib/raftkms.")
+            description = "Use this member configuration file. By default, raftkms uses the file named in"
+ + " RAFTKMS_CONFIG_FILE or TMKMS_CONFIG_FILE. If neither variable is set, raftkms looks"
+ + " for raftkms.toml or tmkms.toml. It searches the current directory first, and then"
+ + " /var/lib/raftkms.")
     private Path given;
 
     ConfigurationOption(Environment environment) {

@@ -77,8 +77,9 @@ public abstract class NewClusterCommand extends BaseCommand {
     @Option(
             names = "--relay",
             paramLabel = "NAME",
-            description = "Also create the home of a relay with this name, to run on the validator node's host."
-                    + " Only the relay then dials --validator, which is usually tcp://127.0.0.1:26658.")
+            description = "Also create a home for a relay with this name. The relay runs on the validator"
+ + " node's host and connects to the node for the members. With a relay, --validator is"
+ + " usually tcp://127.0.0.1:26658.")
     private String relay;
 
     @Option(
@@ -93,8 +94,8 @@ public abstract class NewClusterCommand extends BaseCommand {
 
     @Option(
             names = "--allow-even",
-            description = "Allow an even number of members. Two tolerate no more failures than one, and four no more"
-                    + " than three.")
+            description = "Allow an even number of members. The extra member adds no fault tolerance: four"
+ + " members survive one failure, and so do three.")
     private boolean allowEven;
 
     @Option(

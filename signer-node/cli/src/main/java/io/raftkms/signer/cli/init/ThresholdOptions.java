@@ -22,9 +22,9 @@ public final class ThresholdOptions {
     @Option(
             names = "--threshold",
             paramLabel = "T",
-            description = "Split --key, and give each member a key share instead of the whole key. Any T members"
-                    + " can sign together. If the shares already exist, such as Horcrux shards, use"
-                    + " --public-key instead of --key.")
+            description = "Split --key, and give each member a key share instead of the whole key. Any T"
+ + " members can sign together. If you already have shares (for example from Horcrux),"
+ + " use --public-key instead of --key.")
     private Integer threshold;
 
     @Option(

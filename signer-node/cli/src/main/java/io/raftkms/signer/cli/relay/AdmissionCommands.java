@@ -73,9 +73,9 @@ final class AdmissionCommands {
             name = "admit",
             description = {
                 "Admit a relay to the cluster by its name and key. Run this command on any member" + " with keys.",
-                "The relay can then request signatures for every chain that lists it. Take the"
-                        + " fingerprint only from the relay's own host: `raftkms relay init` and `raftkms"
-                        + " config check` print this command."
+                "The relay can then request signatures for every chain that lists it. Use only a"
+ + " fingerprint that you have read on the relay's own host. Both `raftkms relay init`"
+ + " and `raftkms config check` print the fingerprint there."
             },
             exitCodeList = {
                 ExitHelp.OK + "the relay is admitted",

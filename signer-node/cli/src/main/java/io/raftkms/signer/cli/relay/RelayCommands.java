@@ -87,7 +87,8 @@ final class RelayCommands {
             description = {
                 "Create the home of a relay with a certificate from the CA. Run this command on"
                         + " the machine with the CA key.",
-                "The certificate allows the relay only to request signatures for its chains.",
+                "With this certificate, the relay can request signatures for its chains. It cannot"
+ + " administer the cluster.",
                 "To create a relay without the CA key, use `raftkms cluster relay invite`."
             },
             exitCodeList = {
@@ -220,9 +221,9 @@ final class RelayCommands {
                 text.println("written: " + directory.resolve(HomeLayout.TLS) + ", valid until " + renewed.until());
                 text.println("Copy these files to tls/ in the relay's home, make them readable only by"
                         + " the relay's user, and restart the relay.");
-                text.println("This is a new key. If the old key is admitted, the restarted relay loses"
-                        + " access to the chains that depend on that admission. To keep access, run"
-                        + " this on a member with keys when you restart the relay:");
+                text.println("This is a new key. If you admitted the relay's old key, you must also admit the new"
+ + " key. Otherwise the relay loses access to its chains. When you restart the relay,"
+ + " run this on a member with keys:");
                 text.println("  " + admit);
             });
             return ExitCode.OK.code();
@@ -259,7 +260,8 @@ final class RelayCommands {
             description = {
                 "Permanently revoke a relay. All members then refuse every certificate with its"
                         + " name. Run this command on any member.",
-                "Its nodes get no signatures until a relay with a different name serves them."
+                "The relay's nodes then get no signatures. To serve them again, set up a relay with a"
+ + " different name."
             },
             exitCodeList = {
                 ExitHelp.OK + "the relay is revoked on all reachable members; the other members revoke it when"

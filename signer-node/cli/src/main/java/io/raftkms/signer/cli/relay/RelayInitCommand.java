@@ -44,8 +44,8 @@ import picocli.CommandLine.Parameters;
             "Create the home of a relay with its own key, on the host of a validator node. It needs no CA key.",
             "Run `raftkms cluster relay invite NAME` on a member to get the full command line."
                     + " `relay init` then prints the command that admits the relay.",
-            "If the home already exists, the command keeps its key and relay.toml, and installs"
-                    + " the CA certificates with the given fingerprints."
+            "If the home already exists, the command updates only the CA certificates. The"
+ + " relay's key and relay.toml stay unchanged."
         },
         exitCodeList = {
             ExitHelp.OK + "the home is complete",
@@ -76,7 +76,8 @@ final class RelayInitCommand extends BaseCommand {
             required = true,
             paramLabel = "SHA256",
             description =
-                    "Trust only the CA certificate with this fingerprint. Repeat it while the cluster has two CAs.")
+                    "Trust only the CA certificate with this fingerprint. If the cluster currently has"
+ + " two CAs, give this option once for each CA.")
     private List<String> fingerprints;
 
     @Option(
