@@ -144,7 +144,8 @@ final class Rules {
                     violations.add(violation(story, "nobody asked for these bytes"));
                 } else if (story.asked > story.released) {
                     violations.add(violation(story, "released before anybody asked for it"));
-                } else if (higher != null && Math.min(story.asked, guessed.getOrDefault(story.exact, NEVER)) > higher.getValue()) {
+                } else if (higher != null
+                        && Math.min(story.asked, guessed.getOrDefault(story.exact, NEVER)) > higher.getValue()) {
                     violations.add(violation(story, "first asked for after something higher was released"));
                 }
             }
@@ -176,8 +177,15 @@ final class Rules {
 
         private Optional<Digest> guessAfter(Observation request) {
             return guessable(request)
-                    .filter(vote -> vote.position().step() == Position.PREVOTE && !vote.block().isNil())
-                    .map(vote -> new Canonical.Vote(vote.type() + 1, vote.height(), vote.round(), vote.block(), vote.timestamp(), vote.chainId()))
+                    .filter(vote -> vote.position().step() == Position.PREVOTE
+                            && !vote.block().isNil())
+                    .map(vote -> new Canonical.Vote(
+                            vote.type() + 1,
+                            vote.height(),
+                            vote.round(),
+                            vote.block(),
+                            vote.timestamp(),
+                            vote.chainId()))
                     .map(vote -> Digest.of(request.publicKey(), HexFormat.of().formatHex(vote.signBytes())));
         }
 
@@ -226,7 +234,10 @@ final class Rules {
         void check(Observation seen, String signed) {
             Digest signature = Digest.of(seen.publicKey(), signed, seen.signature());
             if (!verified.contains(signature)) {
-                fault(seen, signed).ifPresentOrElse(what -> report(Promise.S6, seen, seen.kind() + ": " + what), () -> verified.add(signature));
+                fault(seen, signed)
+                        .ifPresentOrElse(
+                                what -> report(Promise.S6, seen, seen.kind() + ": " + what),
+                                () -> verified.add(signature));
             }
         }
 

@@ -144,9 +144,7 @@ class PlannedWorkLifecycle {
         cluster.member("b").command("cluster", "drain");
         Program.Outcome refused = cluster.member("c").attempt("cluster", "drain");
         assertThat(refused.exitCode()).isEqualTo(22);
-        assertThat(refused.errors())
-                .contains(
-                        "RK-2705", "no other member can lead");
+        assertThat(refused.errors()).contains("RK-2705", "no other member can lead");
     }
 
     /** Gives all members this configuration, restarts those that had another one, and waits until all run. */

@@ -165,7 +165,11 @@ public final class Soak {
         int minutes = options.number("--minutes");
         Plan plan = new Plan(
                 seed,
-                Schedule.random(seed, Duration.ofMinutes(minutes), EnumSet.allOf(Fault.class), Duration.ofSeconds(options.number("--pause"))),
+                Schedule.random(
+                        seed,
+                        Duration.ofMinutes(minutes),
+                        EnumSet.allOf(Fault.class),
+                        Duration.ofSeconds(options.number("--pause"))),
                 options.number("--honest"),
                 options.number("--hostile"),
                 Distance.valueOf(options.text("--profile").toUpperCase(Locale.ROOT)),

@@ -252,8 +252,10 @@ final class LeadershipTransfer {
         if (!failureSoFar(second).equals(failure)) {
             return second;
         }
-        LOG.warn("giving up leadership: the handover to {} failed, and Raft no longer accepts commands on this"
-                + " member", target.name());
+        LOG.warn(
+                "giving up leadership: the handover to {} failed, and Raft no longer accepts commands on this"
+                        + " member",
+                target.name());
         return becomeFollower(attempt).exceptionally(late -> null).thenCompose(follower -> first);
     }
 

@@ -119,8 +119,10 @@ public final class Watermark implements AutoCloseable {
         return new MemberFaultException(
                 MessageCode.WATERMARK_MISSING,
                 "The watermark " + path + " " + found
-                        + ", but run.json says that this member has " + run.lastApplied().map(last -> "applied the"
-                        + " log up to " + last + " and ").orElse("") + "recorded " + run.marks()
+                        + ", but run.json says that this member has "
+                        + run.lastApplied()
+                                .map(last -> "applied the" + " log up to " + last + " and ")
+                                .orElse("") + "recorded " + run.marks()
                         + (run.marks() == 1 ? " key. " : " keys. ") + Remedy.REPLACE);
     }
 

@@ -216,7 +216,8 @@ class GuessesTest {
 
         Transition raised = apply(new Command.Raise(KEY, signed(precommit(5, 0, 'A')), true));
 
-        assertThat(raised.answer()).isEqualTo(new Answer.Raised(precommit(5, 0, 'A').position(), false));
+        assertThat(raised.answer())
+                .isEqualTo(new Answer.Raised(precommit(5, 0, 'A').position(), false));
         assertThat(ask(precommit(5, 0, 'A'))).isEqualTo("STEP_REGRESSION");
         assertThat(key().doubt().orElseThrow().trust()).isEqualTo(MarkTrust.NONE);
     }

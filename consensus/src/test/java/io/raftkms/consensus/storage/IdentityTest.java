@@ -43,7 +43,11 @@ class IdentityTest {
         Files.delete(directory.identity());
 
         Members.refuses(
-                this::read, MessageCode.IDENTITY_MISSING, directory.identity(), "no identity file", "Replace the member");
+                this::read,
+                MessageCode.IDENTITY_MISSING,
+                directory.identity(),
+                "no identity file",
+                "Replace the member");
     }
 
     @Test

@@ -67,8 +67,8 @@ public sealed interface ImportedState {
                     + PrintableText.quote(message.get().chainId()) + ", not for " + chainId);
         }
         if (!signedAt.get().equals(file.at())) {
-            return new Foreign("the file states position "
-                    + file.at() + ", but its last signature is for " + signedAt.get() + ", so the file was modified");
+            return new Foreign("the file states position " + file.at() + ", but its last signature is for "
+                    + signedAt.get() + ", so the file was modified");
         }
         // The state file of a Horcrux share contains only a signature share, which does not verify under any key.
         // Callers that know the file name must also call HorcruxStateFile.whyForeign.

@@ -86,8 +86,8 @@ record KeyText(Form form, String found, Optional<SecretSeed> seed) {
         }
         seed.destroy();
         return without(
-                Form.EXPANDED, found + " that are not a seed followed by its public key (possibly a tmkms expanded"
-                        + " secret)");
+                Form.EXPANDED,
+                found + " that are not a seed followed by its public key (possibly a tmkms expanded" + " secret)");
     }
 
     /**

@@ -24,11 +24,22 @@ final class PeerDecoders {
         String peer = "another member";
         return List.of(
                 Decoder.of(
-                        "forwardRequest", peer + ", in a `Sign` call", ForwardDoor::request, "signer.signing.leader.ForwardCodec"),
+                        "forwardRequest",
+                        peer + ", in a `Sign` call",
+                        ForwardDoor::request,
+                        "signer.signing.leader.ForwardCodec"),
                 Decoder.of(
-                        "forwardReply", "the leader, in a `Sign` call", ForwardDoor::reply, "signer.signing.leader.ForwardCodec"),
-                Decoder.of("helloRequest", peer + ", in a `Hello` call", HelloDoor::request, "consensus.hello.HelloMessages"),
-                Decoder.of("helloReply", peer + ", in a `Hello` call", HelloDoor::reply, "consensus.hello.HelloMessages"),
+                        "forwardReply",
+                        "the leader, in a `Sign` call",
+                        ForwardDoor::reply,
+                        "signer.signing.leader.ForwardCodec"),
+                Decoder.of(
+                        "helloRequest",
+                        peer + ", in a `Hello` call",
+                        HelloDoor::request,
+                        "consensus.hello.HelloMessages"),
+                Decoder.of(
+                        "helloReply", peer + ", in a `Hello` call", HelloDoor::reply, "consensus.hello.HelloMessages"),
                 Decoder.of(
                         "memberFacts",
                         peer + ", in a `Status` call",

@@ -248,9 +248,11 @@ public sealed interface KeySettings {
                 Use.CONSENSUS,
                 "The purpose of the key. raftkms ignores `account` keys, which sign transactions.");
         /** The same in the tables of devices. */
-        static final Key<Use> TYPE =
-                Key.optional("type", ValueTypes.oneOf(Use.class), Use.CONSENSUS, "The purpose of the key. raftkms"
-                        + " ignores `account` keys.");
+        static final Key<Use> TYPE = Key.optional(
+                "type",
+                ValueTypes.oneOf(Use.class),
+                Use.CONSENSUS,
+                "The purpose of the key. raftkms" + " ignores `account` keys.");
 
         static final Key<SoftsignFormat> KEY_FORMAT = Key.optional(
                 "key_format",
@@ -421,8 +423,10 @@ public sealed interface KeySettings {
                 "none",
                 "Private key of the client certificate (PKCS#8 PEM, mode 0600).");
         static final Key<String> NAMESPACE = Key.unset(
-                "namespace", ValueTypes.matching("path", "[A-Za-z0-9_./-]{1,200}"), "none", "Vault namespace that"
-                        + " contains the transit engine.");
+                "namespace",
+                ValueTypes.matching("path", "[A-Za-z0-9_./-]{1,200}"),
+                "none",
+                "Vault namespace that" + " contains the transit engine.");
 
         static final Table TABLE = new Table(
                 "[[providers.vault]]",
@@ -607,10 +611,8 @@ public sealed interface KeySettings {
                 ValueTypes.path(),
                 "credentials from the host or environment",
                 "The service account's key file (mode 0600).");
-        static final Key<URI> ENDPOINT =
-                Key.unset(
-                        "endpoint", HttpAddress.TYPE, "Google's endpoint",
-                        "Custom endpoint, for example for private access.");
+        static final Key<URI> ENDPOINT = Key.unset(
+                "endpoint", HttpAddress.TYPE, "Google's endpoint", "Custom endpoint, for example for private access.");
 
         static final Table TABLE = new Table(
                 "[[providers.gcpkms]]",

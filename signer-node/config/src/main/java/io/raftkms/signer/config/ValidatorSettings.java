@@ -59,9 +59,10 @@ public record ValidatorSettings(
     static final Key<Long> MAX_HEIGHT = Key.unset(
             "max_height", ValueTypes.quotedHeight(), "no limit", "Refuse this node's requests above this height.");
     static final Key<Boolean> RECONNECT = Key.unused("reconnect", ValueTypes.bool(), "raftkms always reconnects.");
-    static final Key<Integer> TIMEOUT =
-            Key.unused("timeout", ValueTypes.integer(0, 65_535), "raftkms uses built-in timeouts that suit the"
-                    + " node's time limits.");
+    static final Key<Integer> TIMEOUT = Key.unused(
+            "timeout",
+            ValueTypes.integer(0, 65_535),
+            "raftkms uses built-in timeouts that suit the" + " node's time limits.");
     static final Key<String> PROTOCOL_VERSION = Key.unused(
             "protocol_version",
             ValueTypes.text(32),

@@ -91,9 +91,10 @@ public record YubiHsmSettings(
             ValueTypes.matching("1-10 digits", "[0-9]{1,10}"),
             "any device",
             "The expected serial number of the device.");
-    static final Key<Object> CONNECTOR_SERVER =
-            Key.unused("connector_server", ValueTypes.anything(), "raftkms does not run a connector. Other programs"
-                    + " can use yubihsm-connector directly.");
+    static final Key<Object> CONNECTOR_SERVER = Key.unused(
+            "connector_server",
+            ValueTypes.anything(),
+            "raftkms does not run a connector. Other programs" + " can use yubihsm-connector directly.");
 
     static final Table TABLE = new Table(
             "[[providers.yubihsm]]",

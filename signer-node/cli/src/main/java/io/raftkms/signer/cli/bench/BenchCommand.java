@@ -70,7 +70,7 @@ import picocli.CommandLine.Option;
             ExitHelp.ENVIRONMENT + "the listen address cannot be used",
             ExitHelp.REFUSED
                     + "a request was refused or lost, or a response was invalid (with --conflicts, only an"
-                            + " unanswered request is a failure)",
+                    + " unanswered request is a failure)",
             ExitHelp.FOUND + "the signer returned two different signatures for the same height, round and step",
             ExitHelp.NO_LEADER + "no signer connected",
             "130, 143:stopped early by Ctrl-C or SIGTERM"

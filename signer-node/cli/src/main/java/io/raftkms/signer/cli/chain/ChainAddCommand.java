@@ -287,8 +287,8 @@ public final class ChainAddCommand extends ChangingCommand<ChainAddCommand.Resul
         notes.addAll(network.notes());
         notes.addAll(known.warnings(wanted));
         if (wanted.validators().isEmpty() && wanted.relays().isEmpty()) {
-            notes.add("The chain has no node yet. To add a node, run this command with --validator or"
-                    + " --relay: " + commandLine("chain set " + wanted.id()));
+            notes.add("The chain has no node yet. To add a node, run this command with --validator or" + " --relay: "
+                    + commandLine("chain set " + wanted.id()));
         }
         if (!onLoopback(wanted).isEmpty() && !known.isOnOneHost()) {
             notes.add("Each member dials a loopback address on its own host. If the node runs elsewhere, use a relay.");

@@ -56,8 +56,10 @@ public final class ChainAdoptCommand extends ChangingCommand<ChainAdoptCommand.R
     @Parameters(paramLabel = "ID", arity = "0..*", description = "The chains to move. Default: all in the file.")
     private List<String> ids = List.of();
 
-    @Option(names = "--yes", description = "Do not ask for confirmation when the command cannot check another member's"
-            + " raftkms.toml.")
+    @Option(
+            names = "--yes",
+            description =
+                    "Do not ask for confirmation when the command cannot check another member's" + " raftkms.toml.")
     private boolean yes;
 
     /** What {@code --json} prints. */
@@ -203,9 +205,8 @@ public final class ChainAdoptCommand extends ChangingCommand<ChainAdoptCommand.R
     private static void requireNoLimitForRelays(ChainDefinition wanted, KnownChains known) {
         for (RelayReport relay : known.status().relays()) {
             if (wanted.maxHeight() != null && relay.chains().contains(wanted.id())) {
-                throw staysInFile(
-                        "it has a max_height. After the move, that limit would also stop the nodes of"
-                                + " relay " + relay.name());
+                throw staysInFile("it has a max_height. After the move, that limit would also stop the nodes of"
+                        + " relay " + relay.name());
             }
         }
     }
@@ -259,8 +260,8 @@ public final class ChainAdoptCommand extends ChangingCommand<ChainAdoptCommand.R
             if (node.address() instanceof ValidatorAddress.Unix) {
                 keep.add("Keep the chain's tables: a definition cannot contain the socket " + node.address() + ".");
             } else if (!node.secretKey().equals(file.home().resolve(ValidatorSettings.DEFAULT_SECRET_KEY))) {
-                keep.add("Keep the chain's tables: a definition cannot contain the identity"
-                        + " key " + node.secretKey() + ".");
+                keep.add("Keep the chain's tables: a definition cannot contain the identity" + " key "
+                        + node.secretKey() + ".");
             }
         }
         if (own.commits().stream()

@@ -77,8 +77,10 @@ final class ChainOptions {
     @Option(names = "--no-rpc", description = "Remove all RPC addresses.")
     private boolean noRpc;
 
-    @Option(names = "--no-rpc-ca", description = "Remove the CAs that you set with --rpc-ca. Each member then trusts"
-            + " only its host's CAs for RPC.")
+    @Option(
+            names = "--no-rpc-ca",
+            description = "Remove the CAs that you set with --rpc-ca. Each member then trusts"
+                    + " only its host's CAs for RPC.")
     private boolean noRpcCa;
 
     @Option(names = "--no-max-height", description = "Remove the height limit.")

@@ -299,8 +299,10 @@ final class ChainTakeOverCommand extends ChangingCommand<ChainTakeOverCommand.Re
             floor = typedHeight(typed, shown, now);
         }
         if (!oldSignerStopped) {
-            StateImport.askWhetherStopped("Stop the old signer now. If the node signs with its own key file, stop the node and move that file away."
- + " Skip the move only if your network needs the file (see docs/reference/networks.md).\n" + String.join("\n", nodeSetup) + "\nStart the node after you have answered this question.");
+            StateImport.askWhetherStopped(
+                    "Stop the old signer now. If the node signs with its own key file, stop the node and move that file away."
+                            + " Skip the move only if your network needs the file (see docs/reference/networks.md).\n"
+                            + String.join("\n", nodeSetup) + "\nStart the node after you have answered this question.");
         }
         // The old signer has signed on while the operator answered.
         floor = Math.max(

@@ -27,7 +27,7 @@ import picocli.CommandLine.Parameters;
         name = "run",
         description = {
             "Run a whole cluster in the foreground. Give the directory that `cluster init`"
- + " created. Each log line starts with the member's name.",
+                    + " created. Each log line starts with the member's name.",
             "If a member exits, the command shows its exit code or signal, and what to do. The"
                     + " other members keep running.",
             "Use this command only to try out a cluster on one machine: if that machine fails, all" + " members fail."

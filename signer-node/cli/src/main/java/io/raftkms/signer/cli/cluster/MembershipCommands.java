@@ -60,14 +60,14 @@ final class MembershipCommands {
                 names = "--ca",
                 paramLabel = "DIR",
                 description = "For step 1: the CA directory that `cluster init` created. Never store this directory"
- + " on a member.")
+                        + " on a member.")
         private Path authority;
 
         @Option(
                 names = "--out",
                 paramLabel = "DIR",
-                description = "For step 1: the directory for the new member's home. The directory must be new or"
- + " empty.")
+                description =
+                        "For step 1: the directory for the new member's home. The directory must be new or" + " empty.")
         private Path out;
 
         @Option(
@@ -80,7 +80,7 @@ final class MembershipCommands {
         @Option(
                 names = "--listener",
                 description = "Add the member as a listener. A listener only keeps a copy of the log: it does not"
- + " vote in Raft, hold keys or connect to nodes.")
+                        + " vote in Raft, hold keys or connect to nodes.")
         protected boolean listener;
 
         @Mixin
@@ -367,13 +367,13 @@ final class MembershipCommands {
             name = "replace",
             description = {
                 "Replace a member while signing continues. The command first adds the new member."
- + " When the new member is up to date and can sign with every key, the command removes"
- + " the old member.",
+                        + " When the new member is up to date and can sign with every key, the command removes"
+                        + " the old member.",
                 "Step 1: create the new member's home. Run the command with --ca and --out on the"
                         + " machine with the CA. MEMBER is " + MemberArgument.FORM + ".",
                 "Step 2: start the new member. Then run the command again, without --ca and --out, on"
- + " a member that will stay in the cluster. The old member must not be the leader."
- + " MEMBER is "
+                        + " a member that will stay in the cluster. The old member must not be the leader."
+                        + " MEMBER is "
                         + JoiningMember.FORM + "."
             },
             exitCodeList = {

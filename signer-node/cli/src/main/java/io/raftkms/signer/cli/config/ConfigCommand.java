@@ -203,7 +203,7 @@ public final class ConfigCommand extends CommandGroup {
             name = "show",
             description = {
                 "Show the effective configuration as TOML. A comment after each setting shows its"
- + " line number in the file, or says `default`.",
+                        + " line number in the file, or says `default`.",
                 "The output is a valid configuration for the same home. It contains the paths of"
                         + " keys, but no secrets."
             },

@@ -39,9 +39,9 @@ public final class ConfigurationOption {
             paramLabel = "FILE",
             preprocessor = SameFileAgain.class,
             description = "Use this member configuration file. By default, raftkms uses the file named in"
- + " RAFTKMS_CONFIG_FILE or TMKMS_CONFIG_FILE. If neither variable is set, raftkms looks"
- + " for raftkms.toml or tmkms.toml. It searches the current directory first, and then"
- + " /var/lib/raftkms.")
+                    + " RAFTKMS_CONFIG_FILE or TMKMS_CONFIG_FILE. If neither variable is set, raftkms looks"
+                    + " for raftkms.toml or tmkms.toml. It searches the current directory first, and then"
+                    + " /var/lib/raftkms.")
     private Path given;
 
     ConfigurationOption(Environment environment) {

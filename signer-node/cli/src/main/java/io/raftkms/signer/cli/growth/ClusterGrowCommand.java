@@ -90,9 +90,8 @@ public final class ClusterGrowCommand extends BaseCommand {
 
     @Option(
             names = "--never-used-elsewhere",
-            description =
-                    "Also move keys that are already sealed. With this option, you confirm that no other"
-                            + " signer has ever used these keys.")
+            description = "Also move keys that are already sealed. With this option, you confirm that no other"
+                    + " signer has ever used these keys.")
     private boolean neverUsedElsewhere;
 
     @Option(names = "--yes", description = "Seal the keys without asking for confirmation.")

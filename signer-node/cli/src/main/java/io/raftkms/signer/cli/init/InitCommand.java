@@ -76,8 +76,8 @@ public final class InitCommand extends BaseCommand {
     @Option(
             names = "--chain-id",
             paramLabel = "ID",
-            description = "Configure a new home for this chain id. Use this option for a chain that -n does not"
- + " offer.")
+            description =
+                    "Configure a new home for this chain id. Use this option for a chain that -n does not" + " offer.")
     private String chainId;
 
     @Option(names = "--network", paramLabel = "NAME", description = NetworkChoice.HELP)

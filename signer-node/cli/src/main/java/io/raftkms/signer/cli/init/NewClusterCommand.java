@@ -78,8 +78,8 @@ public abstract class NewClusterCommand extends BaseCommand {
             names = "--relay",
             paramLabel = "NAME",
             description = "Also create a home for a relay with this name. The relay runs on the validator"
- + " node's host and connects to the node for the members. With a relay, --validator is"
- + " usually tcp://127.0.0.1:26658.")
+                    + " node's host and connects to the node for the members. With a relay, --validator is"
+                    + " usually tcp://127.0.0.1:26658.")
     private String relay;
 
     @Option(
@@ -95,7 +95,7 @@ public abstract class NewClusterCommand extends BaseCommand {
     @Option(
             names = "--allow-even",
             description = "Allow an even number of members. The extra member adds no fault tolerance: four"
- + " members survive one failure, and so do three.")
+                    + " members survive one failure, and so do three.")
     private boolean allowEven;
 
     @Option(

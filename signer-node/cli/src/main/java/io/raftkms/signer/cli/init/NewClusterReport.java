@@ -129,7 +129,8 @@ public record NewClusterReport(
         }
         out.println(role + member.id().name() + " on " + member.host() + ": open ports " + member.raftPort()
                 + " and " + member.peerPort() + " to the other members only"
-                + ((plan.relay().isPresent() || plan.chainId() == null) && !member.id().isWitness()
+                + ((plan.relay().isPresent() || plan.chainId() == null)
+                                && !member.id().isWitness()
                         ? ", and " + member.peerPort() + " to the relay"
                         : ""));
         out.println("  copy    scp -rp " + home + " "

@@ -23,8 +23,8 @@ public final class ThresholdOptions {
             names = "--threshold",
             paramLabel = "T",
             description = "Split --key, and give each member a key share instead of the whole key. Any T"
- + " members can sign together. If you already have shares (for example from Horcrux),"
- + " use --public-key instead of --key.")
+                    + " members can sign together. If you already have shares (for example from Horcrux),"
+                    + " use --public-key instead of --key.")
     private Integer threshold;
 
     @Option(

@@ -90,9 +90,9 @@ final class YubiHsmSetupCommand extends BaseCommand {
         }
         Path signer = settings.password()
                 .file()
-                .orElseThrow(() -> usage(
-                        "set password_file instead of password in `auth` of [[providers.yubihsm]]. This command"
-                        + " writes the member's new password to that file"));
+                .orElseThrow(() ->
+                        usage("set password_file instead of password in `auth` of [[providers.yubihsm]]. This command"
+                                + " writes the member's new password to that file"));
         Path out = environment.directory().resolve(directory).normalize();
         Places places = new Places(out.resolve("yubihsm-admin.password"), signer, out.resolve("yubihsm-wrap.key"));
         if (restore) {

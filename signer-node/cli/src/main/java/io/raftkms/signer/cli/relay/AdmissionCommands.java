@@ -74,8 +74,8 @@ final class AdmissionCommands {
             description = {
                 "Admit a relay to the cluster by its name and key. Run this command on any member" + " with keys.",
                 "The relay can then request signatures for every chain that lists it. Use only a"
- + " fingerprint that you have read on the relay's own host. Both `raftkms relay init`"
- + " and `raftkms config check` print the fingerprint there."
+                        + " fingerprint that you have read on the relay's own host. Both `raftkms relay init`"
+                        + " and `raftkms config check` print the fingerprint there."
             },
             exitCodeList = {
                 ExitHelp.OK + "the relay is admitted",

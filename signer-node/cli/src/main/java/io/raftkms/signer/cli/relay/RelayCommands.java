@@ -88,7 +88,7 @@ final class RelayCommands {
                 "Create the home of a relay with a certificate from the CA. Run this command on"
                         + " the machine with the CA key.",
                 "With this certificate, the relay can request signatures for its chains. It cannot"
- + " administer the cluster.",
+                        + " administer the cluster.",
                 "To create a relay without the CA key, use `raftkms cluster relay invite`."
             },
             exitCodeList = {
@@ -222,8 +222,8 @@ final class RelayCommands {
                 text.println("Copy these files to tls/ in the relay's home, make them readable only by"
                         + " the relay's user, and restart the relay.");
                 text.println("This is a new key. If you admitted the relay's old key, you must also admit the new"
- + " key. Otherwise the relay loses access to its chains. When you restart the relay,"
- + " run this on a member with keys:");
+                        + " key. Otherwise the relay loses access to its chains. When you restart the relay,"
+                        + " run this on a member with keys:");
                 text.println("  " + admit);
             });
             return ExitCode.OK.code();
@@ -261,7 +261,7 @@ final class RelayCommands {
                 "Permanently revoke a relay. All members then refuse every certificate with its"
                         + " name. Run this command on any member.",
                 "The relay's nodes then get no signatures. To serve them again, set up a relay with a"
- + " different name."
+                        + " different name."
             },
             exitCodeList = {
                 ExitHelp.OK + "the relay is revoked on all reachable members; the other members revoke it when"

@@ -45,7 +45,7 @@ import picocli.CommandLine.Parameters;
             "Run `raftkms cluster relay invite NAME` on a member to get the full command line."
                     + " `relay init` then prints the command that admits the relay.",
             "If the home already exists, the command updates only the CA certificates. The"
- + " relay's key and relay.toml stay unchanged."
+                    + " relay's key and relay.toml stay unchanged."
         },
         exitCodeList = {
             ExitHelp.OK + "the home is complete",
@@ -75,9 +75,8 @@ final class RelayInitCommand extends BaseCommand {
             names = "--ca-fingerprint",
             required = true,
             paramLabel = "SHA256",
-            description =
-                    "Trust only the CA certificate with this fingerprint. If the cluster currently has"
- + " two CAs, give this option once for each CA.")
+            description = "Trust only the CA certificate with this fingerprint. If the cluster currently has"
+                    + " two CAs, give this option once for each CA.")
     private List<String> fingerprints;
 
     @Option(

@@ -52,7 +52,7 @@ public final class WatchOption {
             names = "--rpc",
             paramLabel = "URL",
             description = "Check the mark against the chain at this RPC address, such as http://HOST:26657."
- + " Repeat the option to add fallback nodes.")
+                    + " Repeat the option to add fallback nodes.")
     private List<URI> rpc = List.of();
 
     @Mixin

@@ -66,8 +66,9 @@ final class StateImportCommand extends BaseCommand {
                     + " that no other signer ever had the key.")
     private boolean neverUsedElsewhere;
 
-    @Option(names = "--dry-run", description = "Show what would be done, but change nothing. A dry run works on any"
-            + " member.")
+    @Option(
+            names = "--dry-run",
+            description = "Show what would be done, but change nothing. A dry run works on any" + " member.")
     private boolean dryRun;
 
     @Mixin

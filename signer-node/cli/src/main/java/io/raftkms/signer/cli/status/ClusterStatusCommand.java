@@ -26,10 +26,10 @@ import picocli.CommandLine.Spec;
         description = {
             "Show the status of the cluster. Run this command on any running member.",
             "The first line is READY if the cluster is healthy and at least one chain can sign."
- + " Otherwise it is NOT READY, with the cause and the command to run next. The second"
- + " line says how many chains are signing. The third line says whether the cluster is"
- + " healthy. A table then shows the state of each chain. If a chain is not signing, the"
- + " table gives the cause and what to do."
+                    + " Otherwise it is NOT READY, with the cause and the command to run next. The second"
+                    + " line says how many chains are signing. The third line says whether the cluster is"
+                    + " healthy. A table then shows the state of each chain. If a chain is not signing, the"
+                    + " table gives the cause and what to do."
         },
         exitCodeList = {
             ExitHelp.OK + "the status was shown, ready or not; with --health: the cluster is healthy; with"

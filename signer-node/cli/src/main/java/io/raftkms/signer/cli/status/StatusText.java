@@ -77,11 +77,13 @@ final class StatusText {
                 .fault()
                 .map(why -> "NOT HEALTHY: " + why.cause() + ": " + why.next())
                 .orElseGet(() -> "HEALTHY: " + report.leader() + " leads, and "
-                        + report.answering().size() + " of " + report.members().size() + " members answer" + (isAtRisk(report) ? "; another failure can stop signing" : ""));
+                        + report.answering().size() + " of " + report.members().size() + " members answer"
+                        + (isAtRisk(report) ? "; another failure can stop signing" : ""));
     }
 
     private static boolean isAtRisk(ClusterReport report) {
-        return report.answering().size() < report.members().size() && report.tolerance().mayFail() == 0;
+        return report.answering().size() < report.members().size()
+                && report.tolerance().mayFail() == 0;
     }
 
     /** What needs attention soon, although votes may be signed now. */

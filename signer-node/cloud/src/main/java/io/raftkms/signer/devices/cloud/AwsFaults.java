@@ -145,8 +145,8 @@ final class AwsFaults {
             case "KMSInvalidStateException" ->
                 "cannot sign in its current state. If the key is pending deletion, use `aws kms"
                         + " cancel-key-deletion` and then `aws kms enable-key`" + said(refusal);
-            case "NotFoundException", "InvalidArnException" -> "does not exist; check the `key` and `region`"
-                    + " settings" + said(refusal);
+            case "NotFoundException", "InvalidArnException" ->
+                "does not exist; check the `key` and `region`" + " settings" + said(refusal);
             case "InvalidKeyUsageException", "UnsupportedOperationException" ->
                 wrongSpec(KeySpec.UNKNOWN_TO_SDK_VERSION);
             case "ThrottlingException", "Throttling", "RequestLimitExceeded", "TooManyRequestsException" ->

@@ -225,8 +225,8 @@ public final class LedgerDevice implements KeyDevice {
                     found.isEmpty()
                             ? "no Ledger is connected to this host. Plug the Ledger in, unlock it, and open its"
                                     + " validator app"
-                            : "this host has several Ledgers; set `device` in [[providers.ledgertm]] to one"
-                                    + " of " + found);
+                            : "this host has several Ledgers; set `device` in [[providers.ledgertm]] to one" + " of "
+                                    + found);
         }
 
         private List<Path> found() throws KeyUnusableException {

@@ -166,8 +166,9 @@ interface Cryptoki {
         OK(0x0, "success"),
         HOST_MEMORY(0x2, "the module is out of memory: give this process more memory"),
         SLOT_ID_INVALID(0x3, "the token is no longer in its slot: plug it in"),
-        GENERAL_ERROR(0x5, "the module failed: read the module's log, and check that the module can find its"
-                + " configuration"),
+        GENERAL_ERROR(
+                0x5,
+                "the module failed: read the module's log, and check that the module can find its" + " configuration"),
         FUNCTION_FAILED(0x6, "the device failed: see the module's own log"),
         ARGUMENTS_BAD(0x7, "the module rejected the arguments: install a newer version"),
         CANT_LOCK(0xA, "the module does not support multiple threads: install a newer version"),
@@ -175,8 +176,10 @@ interface Cryptoki {
         ATTRIBUTE_TYPE_INVALID(0x12, "the device does not have this attribute"),
         DATA_INVALID(0x20, "the device cannot sign this kind of message"),
         DATA_LEN_RANGE(0x21, "the message is too long for the device: make vote extensions shorter"),
-        DEVICE_ERROR(0x30, "the device failed or cannot be reached: check the device, its connection and the"
-                + " module's own log"),
+        DEVICE_ERROR(
+                0x30,
+                "the device failed or cannot be reached: check the device, its connection and the"
+                        + " module's own log"),
         DEVICE_MEMORY(0x31, "the device is out of memory: close other programs' sessions"),
         DEVICE_REMOVED(0x32, "the device was disconnected: plug it in, or restore its connection"),
         FUNCTION_CANCELED(0x50, "the device canceled the operation: check whether another program is using the device"),

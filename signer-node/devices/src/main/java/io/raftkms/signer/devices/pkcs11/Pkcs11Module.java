@@ -211,8 +211,13 @@ final class Pkcs11Module {
          * @throws KeyUnusableException if the PIN cannot be read, or is or was refused
          */
         synchronized void login(
-                Cryptoki functions, long session, Token token, Path library, Path pinFile,
-                SecretFile secrets, DeviceNotes notes)
+                Cryptoki functions,
+                long session,
+                Token token,
+                Path library,
+                Path pinFile,
+                SecretFile secrets,
+                DeviceNotes notes)
                 throws KeyUnusableException, CryptokiException {
             if (Files.notExists(pinFile)) {
                 throw new KeyUnusableException(

@@ -122,8 +122,8 @@ final class TokenRenewal {
     private VaultToken renew(VaultToken old) throws KeyUnusableException {
         VaultAnswer answer = ask(old.text(), caller -> server.post("auth/token/renew-self", "{}", caller, LIMIT));
         if (answer.status() == FORBIDDEN) {
-            throw new KeyUnusableException("the token's policy"
-                    + " needs " + VaultServer.policy("auth/token/renew-self", "update"));
+            throw new KeyUnusableException(
+                    "the token's policy" + " needs " + VaultServer.policy("auth/token/renew-self", "update"));
         }
         if (!answer.isOk()) {
             throw server.refused("auth/token/renew-self", answer);

@@ -185,8 +185,8 @@ final class VaultServer {
     private String noTls(Throwable root) {
         if (root instanceof java.security.GeneralSecurityException) {
             String remedy = settings.ca()
-                    .map(file -> "the certificate must name " + settings.address().getHost()
-                            + ", be valid now and be issued by the CA in " + file)
+                    .map(file -> "the certificate must name "
+                            + settings.address().getHost() + ", be valid now and be issued by the CA in " + file)
                     .orElse("set `ca` in [[providers.vault]] to the certificate of the server's CA");
             return this + " presented a certificate that is not trusted (" + text(root) + "): " + remedy;
         }
@@ -288,8 +288,8 @@ final class VaultServer {
                             + " [[providers.vault]] to the active server");
         }
         if (answer.reason().contains("active cluster node not found")) {
-            return new KeyUnusableException(this + " is a standby and finds no active server: start or unseal the"
-                    + " other Vault servers");
+            return new KeyUnusableException(
+                    this + " is a standby and finds no active server: start or unseal the" + " other Vault servers");
         }
         return answer.status() == UNAVAILABLE ? unavailable(path, answer) : plain(path, answer);
     }

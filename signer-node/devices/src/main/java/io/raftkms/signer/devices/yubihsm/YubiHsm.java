@@ -170,8 +170,9 @@ public final class YubiHsm implements AutoCloseable {
 
     private String reason(RefusedException e) {
         return switch (e.error()) {
-            case LOG_FULL -> "the device's audit log is full. The device is configured to refuse commands until the"
-                    + " log is read";
+            case LOG_FULL ->
+                "the device's audit log is full. The device is configured to refuse commands until the"
+                        + " log is read";
             case INSUFFICIENT_PERMISSIONS -> "authentication key " + authKey + " lacks the required capability";
             default -> e.error().toString();
         };

@@ -71,7 +71,8 @@ public final class GuessCommands implements RouteGroup {
         }
         if (!open.isEmpty() && member.leadership().role() != RaftRole.LEADER) {
             throw refused("this member is not the leader. Before you repeat the command, transfer leadership to this"
-                    + " member: raftkms cluster transfer -c FILE --to " + member.self().name());
+                    + " member: raftkms cluster transfer -c FILE --to "
+                    + member.self().name());
         }
         Map<Guess, CompletableFuture<Answer>> returned = new LinkedHashMap<>();
         open.forEach(guess -> returned.put(guess, ledger.submit(new Command.Return(key, guess))));

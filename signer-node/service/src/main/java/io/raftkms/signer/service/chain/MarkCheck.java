@@ -130,8 +130,8 @@ public final class MarkCheck {
         // Right above such a mark the key signs at once, so the other signer must have stopped some blocks ago.
         boolean atOnce = state.isEmpty() || member.ledger().version() < KnownVersions.firstWithUnconfirmedMarks();
         if (atOnce && found.newest() - found.highest().orElseThrow().height() < QUIET_BLOCKS) {
-            return file + ". If that file is lost, wait for "
-                    + QUIET_BLOCKS + " new blocks, and run this command again";
+            return file + ". If that file is lost, wait for " + QUIET_BLOCKS
+                    + " new blocks, and run this command again";
         }
         if (state.isEmpty()) {
             return file + ". If that file is lost, run: raftkms state init" + chain;

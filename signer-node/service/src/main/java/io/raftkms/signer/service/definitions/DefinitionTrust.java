@@ -45,8 +45,8 @@ record DefinitionTrust(String clusterId, Set<MemberId> voters, List<X509Certific
                     "its number " + offered.number() + " is not above this member's current number " + known.number());
         }
         return offered.basedOn() < known.number()
-                ? Optional.of("the member that wrote it had not seen definition number "
-                        + known.number() + ", which this member has accepted")
+                ? Optional.of("the member that wrote it had not seen definition number " + known.number()
+                        + ", which this member has accepted")
                 : Optional.empty();
     }
 

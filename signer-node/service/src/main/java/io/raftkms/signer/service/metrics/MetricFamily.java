@@ -236,8 +236,9 @@ public enum MetricFamily {
             "Requests that the relay sent to more than one member"),
     RELAY_READY(MetricType.GAUGE, "raftkms_relay_ready", "1 if `/readyz` returns 200"),
     RELAY_CLUSTER_READY(
-            MetricType.GAUGE, "raftkms_relay_cluster_ready", "1 if the relay can reach a member that is the leader"
-                    + " or is in contact with the leader"),
+            MetricType.GAUGE,
+            "raftkms_relay_cluster_ready",
+            "1 if the relay can reach a member that is the leader" + " or is in contact with the leader"),
     RELAY_CHAIN_NOT_READY(
             MetricType.GAUGE,
             "raftkms_relay_chain_not_ready",

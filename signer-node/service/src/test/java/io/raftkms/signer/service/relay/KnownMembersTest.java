@@ -131,7 +131,11 @@ class KnownMembersTest {
         answer("a", 1, said(true, 1, THREE, KEY, OTHER));
         assertThat(members.publicKey("chain-1", NODE)).isEmpty();
         assertThat(notReady()).contains("chain chain-1 has 2 keys [several_keys]");
-        assertThat(members.warnings()).singleElement().asString().startsWith("chain chain-1 has 2 keys").contains("relay.toml");
+        assertThat(members.warnings())
+                .singleElement()
+                .asString()
+                .startsWith("chain chain-1 has 2 keys")
+                .contains("relay.toml");
 
         String address = ConsensusAddress.of(OTHER.id().publicKey()).hex().toLowerCase(Locale.ROOT);
         start("key = \"" + address + "\"", "a:1");

@@ -280,12 +280,16 @@ class NetworkStatusTest {
 
     @Test
     void refusedProposalIsNoWarningIfTheMarkWasConfirmedSince() {
-        assertThat(warningsAfterRefusedProposal(ReasonCode.CONFLICT)).singleElement().asString().contains("proposal");
+        assertThat(warningsAfterRefusedProposal(ReasonCode.CONFLICT))
+                .singleElement()
+                .asString()
+                .contains("proposal");
         assertThat(warningsAfterRefusedProposal(ReasonCode.UNCONFIRMED)).isEmpty();
     }
 
     private List<String> warningsAfterRefusedProposal(ReasonCode reason) {
-        UnsignedRequests last = new UnsignedRequests(reason.word(), "no", "proposal", true, 1, 5_000, "8/0/proposal", null, false, null);
+        UnsignedRequests last = new UnsignedRequests(
+                reason.word(), "no", "proposal", true, 1, 5_000, "8/0/proposal", null, false, null);
         links.put("a", linkWith("admitted", 500L, new LinkReasons(null, null, last, null, null), null));
         return report().verdict().warnings();
     }

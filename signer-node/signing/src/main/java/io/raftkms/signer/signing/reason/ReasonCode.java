@@ -119,8 +119,7 @@ public enum ReasonCode {
     RELAY_MISCONFIGURED(
             "the relay cannot use part of its configuration or an identity key",
             "%s",
-            s -> "fix the relay.toml of " + s.holder() + " or the identity key file, then reload the"
-                    + " relay"),
+            s -> "fix the relay.toml of " + s.holder() + " or the identity key file, then reload the" + " relay"),
     KEY_NOT_CONFIGURED(
             "the members do not have the key that the relay asks for",
             "no member that answers has %s on chain %s",
