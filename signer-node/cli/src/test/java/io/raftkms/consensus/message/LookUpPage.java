@@ -44,7 +44,7 @@ final class LookUpPage {
 
                 A code keeps its meaning in every release. The wording can change, so match only the code in scripts.
 
-                If an entry tells you to replace the member, follow [Replace a member](../operate/members/replace.md).
+                If the advice for a code tells you to replace the member, follow [Replace a member](../operate/members/replace.md).
                 If you run a single member or have lost the majority, see [Recovery](../operate/recovery/README.md).
                 """);
         Stream.of(MessageCode.values())
@@ -73,7 +73,7 @@ final class LookUpPage {
         }
         entry.append("\nExit code: " + message.exitCode().code() + ".");
         if (own.stream().anyMatch(FailureState::keepsRunning)) {
-            entry.append(" A member that is already running reports this code and does not exit.");
+            entry.append(" If the problem occurs in a running member, the member does not exit.");
         }
         return entry.append('\n').toString();
     }

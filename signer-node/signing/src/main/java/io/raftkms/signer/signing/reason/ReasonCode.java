@@ -58,8 +58,8 @@ public enum ReasonCode {
     GUESSED(
             "a previous leader may have signed a different vote at this position",
             "another vote was reserved at this position by a previous leader and may have been signed",
-            s -> "the next vote is not affected, so act only if the chain is halted and waiting for this vote; in"
-                    + " that case, run this command and then restart the node: " + s.chainCommand("state free")),
+            s -> "the next vote is not affected; act only if the chain is halted and waiting for this"
+ + " vote; in that case, run this command and then restart the node: " + s.chainCommand("state free")),
 
     // Refusals by a link, or by one member.
     WRONG_CHAIN(
@@ -86,10 +86,11 @@ public enum ReasonCode {
     RAW_BYTES_TOO_EARLY(
             "the node asks to sign raw bytes for a height far above the mark",
             "the raw bytes of %s belong to a height far above the last signed height, %s",
-            s -> "nothing to do if the node has missed blocks, because raw bytes are signed again after the node's"
-                    + " next vote; otherwise check whether the node is compromised"),
+            s -> "nothing to do if the node has missed blocks: signing of raw bytes resumes after the"
+ + " node's next vote; if the node has missed no blocks, check whether the node is"
+ + " compromised"),
     UPGRADE_NOT_FINAL(
-            "the log version is too old for the chain's network",
+            "this chain needs a newer Raft log format than the cluster uses",
             "the votes of %s need log entries of version %s, but this cluster still writes an older version",
             s -> "upgrade all members, then run: " + s.command("cluster finalize-upgrade")),
     KEY_CANNOT_SIGN(
@@ -103,9 +104,9 @@ public enum ReasonCode {
     RELAY_REVOKED(
             "the members refuse the relay",
             "%s",
-            s -> "if the relay is revoked, set up a relay with a new name and assign the chain to the new relay"
-                    + " (docs/operate/relays/renew.md); if the relay is not admitted or the chain does not list the"
-                    + " relay, finish the steps in docs/operate/relays/set-up.md"),
+            s -> "if the relay is revoked, set up a relay with a new name and assign the chain to the"
+ + " new relay (docs/operate/relays/renew.md); if the relay is not yet admitted or"
+ + " assigned to the chain, finish the steps in docs/operate/relays/set-up.md"),
     RELAY_LACKS_CHAIN(
             "the relay's certificate does not list the chain",
             "the certificate of relay %s does not list chain %s",
@@ -113,9 +114,9 @@ public enum ReasonCode {
     RELAY_PORT_IN_USE(
             "two chains use the same port on the relay's host",
             "%s is already used by the node of chain %s",
-            s -> "give the node of " + s.chainId() + " a different port in its priv_validator_laddr, then set the same"
-                    + " port with raftkms chain set --relay; if the other chain no longer needs the port, you can"
-                    + " instead delete that chain's [[validator]] table from the relay.toml of " + s.holder()),
+            s -> "give the node of " + s.chainId() + " a different port in its priv_validator_laddr, then set the same port with raftkms"
+ + " chain set --relay; alternatively, free the port if the other chain no longer needs"
+ + " it; to do so, delete the other chain's [[validator]] table from the relay.toml of " + s.holder()),
     RELAY_MISCONFIGURED(
             "the relay cannot use part of its configuration or an identity key",
             "%s",
@@ -166,7 +167,7 @@ public enum ReasonCode {
             "%s",
             s -> "run the same release on all members and relays; if the releases already match, " + reportDefect(s)),
     NOT_AWAITED(
-            "the response was ready only after the connection had closed",
+            "the connection closed before the response was ready",
             "%s no longer waits for the response",
             s -> "nothing to do: the node retries the request or already has a response from another member"),
 
@@ -221,7 +222,8 @@ public enum ReasonCode {
     /**
      * A code from a newer release, or a sentence from an older release that {@link OlderReasons} does not recognize.
      */
-    UNKNOWN("a different release of raftkms reported an unknown failure", "%s", s -> "read the log of " + s.holder());
+    UNKNOWN("another member runs a different raftkms version and sent an error that this version"
+ + " does not recognize", "%s", s -> "read the log of " + s.holder());
 
     private final String summary;
     private final String sentence;
@@ -293,8 +295,8 @@ public enum ReasonCode {
                     + s.chainCommand("state raise")
                     + " --height " + (height - 1) + " --chain-waits";
         }
-        String byNode = "nothing to do: the node will confirm " + what + " by requesting precommits for two blocks in a"
-                + " row";
+        String byNode = "nothing to do: " + what + " will be confirmed when the node requests precommits for two blocks"
+                + " in a row";
         return switch (s.rpc()) {
             case CONFIRMS -> "nothing to do: the chain's RPC will confirm " + what + " in about two blocks";
             case NEEDS_UPGRADE ->
@@ -319,7 +321,7 @@ public enum ReasonCode {
                 ? s.inChainTable(
                         "network = \"" + s.network().get() + "\"",
                         "--network " + s.network().get())
-                : "look up the node's network in docs/reference/networks.md, and "
+                : "look up the node's network in docs/reference/networks.md; "
                         + s.inChainTable("network", "--network NAME");
     }
 
@@ -368,9 +370,9 @@ public enum ReasonCode {
                 .distinct()
                 .map(chain -> " --chain-id " + chain)
                 .collect(Collectors.joining());
-        return "issue a new certificate, copy renewed/tls to the relay's home directory, and restart the relay; to"
-                + " issue the certificate, run this command in the directory that contains the cluster's ca"
-                + " directory: raftkms cluster relay renew " + relay.name()
+        return "issue a new certificate, copy renewed/tls to the relay's home directory, and restart"
+ + " the relay; to issue the certificate, run this command in the parent directory of"
+ + " the cluster's ca/ directory: raftkms cluster relay renew " + relay.name()
                 + " --ca ca --out renewed" + chains;
     }
 

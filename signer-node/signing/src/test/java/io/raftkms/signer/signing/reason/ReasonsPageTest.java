@@ -19,9 +19,12 @@ class ReasonsPageTest {
     /** Advice puts a complete command last, after a colon. */
     private static final Pattern COMMAND = Pattern.compile("(?<=: |^)raftkms .*$");
 
+    private static final Pattern NEXT_CLAUSE = Pattern.compile("; (.)");
+
     private static final Pattern NAME = Pattern.compile(
             "raftkms (state \\w+|cluster relay \\w+|chain set --relay)|\\[\\[\\w+]]|[\\w/]+\\.toml|\\baddr\\b"
-                    + "|\\w+_\\w+( = [\\w\"]+)?|(?<=set )network|(?<=member )a\\b|validator-1|cosmoshub-4");
+                    + "|\\w+_\\w+( = [\\w\"]+)?|(?<=set )network|(?<=member )a\\b|validator-1|cosmoshub-4"
+                    + "|renewed/tls|\\bca/");
 
     private static final Set<ReasonCode> OF_RELAYS = EnumSet.of(
             ReasonCode.RELAY_REVOKED,
@@ -53,7 +56,7 @@ class ReasonsPageTest {
 
                 Run `raftkms cluster status` to get advice for your situation, with your own paths and heights.
                 The advice on this page assumes that chain `cosmoshub-4` is producing blocks and has no `rpc` setting.
-                Its validator node is connected to member `a` or to relay `validator-1`.
+                In the examples, the validator node is connected to a member named `a` or a relay named `validator-1`.
 
                 **Never raise the high-water mark to the height that the node requests.** The validator could then no
                 longer sign at that height, and the chain may be waiting for its vote.
@@ -100,13 +103,16 @@ class ReasonsPageTest {
         }
     }
 
-    /** Turns terminal text into a sentence with code spans and links. */
+    /** Turns terminal text into sentences with code spans and links. */
     private static String markdown(String text) {
         Matcher command = COMMAND.matcher(text);
         boolean hasCommand = command.find();
         String prose = NAME.matcher(hasCommand ? text.substring(0, command.start()) : text)
                 .replaceAll("`$0`")
                 .replaceAll("docs/([\\w/-]+)\\.md", "[$1](../$1.md)");
+        prose = NEXT_CLAUSE
+                .matcher(prose)
+                .replaceAll(next -> ". " + Character.toUpperCase(next.group(1).charAt(0)));
         String sentence = hasCommand ? prose + "`" + command.group() + "`" : prose + ".";
         return Character.toUpperCase(sentence.charAt(0)) + sentence.substring(1);
     }
