@@ -352,8 +352,9 @@ public enum MessageCode {
             "Too few shares would be left",
             "Without this member, too few key shares would remain. Signing would stop immediately, or as"
                     + " soon as one more member fails.",
-            "First give another member a share with `raftkms cluster shares repair NAME`. If you"
- + " accept that one more failure will stop signing, add `--allow-no-spare`."),
+            "First give another member a share with `raftkms cluster shares repair NAME`. To"
+ + " continue anyway, add `--allow-no-spare`. Without a spare share, losing one share"
+ + " means losing the key."),
     SHARE_LOWERING(
             1225,
             ExitCode.KEY,
