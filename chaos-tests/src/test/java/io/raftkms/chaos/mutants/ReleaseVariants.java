@@ -35,7 +35,7 @@ final class ReleaseVariants {
                         Set.of("S1", "S2")),
                 new Variant(
                         "stale-leader",
-                        "A leader that cannot commit decides from its own memory.",
+                        "When a commit fails, the leader still signs if its own ledger allows the request.",
                         List.of(fromMemory()),
                         alone,
                         Set.of("S1", "S2")),
@@ -59,7 +59,7 @@ final class ReleaseVariants {
                         Set.of("S7")),
                 new Variant(
                         "signs-returned-guess",
-                        "A guess is signed after it was returned.",
+                        "The leader signs a guessed vote after it has canceled the vote's reservation.",
                         List.of(
                                 new Edit(GUESSES, "!own.returned && ", ""),
                                 new Edit(GUESSES, "&& !isInLedger(own.guess);", "&& false;"),
@@ -70,7 +70,7 @@ final class ReleaseVariants {
                         Set.of("S1")),
                 new Variant(
                         "returns-signed-guess",
-                        "A guess is returned after it was signed.",
+                        "The leader cancels the reservation of a guessed vote that it has already signed.",
                         List.of(
                                 new Edit(GUESSES, "own.signed = true;", ""),
                                 new Edit(

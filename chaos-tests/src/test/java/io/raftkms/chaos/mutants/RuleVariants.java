@@ -52,13 +52,13 @@ final class RuleVariants {
                         Set.of("S1")),
                 new Variant(
                         "local-configuration",
-                        "The jump limit comes from each member's environment.",
+                        "Each member sets its own limit for height jumps, so members can disagree.",
                         List.of(localLimit()),
                         new DifferentRules(),
                         Set.of("S1", "S2")),
                 new Variant(
                         "older-rule",
-                        "One member applies the previous rule to entries of a new version.",
+                        "After an upgrade, one member still applies the old double-sign rule to new log entries.",
                         List.of(versionIgnored()),
                         new UpgradedRules(),
                         Set.of("S1", "S2")));
