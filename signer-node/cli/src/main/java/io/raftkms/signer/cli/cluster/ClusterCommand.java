@@ -175,8 +175,9 @@ public final class ClusterCommand extends CommandGroup {
     @Command(
             name = "finalize-upgrade",
             description = {
-                "Switch the cluster to the new log entry version after you have upgraded every"
-                        + " member. Members can then no longer be downgraded to the old version of raftkms.",
+                "Run this command after you have upgraded every member. It switches the cluster to"
+ + " the new version of the Raft log format. Members can then no longer be downgraded to"
+ + " the old version of raftkms.",
                 "The command is refused until every member supports the new version. It is safe to" + " repeat."
             },
             exitCodeList = {

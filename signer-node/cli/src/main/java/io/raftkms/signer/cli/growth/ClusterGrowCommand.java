@@ -42,8 +42,8 @@ import picocli.CommandLine.Option;
             "Run this command on the member's host. The command creates the home directories of a new"
                     + " cluster with the same keys, chains and validator nodes. Then it seals every key on the old"
                     + " member, exports the state for the new cluster, and prints the remaining steps.",
-            "If the command is interrupted, you can safely run it again with the same arguments. A key"
-                    + " is handed over only after it is sealed on the old member."
+            "If the command is interrupted, you can safely run it again with the same arguments."
+ + " The new cluster can sign with a key only after the old member has sealed that key."
         },
         exitCodeList = {
             ExitHelp.OK + "the home directories were created, and every key was sealed (except with --prepare)",
@@ -70,8 +70,8 @@ public final class ClusterGrowCommand extends BaseCommand {
     @Option(
             names = "--validator",
             paramLabel = "OLD=NEW",
-            description = "Change a validator node's address for the new members. OLD is the address in the old"
-                    + " member's configuration.")
+            description = "Make the new members connect to a validator node at the address NEW. OLD is that"
+ + " node's address in the old member's configuration.")
     private List<String> validators = List.of();
 
     @Option(

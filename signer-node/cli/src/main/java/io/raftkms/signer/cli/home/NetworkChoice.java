@@ -18,8 +18,9 @@ public record NetworkChoice(Optional<Network> network, List<String> notes) {
 
     /** The description of {@code --network}. */
     public static final String HELP =
-            "Specify the CometBFT fork that the chain's nodes run; see docs/reference/networks.md."
-                    + " For a new chain, the fork is detected from the key or from a known chain id.";
+            "Specify the CometBFT fork that the chain's nodes run; see"
+ + " docs/reference/networks.md. If you omit this option for a new chain, raftkms tries"
+ + " to detect the fork from the key or the chain id.";
 
     /**
      * @param name the value of {@code --network}; null if the option is left out

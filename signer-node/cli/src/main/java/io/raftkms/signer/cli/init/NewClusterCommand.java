@@ -61,10 +61,11 @@ public abstract class NewClusterCommand extends BaseCommand {
             names = "--member",
             required = true,
             paramLabel = MemberArgument.FORM,
-            description = "Define a member; repeat for each member. HOST is its advertised address. The"
-                    + " ports default to 26670 (RAFT) and RAFT+1 (PEER). BIND is the address to"
-                    + " listen on, if it differs from HOST. SITE names its data center, for drills."
-                    + " A witness takes part in Raft votes, but has no key and no link to a node.")
+            description = "Define a member; repeat for each member. HOST is the address at which the other"
+ + " members reach it. The ports default to 26670 (RAFT) and RAFT+1 (PEER). BIND is the"
+ + " address to listen on, if it differs from HOST. SITE is the member's data center,"
+ + " which `drill site` uses. A witness takes part in Raft votes, but has no key and no"
+ + " link to a node.")
     private List<String> members;
 
     @Option(
@@ -78,8 +79,8 @@ public abstract class NewClusterCommand extends BaseCommand {
             names = "--relay",
             paramLabel = "NAME",
             description = "Also create a home for a relay with this name. The relay runs on the validator"
-                    + " node's host and connects to the node for the members. With a relay, --validator is"
-                    + " usually tcp://127.0.0.1:26658.")
+ + " node's host and passes the node's requests to the members. With a relay,"
+ + " --validator is usually tcp://127.0.0.1:26658.")
     private String relay;
 
     @Option(

@@ -30,9 +30,9 @@ public final class ThresholdOptions {
     @Option(
             names = "--public-key",
             paramLabel = "KEY",
-            description = "With --threshold: use existing shares of this public key (hexadecimal, base64"
-                    + " or JSON). Each home gets an empty share file. Fill it with `softsign import`"
-                    + " on the member's own host.")
+            description = "With --threshold: use a key that is already split into shares. Give its public key"
+ + " in hexadecimal, base64 or JSON. Each home gets an empty share file. On each"
+ + " member's host, import the member's share into that file with `softsign import`.")
     private String publicKey;
 
     @Mixin

@@ -32,7 +32,7 @@ final class AdmissionCommands {
             description = {
                 "Print the command that creates a relay on the host of a validator node. Run"
                         + " `invite` on any member.",
-                "It changes nothing, and the printed command contains no secret."
+                "`invite` changes nothing, and its output contains no secret."
             },
             exitCodeList = {
                 ExitHelp.OK + "printed",
@@ -73,9 +73,9 @@ final class AdmissionCommands {
             name = "admit",
             description = {
                 "Admit a relay to the cluster by its name and key. Run this command on any member" + " with keys.",
-                "The relay can then request signatures for every chain that lists it. Use only a"
-                        + " fingerprint that you have read on the relay's own host. Both `raftkms relay init`"
-                        + " and `raftkms config check` print the fingerprint there."
+                "An admitted relay can request signatures for every chain that is configured to use"
+ + " that relay. Use only a fingerprint that you have read on the relay's own host. Both"
+ + " `raftkms relay init` and `raftkms config check` print the fingerprint there."
             },
             exitCodeList = {
                 ExitHelp.OK + "the relay is admitted",

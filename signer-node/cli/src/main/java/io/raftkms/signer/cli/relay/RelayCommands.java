@@ -87,8 +87,8 @@ final class RelayCommands {
             description = {
                 "Create the home of a relay with a certificate from the CA. Run this command on"
                         + " the machine with the CA key.",
-                "With this certificate, the relay can request signatures for its chains. It cannot"
-                        + " administer the cluster.",
+                "With its certificate, the relay can request signatures for its chains. It cannot"
+ + " administer the cluster.",
                 "To create a relay without the CA key, use `raftkms cluster relay invite`."
             },
             exitCodeList = {
@@ -260,8 +260,8 @@ final class RelayCommands {
             description = {
                 "Permanently revoke a relay. All members then refuse every certificate with its"
                         + " name. Run this command on any member.",
-                "The relay's nodes then get no signatures. To serve them again, set up a relay with a"
-                        + " different name."
+                "Nodes that use a revoked relay get no signatures. To sign for those nodes again, set"
+ + " up a relay with a different name."
             },
             exitCodeList = {
                 ExitHelp.OK + "the relay is revoked on all reachable members; the other members revoke it when"

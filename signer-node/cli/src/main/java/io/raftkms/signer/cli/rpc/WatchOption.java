@@ -51,8 +51,8 @@ public final class WatchOption {
     @Option(
             names = "--rpc",
             paramLabel = "URL",
-            description = "Check the mark against the chain at this RPC address, such as http://HOST:26657."
-                    + " Repeat the option to add fallback nodes.")
+            description = "Compare the key's high-water mark with the chain. Give a node's RPC address, such as"
+ + " http://HOST:26657. Repeat the option to add fallback nodes.")
     private List<URI> rpc = List.of();
 
     @Mixin
