@@ -36,9 +36,9 @@ import picocli.CommandLine.Parameters;
         name = "add",
         description = {
             "Prepare a chain: send its key to the members, and define the chain in the cluster.",
-            "The cluster does not sign or connect to a node until you run `chain take-over`, so"
-                    + " the old signer can keep running. You can repeat this command, for example to send"
-                    + " the key to a member that was down."
+            "Your old signer can keep running. Until you run `chain take-over`, the cluster does"
+ + " not sign for the chain or connect to its nodes. You can repeat `chain add`, for"
+ + " example to send the key to a member that was down."
         },
         exitCodeList = {
             ExitHelp.OK + "the chain is prepared",

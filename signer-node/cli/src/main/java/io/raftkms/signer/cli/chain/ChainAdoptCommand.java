@@ -42,7 +42,8 @@ import picocli.CommandLine.Parameters;
         description = {
             "Move the chain settings from this member's raftkms.toml into the cluster, without"
                     + " interrupting signing.",
-            "The command does not edit any file. It prints which tables you can delete afterwards."
+            "The command does not edit any file. It prints which tables you can delete from"
+ + " raftkms.toml afterwards."
         },
         exitCodeList = {
             ExitHelp.OK + "the cluster defines the chains",
@@ -59,7 +60,8 @@ public final class ChainAdoptCommand extends ChangingCommand<ChainAdoptCommand.R
     @Option(
             names = "--yes",
             description =
-                    "Do not ask for confirmation when the command cannot check another member's" + " raftkms.toml.")
+                    "Continue without asking, even if the command cannot check another member's"
+ + " raftkms.toml.")
     private boolean yes;
 
     /** What {@code --json} prints. */

@@ -31,17 +31,18 @@ final class ChainOptions {
             names = "--relay",
             paramLabel = "NAME[:PORT]",
             description = "Reach the node through this relay. PORT is the loopback port of the node's"
-                    + " priv_validator_laddr. If you omit PORT, the chain keeps its current port on this relay. A chain"
-                    + " that is new to the relay gets a port that no other chain uses. Repeat the option for several"
-                    + " nodes. To give one node its own RPC port, write val-1:27101,rpc=36657. To turn RPC off for one"
-                    + " node, write val-1:27101,rpc=off.")
+ + " priv_validator_laddr. If you omit PORT, the chain keeps its current port on this"
+ + " relay. If the chain has no port there yet, it gets a port that no other chain uses."
+ + " Repeat the option for several nodes. To give one node its own RPC port, write"
+ + " val-1:27101,rpc=36657. To turn RPC off for one node, write val-1:27101,rpc=off.")
     private List<String> relays;
 
     @Option(
             names = "--relay-rpc",
             paramLabel = "PORT",
-            description = "Read the node's RPC through the relay, on this loopback port. If you set an address with"
-                    + " --rpc, the cluster uses that address instead. Default: 26657.")
+            description = "Set the loopback port of the node's RPC server. The cluster reads the chain from"
+ + " that port through the relay. If you set an address with --rpc, the cluster uses"
+ + " that address instead. Default: 26657.")
     private Integer relayRpc;
 
     @Option(
@@ -102,8 +103,8 @@ final class ChainOptions {
     @Option(
             names = "--address-prefix",
             paramLabel = "PREFIX",
-            description = "Set the bech32 prefix, such as cosmosvalcons. The validator's address is then also shown as"
-                    + " in a block explorer.")
+            description = "Set the bech32 prefix, such as cosmosvalcons. raftkms then also shows the"
+ + " validator's address in the format that block explorers use.")
     private String addressPrefix;
 
     @Option(names = "--no-address-prefix", description = "Remove the chain's address prefix.")

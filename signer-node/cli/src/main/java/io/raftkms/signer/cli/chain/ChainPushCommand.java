@@ -34,8 +34,8 @@ final class ChainPushCommand extends ChangingCommand<KeyPush.Result> {
     @Option(
             names = "--to",
             paramLabel = "FINGERPRINT",
-            description = "With --yes: also send keys to the new member that has this certificate"
-                    + " fingerprint. Repeat for several members.")
+            description = "With --yes: allow a new member to receive keys. Give the fingerprint of that"
+ + " member's certificate. Repeat for several members.")
     private List<String> to = List.of();
 
     ChainPushCommand(Environment environment) {

@@ -35,8 +35,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "rename",
         description = {
-            "Move a chain's key, nodes and settings to a new chain id. The key is sealed on the"
-                    + " old id, and the old chain is removed.",
+            "Move a chain's key, nodes and settings to a new chain id. The command seals the key"
+ + " for the old chain id, and removes the old chain from the cluster.",
             "If the command is interrupted, run it again."
         },
         exitCodeList = {

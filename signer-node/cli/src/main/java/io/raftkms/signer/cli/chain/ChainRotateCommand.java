@@ -43,11 +43,12 @@ import picocli.CommandLine.Parameters;
         description = {
             "Prepare a new consensus key for an active chain, and print the transaction that"
                     + " switches the validator to that key.",
-            "The cluster switches keys at the same height as the chain. The cluster needs RPC to detect that height."
-                    + " Repeat the command to finish an interrupted run, or to print the transaction again."
+            "The cluster starts signing with the new key at the height where the chain activates"
+ + " that key. The cluster needs RPC to detect that height. Repeat the command to finish"
+ + " an interrupted run, or to print the transaction again."
         },
         exitCodeList = {
-            ExitHelp.OK + "every member with keys has the new key, or the rotation is canceled",
+            ExitHelp.OK + "every signing member has the new key, or the rotation is canceled",
             ExitHelp.WRONG_USAGE,
             ExitHelp.BAD_CONFIGURATION,
             ExitHelp.FILE + "the backup exists or cannot be written",
@@ -74,8 +75,8 @@ final class ChainRotateCommand extends ChangingCommand<ChainRotateCommand.Result
 
     @Option(
             names = "--whole",
-            description = "Give every member the whole new key. By default, a threshold key is replaced by a threshold"
-                    + " key, and a whole key by a whole key.")
+            description = "Give every member the whole new key. By default, the new key is split into shares"
+ + " only if the current key is split.")
     private boolean whole;
 
     @Option(
@@ -86,7 +87,8 @@ final class ChainRotateCommand extends ChangingCommand<ChainRotateCommand.Result
 
     @Option(
             names = "--cancel",
-            description = "Cancel a pending rotation whose transaction was not sent. No key file is deleted.")
+            description = "Cancel a pending key rotation. Use this option only if you have not sent the"
+ + " rotation transaction. No key file is deleted.")
     private boolean cancel;
 
     /**

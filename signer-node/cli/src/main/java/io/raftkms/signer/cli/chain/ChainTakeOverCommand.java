@@ -62,10 +62,12 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "take-over",
         description = {
-            "Start signing for a prepared chain, and show the progress until a vote appears in a block.",
-            "You need no state file if the cluster can read the chain's RPC. A relay provides RPC by default. Without a"
-                    + " state file, start the command while the old signer is running. Stop that signer when the"
-                    + " command tells you to. If the command is interrupted, run it again."
+            "Start signing for a chain that you have prepared with `chain add`. The command shows"
+ + " its progress until your validator's vote appears in a block.",
+            "If the cluster can read the chain through RPC, you do not need your old signer's"
+ + " state file. A relay provides RPC by default. Without a state file, start the"
+ + " command while the old signer is running. Stop that signer when the command tells"
+ + " you to. If the command is interrupted, run it again."
         },
         exitCodeList = {
             ExitHelp.OK
@@ -94,8 +96,9 @@ final class ChainTakeOverCommand extends ChangingCommand<ChainTakeOverCommand.Re
             names = "--state",
             paramLabel = "FILE",
             arity = "1..*",
-            description = "Import this state file of the node, tmkms or Horcrux. Copy the file after you"
-                    + " stop that signer. For Horcrux, give both files of every cosigner.")
+            description = "Import this state file from your old signer: the node itself, tmkms or Horcrux. Copy"
+ + " the file after you stop that signer. For Horcrux, give both state files of every"
+ + " cosigner.")
     private List<Path> stateFiles = List.of();
 
     @Mixin

@@ -18,9 +18,9 @@ public final class KeyOptions {
     @Option(
             names = "--key",
             paramLabel = "FILE",
-            description = "Send this key to the members: a priv_validator_key.json or a key file. Use -"
-                    + " to read standard input. A share file or a Horcrux shard is stored only on"
-                    + " this member.")
+            description = "Send this key to the members: a priv_validator_key.json or a key file. Use - to read"
+ + " standard input. If you give a share file or a Horcrux shard, it is not sent: only"
+ + " this member stores it.")
     private Path file;
 
     @Option(
@@ -33,9 +33,9 @@ public final class KeyOptions {
     @Option(
             names = "--threshold",
             paramLabel = "T",
-            description = "Use key shares, so that any T members can sign together. If you give a whole key, the"
-                    + " command splits the key on this host, and sends each member its own share. For a split, all"
-                    + " members with keys must be running.")
+            description = "Use key shares, so that any T members can sign together. If you give a whole key,"
+ + " the command splits the key on this host, and sends each member its own share. To"
+ + " split a key, the command needs every signing member to be running.")
     private Integer threshold;
 
     @Option(names = "--yes", description = "Do not ask for confirmation.")
@@ -44,8 +44,8 @@ public final class KeyOptions {
     @Option(
             names = "--to",
             paramLabel = "FINGERPRINT",
-            description = "With --yes: also send keys to the new member that has this certificate"
-                    + " fingerprint. Repeat for several members.")
+            description = "With --yes: allow a new member to receive keys. Give the fingerprint of that"
+ + " member's certificate. Repeat for several members.")
     private List<String> to = List.of();
 
     /** Fingerprints of new members that the operator has confirmed in advance. */

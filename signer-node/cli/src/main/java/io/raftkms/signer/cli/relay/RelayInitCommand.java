@@ -41,7 +41,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "init",
         description = {
-            "Create the home of a relay with its own key, on the host of a validator node. It needs no CA key.",
+            "Create a relay's home directory and key. Run this command on the host of a validator"
+ + " node. You do not need the CA key.",
             "Run `raftkms cluster relay invite NAME` on a member to get the full command line."
                     + " `relay init` then prints the command that admits the relay.",
             "If the home already exists, the command updates only the CA certificates. The"

@@ -106,8 +106,8 @@ public final class StateCommand extends CommandGroup {
     @Command(
             name = "init",
             description = {
-                "Enroll a chain's key without a state file. The cluster then signs with the key"
-                        + " above the high-water mark that you specify.",
+                "Enroll a chain's key without a state file. You specify the high-water mark, and the"
+ + " key signs only above that mark.",
                 "Repeating the command with the same values changes nothing."
             },
             exitCodeList = {
@@ -239,9 +239,9 @@ public final class StateCommand extends CommandGroup {
     @Command(
             name = "lower",
             description = {
-                "Lower the high-water mark of a paused key, for a chain that was restarted at a"
-                        + " lower height. The command asks for confirmation and for a reason, which is kept"
-                        + " in the log.",
+                "Lower the high-water mark of a paused key. Use this command if the chain was"
+ + " restarted at a lower height. The command asks for confirmation and for a reason,"
+ + " which is kept in the log.",
                 "The cluster remembers the key's signatures above the new mark, and refuses requests that conflict with"
                         + " those signatures. To forget the signatures, add --forget-recent."
             },
@@ -398,10 +398,11 @@ public final class StateCommand extends CommandGroup {
     @Command(
             name = "recover",
             description = {
-                "Enroll the keys of a lost cluster in the new cluster that `raftkms cluster"
-                        + " recover` created. Run this command on the new leader.",
-                "Every key starts paused and signs only above the mark in the file. A sealed key"
-                        + " stays sealed. If the command was interrupted, run it again."
+                "After `raftkms cluster recover`, enroll the lost cluster's keys in the new cluster."
+ + " Run this command on the new leader.",
+                "Every key starts paused. After you resume a key, it signs only above its high-water"
+ + " mark from recovery.json. A sealed key stays sealed. If the command was interrupted,"
+ + " run it again."
             },
             exitCodeList = {
                 ExitHelp.OK + "all keys in the file are enrolled",

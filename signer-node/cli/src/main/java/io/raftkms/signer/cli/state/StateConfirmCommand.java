@@ -27,8 +27,8 @@ import picocli.CommandLine.Option;
         description = {
             "Confirm the high-water mark of a key by reading the chain. The command takes about two blocks. It also"
                     + " works if the validator is jailed, or if the node requests only nil votes.",
-            "You do not need this command if the chain has an rpc setting, because the leader then reads the chain"
-                    + " automatically."
+            "If the chain has an `rpc` setting, you do not need this command. The leader confirms"
+ + " the mark automatically."
         },
         exitCodeList = {
             ExitHelp.OK + "the mark is confirmed",
