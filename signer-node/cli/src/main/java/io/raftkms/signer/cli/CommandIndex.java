@@ -158,7 +158,7 @@ final class CommandIndex {
                         new Entry("confirm", "Confirm a mark by reading the chain"),
                         new Entry("raise", "Raise a mark"),
                         new Entry("lower", "Lower the mark of a paused key"),
-                        new Entry("free", "Release a guessed vote that blocks a halted chain")),
+                        new Entry("free", "Cancel a guessed vote that keeps a chain halted")),
                 task(
                         "Inspect",
                         new Entry("show", "Show the enrolled keys and their marks"),

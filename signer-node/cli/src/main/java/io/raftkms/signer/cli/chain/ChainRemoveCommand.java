@@ -25,7 +25,7 @@ import picocli.CommandLine.Parameters;
             ExitHelp.WRONG_USAGE,
             ExitHelp.BAD_CONFIGURATION,
             ExitHelp.FILE + "the output file exists or cannot be written",
-            ExitHelp.KEY + "the key cannot repeat its last signature for the state file",
+            ExitHelp.KEY + "the state file needs the key's last signature, but the key cannot sign now",
             ExitHelp.NOT_RUNNING,
             ExitHelp.REFUSED + "the cluster does not define the chain, or sealing the key was not confirmed",
             ExitHelp.NO_LEADER_IN_TIME

@@ -44,9 +44,10 @@ import picocli.CommandLine.Parameters;
             ExitHelp.WRONG_USAGE,
             ExitHelp.BAD_CONFIGURATION,
             ExitHelp.FILE + "the output file exists or cannot be written",
-            ExitHelp.KEY + "the key cannot repeat its last signature for the state file",
+            ExitHelp.KEY + "the state file needs the key's last signature, but the key cannot sign now",
             ExitHelp.NOT_RUNNING,
-            ExitHelp.REFUSED + "the new id is in use or has a mark, or a question was not answered",
+            ExitHelp.REFUSED + "the new chain id is in use or already has a high-water mark, or you did not answer a"
+ + " prompt",
             ExitHelp.NO_LEADER_IN_TIME
         })
 final class ChainRenameCommand extends ChangingCommand<ChainRenameCommand.Result> {

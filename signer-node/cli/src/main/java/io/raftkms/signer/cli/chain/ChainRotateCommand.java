@@ -48,7 +48,8 @@ import picocli.CommandLine.Parameters;
  + " an interrupted run, or to print the transaction again."
         },
         exitCodeList = {
-            ExitHelp.OK + "every signing member has the new key, or the rotation is canceled",
+            ExitHelp.OK + "all members except witnesses and listeners have the new key, or the rotation is"
+ + " canceled",
             ExitHelp.WRONG_USAGE,
             ExitHelp.BAD_CONFIGURATION,
             ExitHelp.FILE + "the backup exists or cannot be written",

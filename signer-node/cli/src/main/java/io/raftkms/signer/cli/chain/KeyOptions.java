@@ -34,8 +34,8 @@ public final class KeyOptions {
             names = "--threshold",
             paramLabel = "T",
             description = "Use key shares, so that any T members can sign together. If you give a whole key,"
- + " the command splits the key on this host, and sends each member its own share. To"
- + " split a key, the command needs every signing member to be running.")
+ + " the command splits the key on this host, and sends each member its own share. Every"
+ + " member that gets a share must be running.")
     private Integer threshold;
 
     @Option(names = "--yes", description = "Do not ask for confirmation.")

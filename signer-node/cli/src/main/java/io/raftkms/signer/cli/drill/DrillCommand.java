@@ -225,8 +225,8 @@ public final class DrillCommand extends CommandGroup {
                 "The drill shows its plan and asks for confirmation. Before each round, every member"
                         + " must be running and ready. The drill stops if the cluster does not recover from a"
                         + " round.",
-                "If the leader to be killed runs on another host, the drill prints a command. The drill"
-                        + " then waits until you run that command on the leader's host."
+                "The drill cannot kill a leader on another host. Instead, it prints a command, and"
+ + " waits until you run that command on the leader's host."
             },
             exitCodeList = {
                 ExitHelp.OK + "the cluster recovered from every round, and no vote was late",
@@ -341,13 +341,13 @@ public final class DrillCommand extends CommandGroup {
                 "Disconnect a site and measure the effect on validator nodes.",
                 "The members of the site stop responding, as if their network had failed. They reconnect"
                         + " automatically when the time is up, even if this command exits.",
-                "Run this command on a member that holds the key and is outside the site to be"
-                        + " disconnected. The drill shows its plan and asks for confirmation. Every member must be"
-                        + " running and ready. The remaining members must form a majority, and hold the key or"
-                        + " enough key shares."
+                "Run this command on a member in one of the sites that stay connected. That member"
+ + " must hold the key. The drill shows its plan and asks for confirmation. Every member"
+ + " must be running and ready. The members that stay connected must form a majority."
+ + " They must also hold the key or enough key shares."
             },
             exitCodeList = {
-                ExitHelp.OK + "votes were signed without the site, and none was late",
+                ExitHelp.OK + "votes were signed while the site was disconnected, and none was late",
                 ExitHelp.WRONG_USAGE,
                 ExitHelp.BAD_CONFIGURATION,
                 ExitHelp.FILE + "the report file already exists, or cannot be written",

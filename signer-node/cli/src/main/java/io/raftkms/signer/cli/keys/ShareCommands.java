@@ -163,7 +163,8 @@ final class ShareCommands {
             name = "empty-share",
             description = {
                 "Create an empty share file.",
-                "Create this file for a member that will receive its key share through `cluster shares repair`."
+                "A member needs an empty share file before it can receive a key share through"
+ + " `cluster shares repair`."
             })
     static final class EmptyShareCommand extends BaseCommand {
         @Option(

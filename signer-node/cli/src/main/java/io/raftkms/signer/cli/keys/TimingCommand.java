@@ -38,7 +38,7 @@ final class TimingCommand implements Callable<Integer> {
             names = "--samples",
             paramLabel = "N",
             defaultValue = "20000",
-            description = "Take this many samples for each line (default: ${DEFAULT-VALUE}).")
+            description = "Take this many samples for each line of the report (default: ${DEFAULT-VALUE}).")
     private int samples;
 
     @Override

@@ -263,9 +263,10 @@ final class YubiHsmKeysCommand extends CommandGroup {
         @Option(
                 names = {"-t", "--type"},
                 paramLabel = "TYPE",
-                description = "Set the file type: `wrap` for a backup from `keys export`, or `json` or `base64` for a"
-                        + " key file. A priv_validator_key.json is detected automatically. For other files, the"
-                        + " default is a key file with --id, and a backup without --id.")
+                description = "Set the file type: `wrap` for a backup from `keys export`, or `json` or `base64` for"
+ + " a key file. A priv_validator_key.json is detected automatically. By default, any"
+ + " other file is read as a key file if you give --id. Without --id, it is read as a"
+ + " backup.")
         private Form form;
 
         @Option(

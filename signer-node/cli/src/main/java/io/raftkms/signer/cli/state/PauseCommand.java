@@ -14,9 +14,10 @@ import picocli.CommandLine.Option;
 @Command(
         name = "pause",
         description = {
-            "Pause signing on all members until you run `raftkms resume`. Use this command for an"
-                    + " emergency stop, or with --at-height for a planned halt.",
-            "If a key is already paused, the pause that starts earlier applies."
+            "Pause signing on all members until you run `raftkms resume`. Use `pause` for an"
+ + " emergency stop. For a planned halt, add --at-height.",
+            "If you pause the same key twice, for example at heights 100 and 200, signing stops"
+ + " at the lower height."
         },
         exitCodeList = {
             ExitHelp.OK + "the keys are paused",

@@ -22,12 +22,13 @@ import picocli.CommandLine.Mixin;
 @Command(
         name = "free",
         description = {
-            "Release a guessed vote that a failed member left behind. The key can then sign a different vote at that"
-                    + " position. You need this command only if the whole chain is waiting for that vote. Otherwise the"
-                    + " validator just misses the vote.",
-            "The member usually releases the guess automatically when it restarts. If the guess remains, run this"
-                    + " command on that member. The member must be the leader. Then restart the validator node, so that"
-                    + " it repeats its request."
+            "Cancel a guessed vote that a member reserved before it failed. The key can then sign"
+ + " a different vote at the same position. You need this command only if the chain is"
+ + " halted and waiting for your validator. On a running chain, your validator just"
+ + " misses the vote.",
+            "A failed member usually cancels its guessed vote when it restarts. If the guess"
+ + " remains, make that member the leader, and run this command there. Then restart the"
+ + " validator node, so that it repeats its request."
         },
         exitCodeList = {
             ExitHelp.OK + "no guessed vote is left",

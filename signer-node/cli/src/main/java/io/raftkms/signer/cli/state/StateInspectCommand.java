@@ -29,9 +29,11 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "inspect",
         description = {
-            "Show the contents of a data directory: identity, starts, marks, latest snapshot and Raft vote. This"
-                    + " command changes nothing. It works offline, and also on a copy of the directory.",
-            "In the directory of a running member, a file that is being written can look damaged."
+            "Show the contents of a member's data directory: its identity, record of startups,"
+ + " high-water marks, latest snapshot and Raft vote. This command changes nothing. It"
+ + " works offline, and also on a copy of the directory.",
+            "If the member is running, a file can look damaged only because the member is still"
+ + " writing it."
         },
         exitCodeList = {
             ExitHelp.OK + "all files are intact",
