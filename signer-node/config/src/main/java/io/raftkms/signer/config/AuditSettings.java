@@ -32,9 +32,10 @@ public record AuditSettings(
             "anchor",
             ValueTypes.file(),
             Path.of("data/audit.anchor"),
-            "File in which the member saves the number and hash of the newest audit line every second. With this"
-                    + " file, you can detect a truncated audit log. Put the file on a different disk or a network"
-                    + " share, in a directory that already exists.");
+            "Path of the anchor file. Every second, the member writes the number and hash of the"
+ + " audit log's last line to this file. With this file, you can detect a truncated"
+ + " audit log. Put the file on a different disk or a network share, in a directory that"
+ + " already exists.");
     static final Key<Integer> FILE_MIB = Key.optional(
             "max_file_mib",
             ValueTypes.integer(1, MAX_FILE_MIB),

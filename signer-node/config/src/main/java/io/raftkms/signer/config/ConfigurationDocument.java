@@ -68,6 +68,7 @@ public final class ConfigurationDocument {
                 1. The path given with `-c`.
                 2. The path in the environment variable `RAFTKMS_CONFIG_FILE` or `TMKMS_CONFIG_FILE`.
                 3. `raftkms.toml` or `tmkms.toml` in the current directory.
+                4. `raftkms.toml` or `tmkms.toml` in `/var/lib/raftkms`.
 
                 ## Check and apply changes
 

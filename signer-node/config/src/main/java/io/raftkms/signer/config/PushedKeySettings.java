@@ -22,7 +22,8 @@ public record PushedKeySettings(Optional<Path> passphraseFile) {
 
     static final Table TABLE = new Table(
             "[pushed_keys]",
-            "The keys and shares that `chain add` and `chain push` store in `pushed-keys/`.",
+            "`chain add` and `chain push` store keys and key shares in the `pushed-keys/`"
+ + " directory. This table configures their encryption.",
             List.of(PASSPHRASE_FILE));
 
     static Optional<PushedKeySettings> read(Section section) {

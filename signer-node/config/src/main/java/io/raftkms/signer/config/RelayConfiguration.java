@@ -56,10 +56,11 @@ public record RelayConfiguration(
                     + " free port and logs it.");
     static final Table TABLE = new Table(
             "[relay]",
-            "This table is valid only in the `relay.toml` of a [relay](../concepts/relay.md). That file also"
-                    + " accepts `[log]` and `[[validator]]`. In a relay's `[[validator]]`, set `key` to the key's"
-                    + " address, as shown by `cluster status`. `raftkms reload` applies changes to"
-                    + " `[[validator]]`. Other changes need a restart.",
+            "This table is valid only in the `relay.toml` of a [relay](../concepts/relay.md)."
+ + " That file also accepts `[log]` and `[[validator]]`. In a relay's `[[validator]]`"
+ + " table, the `key` setting takes the address of a consensus key. `cluster status`"
+ + " shows that address. `raftkms reload` applies changes to `[[validator]]`. Other"
+ + " changes need a restart.",
             List.of(MEMBERS, HTTP));
 
     /** What {@code [relay]} says. */

@@ -27,7 +27,7 @@ final class PauseCommands {
                 names = "--public-key",
                 paramLabel = "KEY",
                 description =
-                        "Select one key of the chain, " + PublicKeyArgument.FORMS + ". Default: all keys of the chain.")
+                        "Select only the key with this public key, " + PublicKeyArgument.FORMS + ". Default: all keys of the chain.")
         private String publicKey;
 
         @Spec

@@ -537,8 +537,8 @@ public final class StateCommand extends CommandGroup {
         @Option(
                 names = "--public-key",
                 paramLabel = "KEY",
-                description = "Select the key, " + PublicKeyArgument.FORMS
-                        + ", if the chain has several. `raftkms softsign show` prints the public key.")
+                description = "If the chain has several keys, give the public key of the key to use, " + PublicKeyArgument.FORMS
+                        + ". `raftkms softsign show` prints the public key.")
         private String publicKey;
 
         /** For a command that names its key in another way. */
