@@ -129,8 +129,8 @@ public final class ClusterCommand extends CommandGroup {
     @Command(
             name = "drain",
             description = "Drain this member before maintenance on its host. The member gives up leadership and"
-                    + " stops standing for election. It still takes part in signing and in Raft votes. A"
-                    + " restart does not undo the drain: run `cluster undrain`.")
+                    + " stops standing for election. It still takes part in signing and in Raft votes. The member"
+                    + " stays drained, even after a restart, until you run `cluster undrain`.")
     static final class ClusterDrainCommand extends DrainingCommand {
         @Option(
                 names = "--allow-outage",

@@ -36,7 +36,7 @@ import picocli.CommandLine.Parameters;
             ExitHelp.OK + "all members shut down normally",
             ExitHelp.WRONG_USAGE,
             ExitHelp.FILE + "the directory has no members",
-            "other:the exit code of the first member that failed; 137 is kill -9"
+            "other:the exit code of the first member that failed (137 after kill -9)"
         })
 public final class ClusterRunCommand extends BaseCommand {
     @Parameters(paramLabel = "DIR", description = "The --out directory of `cluster init`.")
@@ -203,7 +203,8 @@ public final class ClusterRunCommand extends BaseCommand {
         String toDo() {
             String start = "raftkms start -c " + Text.shellWord(configuration);
             if (code >= REFUSED && code < RESTART) {
-                return "do not start it again: look up its RK code in docs/reference/messages.md. In most"
+                return "do not start it again. Look up the RK code of the member's last error in"
+                        + " docs/reference/messages.md. In most"
                         + " cases, the member must be replaced";
             }
             boolean needsFix = code == ExitCode.USAGE.code() || (code >= FIX_FIRST && code < REFUSED);

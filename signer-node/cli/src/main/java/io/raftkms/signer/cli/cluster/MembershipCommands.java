@@ -14,9 +14,10 @@ import io.raftkms.signer.cli.console.ResultOption;
 import io.raftkms.signer.cli.console.Text;
 import io.raftkms.signer.cli.home.AuthorityDirectory;
 import io.raftkms.signer.cli.home.ClusterHomes.MemberPlan;
-import io.raftkms.signer.cli.home.JoiningHome;
+import io.raftkms.signer.cli.home.HomeLayout;
 import io.raftkms.signer.cli.home.JoiningHome.Missing;
 import io.raftkms.signer.cli.home.JoiningHome.MissingShareFile;
+import io.raftkms.signer.cli.home.JoiningHome;
 import io.raftkms.signer.cli.home.NoiseIdentities;
 import io.raftkms.signer.cli.home.UnusableMaterialException;
 import io.raftkms.signer.cli.init.ExistingMembers;
@@ -134,14 +135,14 @@ final class MembershipCommands {
                     && !joiner.id().isWitness()
                     && AcceptedDefinitions.read(new DataDirectory(own.dataDirectory())).chains().values().stream()
                             .anyMatch(chain -> !chain.removed());
-            String file = own.isKeyless() ? "HOME/raftkms.toml" : Text.shellWord(own.file());
+            String file = own.isKeyless() ? HomeLayout.PACKAGED_CONFIGURATION : Text.shellWord(own.file());
             return Optional.of("raftkms chain push -c " + file).filter(any -> needed);
         }
 
         final void sayPushStep(MemberConnection connection, JoiningMember joiner) {
             pushStep(connection, joiner)
                     .ifPresent(push -> say("Now give " + joiner.id().name()
-                            + " the keys of the cluster's chains. On a member that has them, run: " + push));
+                            + " the keys of the cluster's chains. On a member that has the keys, run: " + push));
         }
 
         /** The command of the second step, for the configuration file of another member. */
@@ -211,14 +212,21 @@ final class MembershipCommands {
                     member,
                     missing.keys().stream().map(Path::toString).toList(),
                     listener || argument.witness() ? List.of() : NoiseIdentities.missing(like, home),
-                    secondStep(member, "HOME/raftkms.toml"),
+                    secondStep(member, fileOnHost(like)),
                     missing.shareFiles().stream()
                             .map(file -> file.path().toString())
                             .toList(),
                     missing.repair()
-                            ? "raftkms cluster shares repair " + argument.name() + " -c HOME/raftkms.toml"
+                            ? "raftkms cluster shares repair " + argument.name() + " -c " + fileOnHost(like)
                             : null);
             result.print(made, out -> print(made, missing, argument, like, out));
+        }
+
+        /** The file of a member on another host is only a copy here, so the path of the packaged service is assumed. */
+        private static String fileOnHost(Configuration member) {
+            return SocketAddressText.isLoopback(member.cluster().orElseThrow().self().host())
+                    ? Text.shellWord(member.file())
+                    : HomeLayout.PACKAGED_CONFIGURATION;
         }
 
         private Missing write(Configuration like, MemberPlan plan, Path ca, Path home) {
@@ -241,13 +249,16 @@ final class MembershipCommands {
 
         private void print(Made made, Missing missing, MemberArgument argument, Configuration like, PrintWriter out) {
             String home = Text.shellWord(Path.of(made.home()));
+            boolean local = SocketAddressText.isLoopback(argument.host());
+            Path homeOnHost = Path.of(local ? made.home() : "raftkms-" + argument.name());
             int step = 1;
             out.println("The home of " + made.member() + " is in " + made.home()
-                    + ". The running cluster is unchanged. In the steps below, replace HOME with the"
-                    + " home directory on the host where you run the command.");
+                    + ". The running cluster is unchanged. Complete the steps below. If a member's home is in a"
+                    + " different place, adjust the path after -c.");
             for (String key : made.missingKeys()) {
                 out.println(
-                        "  " + step++ + ". Give it the consensus key: raftkms softsign import priv_validator_key.json "
+                        "  " + step++ + ". Give the new member the consensus key: raftkms softsign import"
+                                + " priv_validator_key.json "
                                 + Text.shellWord(Path.of(made.home()).resolve(key)));
             }
             for (MissingShareFile file : missing.shareFiles()) {
@@ -255,32 +266,33 @@ final class MembershipCommands {
             }
             for (String key : made.missingIdentities()) {
                 out.println("  " + step++ + ". Copy " + key
-                        + " from an existing member to the same path on the new member: a node on"
+                        + " from an existing member to the same path on the new member. A node on"
                         + " noise:// accepts only this identity key.");
             }
-            if (!SocketAddressText.isLoopback(argument.host())) {
+            if (!local) {
                 boolean signs = !listener && !argument.witness();
                 out.println("  " + step++ + ". Copy the home: scp -rp " + home + " "
-                        + Text.shellWord(SocketAddressText.bracketed(argument.host()) + ":raftkms-" + argument.name())
-                        + "; open its ports " + argument.raftPort() + " and " + argument.peerPort()
+                        + Text.shellWord(SocketAddressText.bracketed(argument.host()) + ":" + homeOnHost)
+                        + "\n     On the new host, open ports " + argument.raftPort() + " and " + argument.peerPort()
                         + " to the other members only"
                         + (signs ? ", and " + argument.peerPort() + " to every relay." : "."));
             }
             if (!listener
                     && !argument.witness()
                     && like.pushedKeys().passphraseFile().isPresent()) {
-                out.println("  " + step++ + ". Write a passphrase for its pushed keys to a file with mode 0600. Use"
-                        + " the path set in passphrase_file under [pushed_keys].");
+                out.println("  " + step++ + ". On the new host, create the file that passphrase_file under"
+                        + " [pushed_keys] names, with mode 0600. Write a passphrase into the file. The member uses"
+                        + " this passphrase to encrypt the keys that it receives.");
             }
             out.println("  " + step++
-                    + ". Start the new member on its host: raftkms start -c HOME/raftkms.toml. It then waits to"
-                    + " be added.");
+                    + ". Start the new member on its host: raftkms start -c "
+                    + Text.shellWord(homeOnHost.resolve(HomeLayout.CONFIGURATION)));
             if (made.repair() == null) {
                 out.println("  " + step + ". On a member of the cluster: " + made.next());
                 return;
             }
             // A member gets a share only once it belongs to the cluster, and replaces another only once it has one.
-            String add = "raftkms cluster add " + Text.shellWord(made.member()) + " -c HOME/raftkms.toml";
+            String add = "raftkms cluster add " + Text.shellWord(made.member()) + " -c " + fileOnHost(like);
             out.println("  " + step++ + ". On a member of the cluster: " + add);
             out.println("  " + step++
                     + ". The new member has no key share yet. Never copy another member's share to it. "
@@ -299,7 +311,7 @@ final class MembershipCommands {
                     .map(like -> "--threshold " + like.threshold() + " --public-key "
                             + like.publicKey().hex() + (like.salt().isPresent() ? " --encrypt" : ""))
                     .orElse("--threshold T --public-key HEX");
-            return "Create its share file" + (file.path().isAbsolute() ? ", on its host" : "")
+            return "Create the new member's share file" + (file.path().isAbsolute() ? ", on its host" : "")
                     + ": raftkms softsign empty-share " + options + " " + Text.shellWord(home.resolve(file.path()))
                     + (file.like().isPresent()
                             ? ""

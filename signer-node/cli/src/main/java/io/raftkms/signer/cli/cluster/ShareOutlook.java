@@ -63,12 +63,12 @@ final class ShareOutlook {
             if (weakens) {
                 lines.add("WARNING: repairing the share of " + who + " would result in " + key.threshold() + " of "
                         + signers.size()
-                        + " shares, which does not protect against a compromised leader. To keep that"
+                        + " shares. That threshold does not protect against a compromised leader. To keep that"
                         + " protection (" + raised + "), " + when + runOn(key));
                 lines.add(raise);
             }
             lines.add((weakens
-                            ? "Repair the share instead only if you are replacing a member. In that" + " case, "
+                            ? "If you are replacing a member, repair the share instead. Only in that case, "
                             : "To give " + who + " a share (" + repaired + "), ")
                     + runOn(key));
             lacking.forEach(name -> lines.add("  raftkms cluster shares repair " + name + options));
@@ -115,7 +115,7 @@ final class ShareOutlook {
             String why = warning + "With only " + key.threshold()
                     + " holders, the members do not refresh their shares automatically. ";
             return signers.size() > key.threshold()
-                    ? List.of(why + "Give another member a share as shown above, which replaces all shares.")
+                    ? List.of(why + "Give another member a share as shown above. That step replaces all shares.")
                     : List.of(
                             why + "To replace the shares, " + runOn(key),
                             "  " + reshare(key.threshold(), key.fitting()) + " --allow-no-spare" + options);
@@ -124,10 +124,11 @@ final class ShareOutlook {
         return silent.isEmpty()
                 ? List.of(
                         warning
-                                + "The members have not finished their refresh. To finish it, or to see why it fails, run:",
+                                + "The members have not finished their refresh. To finish the refresh, or to see"
+                                + " why it fails, run:",
                         refresh)
-                : List.of(warning + "The members refresh their shares automatically once all holders are reachable:"
-                        + " start or replace " + String.join(", ", silent) + ".");
+                : List.of(warning + "The members refresh their shares automatically once all holders are reachable."
+                        + " Start or replace " + String.join(", ", silent) + ".");
     }
 
     /** Every member must have said so itself, since any of them could keep an old share. */

@@ -66,7 +66,8 @@ public final class SharesCommand extends CommandGroup {
                     + " remain valid until every holder is back or removed.");
         } else if (plan.missing() == 0 && !plan.settled()) {
             lines.add(
-                    "Not every holder has deleted its old share yet. `raftkms cluster status` warns until they have.");
+                    "Not every holder has deleted its old share yet. `raftkms cluster status` shows a warning until"
+                            + " all old shares are deleted.");
         }
         return lines;
     }

@@ -45,10 +45,11 @@ public final class ConfigCommand extends CommandGroup {
                 "Check a raftkms.toml, tmkms.toml or relay.toml.",
                 "The command shows all errors, each with its line, column and a suggestion. It"
                         + " then checks whether the configured key and TLS files are missing, unreadable,"
-                        + " accessible to other users, or damaged. For a relay, it prints the command that"
+                        + " accessible to other users, or damaged. For a relay, the output includes the command that"
                         + " admits the relay's key.",
-                "It warns about placeholders such as VALIDATOR_IP, and about a path that begins with ~.",
-                "For a noise:// address, it shows this member's peer id, and the line for the" + " node's config.toml."
+                "The command warns about placeholders such as VALIDATOR_IP, and about a path that begins with ~.",
+                "For a noise:// address, the output shows this member's peer id, and the line to add to the"
+                        + " node's config.toml."
             },
             exitCodeList = {
                 ExitHelp.OK + "the file can be used",

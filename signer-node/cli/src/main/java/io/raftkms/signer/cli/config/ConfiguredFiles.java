@@ -213,8 +213,8 @@ public final class ConfiguredFiles {
                         MessageCode.CONFIGURATION_CONFLICT,
                         name + " contains the whole key " + ConsensusAddress.of(key)
                                 + ", but this member also has a share of that key",
-                        "list all chains of the key under [[providers.threshold]], and"
-                                + " remove the other table and its key"));
+                        "list all chains of the key under [[providers.threshold]], and then remove the table that"
+                                + " configures the whole key, and the whole key itself"));
             }
         });
     }
@@ -222,18 +222,18 @@ public final class ConfiguredFiles {
     private void warn(StrayKeyFile stray) {
         warnings.add(new Warning(
                 stray.warning(),
-                "wait until the cluster signs on every chain of that key, and store a backup"
-                        + " offline if you want one. Then run: shred -u " + Text.shellWord(stray.file())));
+                "wait until the cluster signs on every chain that uses this key. If you want a backup of the key,"
+                        + " store the backup offline. Then run: shred -u " + Text.shellWord(stray.file())));
     }
 
     /** There is no passphrase_file, and no systemd credential that this process sees. */
     private void warnLocked(Path file, String provider) {
         locked = true;
         warnings.add(new Warning(
-                file + " is encrypted, and no passphrase was found: there is no passphrase_file, and no"
+                file + " is encrypted, and no passphrase was found. There is no passphrase_file, and no"
                         + " systemd credential " + file.getFileName()
-                        + ".pass here. On a terminal, `raftkms start` asks for the passphrase. A service"
-                        + " exits with " + MessageCode.KEY_PASSPHRASE_MISSING,
+                        + ".pass here. On a terminal, `raftkms start` asks for the passphrase. As a service, the"
+                        + " member exits with " + MessageCode.KEY_PASSPHRASE_MISSING,
                 "set passphrase_file in [[providers." + provider
                         + "]], or give the service the credential. This check cannot see the credentials of"
                         + " the service"));

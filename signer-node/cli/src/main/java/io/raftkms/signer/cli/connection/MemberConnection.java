@@ -85,8 +85,8 @@ public final class MemberConnection implements AutoCloseable {
             throw new CommandException(
                     first.code(),
                     first.detail(),
-                    "the member's process may be stuck. Check the status on another member, and"
-                            + " restart this member if it is shown as not answering.");
+                    "the member's process may be stuck. Run `raftkms cluster status` on another member. If the"
+                            + " status shows no answer from this member, restart this member.");
         }
     }
 
@@ -118,7 +118,8 @@ public final class MemberConnection implements AutoCloseable {
                     first.code(),
                     first.detail(),
                     "start the member: " + StartLine.of(configuration.file())
-                            + ". If it is running, run the command as a user who has access to the socket.");
+                            + ". If the member is already running, run the command as a user who has access to the"
+                            + " socket.");
         }
     }
 

@@ -68,8 +68,8 @@ public final class TmkmsStateFiles {
                 .ifPresent(other -> {
                     throw new CommandException(
                             MessageCode.IMPORT_REFUSED,
-                            file + ", but " + other + ", which is where tmkms keeps the state of " + chainId
-                                    + " according to this configuration",
+                            file + ", but " + other + ". According to this configuration, the second file is where"
+                                    + " tmkms keeps the state of " + chainId,
                             "import the file that the old signer wrote last. If you are not"
                                     + " certain which file that is, run: " + FirstMarks.WITHOUT_STATE_FILE);
                 });
@@ -139,11 +139,11 @@ public final class TmkmsStateFiles {
                         + ".\n" + takeOver + ", with that file in place of " + TO_BE_FOUND + ",";
             case 1 ->
                 "; found this state file:" + files + "\n" + startedIn
-                        + ". If the validator has signed above the position in this file, the file is an old"
-                        + " copy: use the file in that directory.\n" + takeOver;
+                        + ". If the validator has signed above the position in this file, the file is an old copy."
+                        + " In that case, use the file in the directory where tmkms was started.\n" + takeOver;
             default ->
                 "; found these state files:" + files + "\n" + startedIn
-                        + ". Use only the file that tmkms wrote last: with an older file, the key can"
+                        + ". Use only the file that tmkms wrote last. With an older file, the key can"
                         + " double-sign.\n" + takeOver + ", with the correct file in place of " + TO_BE_FOUND + ",";
         };
     }

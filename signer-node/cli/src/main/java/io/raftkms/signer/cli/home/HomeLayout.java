@@ -20,6 +20,9 @@ public final class HomeLayout {
     /** Identity key for encrypted connections to validator nodes, under the name that tmkms uses. */
     public static final String CONNECTION_KEY = "secrets/kms-identity.key";
 
+    /** The configuration file of the packaged service, for printed commands that run on another host. */
+    public static final String PACKAGED_CONFIGURATION = "/var/lib/raftkms/" + CONFIGURATION;
+
     private HomeLayout() {}
 
     /** The path that tmkms uses for the consensus key of a chain. */

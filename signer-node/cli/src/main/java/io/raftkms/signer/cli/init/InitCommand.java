@@ -56,7 +56,7 @@ import picocli.CommandLine.Parameters;
             ExitHelp.WRONG_USAGE,
             ExitHelp.CONFIGURATION + "the configuration in the home has errors",
             ExitHelp.FILE + "a file already exists, or cannot be written",
-            ExitHelp.KEY + "the consensus key is also the connection identity",
+            ExitHelp.KEY + "the same key is configured as a consensus key and as the identity key for connections",
             ExitHelp.REFUSED + "the home belongs to a member of a cluster"
         })
 public final class InitCommand extends BaseCommand {
@@ -197,8 +197,7 @@ public final class InitCommand extends BaseCommand {
         if (Files.exists(file)) {
             throw new CommandException(
                     MessageCode.FILE_EXISTS,
-                    file + " already exists, but the identity that was created with it is missing: this"
-                            + " member lost its data.",
+                    file + " already exists, but the member's identity file is missing. This member lost its data.",
                     DATA_LOST);
         }
     }

@@ -28,7 +28,8 @@ public record JoiningMember(MemberId id, MemberArgument address) {
         MemberPlans.requireReachable(address);
         MemberArgument.require(
                 id.isWitness() || !address.witness(),
-                id + " was not created as a witness: create a new home with ," + MemberArgument.WITNESS);
+                id + " was not created as a witness: create a new home, and append `," + MemberArgument.WITNESS
+                        + "` to the member's address");
         return new JoiningMember(id, address);
     }
 

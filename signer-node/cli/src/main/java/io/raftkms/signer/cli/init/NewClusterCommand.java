@@ -43,7 +43,7 @@ import picocli.CommandLine.Option;
 public abstract class NewClusterCommand extends BaseCommand {
     /** For an operator whose other voters are all witnesses. */
     public static final String ONE_WITH_KEY =
-            "Only one member has the key: if it fails, nothing is signed until it is back.";
+            "Only one member has the key. While that member is down, nothing is signed.";
 
     private static final int MAX_MEMBERS = 9;
 

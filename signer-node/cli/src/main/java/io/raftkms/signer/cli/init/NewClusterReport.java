@@ -80,7 +80,8 @@ public record NewClusterReport(
             out.println("To run all members in the foreground: raftkms cluster run " + Text.shellWord(directory));
         } else if (HostScripts.fit(plan) && (shared.isEmpty() || keyImported)) {
             // The script starts the members, which would come before their shares and before Horcrux has stopped.
-            out.println("To copy, verify and start on all hosts at once (PACKAGE is the raftkms .deb or .tar.gz): "
+            out.println("To install and start the members on all hosts at once (PACKAGE is the raftkms .deb or"
+                    + " .tar.gz): "
                     + Text.shellWord(directory.resolve(HostScripts.INSTALL))
                     + (plan.relay().isPresent() ? " --relay NODE-HOST" : "") + " PACKAGE");
         }
@@ -203,7 +204,8 @@ public record NewClusterReport(
                 "Stop the validator node. If it uses a remote signer, stop that signer permanently.",
                 "After the stop, copy the node's priv_validator_state.json to the host of member "
                         + first.id().name() + "."
-                        + "\nIf the node used a remote signer, copy that signer's state file: the node's is outdated.",
+                        + "\nIf the node used a remote signer, copy that signer's state file instead. The node's"
+                        + " own file is outdated.",
                 "Import the state file on that host:"
                         + "\n  raftkms state import" + options + " priv_validator_state.json"
                         + "\nIf the key has never signed on this chain, run this instead:"
@@ -215,9 +217,11 @@ public record NewClusterReport(
                         + String.join(", ", plan.validators()) + "."
                         + (NoiseIdentities.admissions(plan, directory).isEmpty()
                                 ? ""
-                                : "\nFor noise://, use the line above: it has the members' peer id, not the node's."),
+                                : "\nFor noise://, use the priv_validator_laddr line shown above. That line"
+                                        + " contains the members' peer id."),
                 (relayed ? "Start the relay, then the node." : "Start the node.")
-                        + "\nThe node exits if no signer connects within 3 s, so let its service unit restart it.");
+                        + "\nThe node exits if no signer connects within 3 s. Configure the node's service to"
+                        + " restart automatically.");
     }
 
     private static void printSteps(PrintWriter out, int firstNumber, List<String> steps) {

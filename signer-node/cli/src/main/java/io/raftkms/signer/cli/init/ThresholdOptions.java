@@ -60,8 +60,8 @@ public final class ThresholdOptions {
                         + " service the credential " + plan.chainId() + "-consensus.share.pass.");
             }
             if (inHomes) {
-                out.println("Shares do not protect the key while an attacker can reach a copy of the"
-                        + " whole key or of these homes. Take the key file offline once the cluster"
+                out.println("An attacker can still steal the key from the original key file, or from a copy of"
+                        + " these homes. Take the key file offline once the cluster"
                         + " signs.");
             }
         }

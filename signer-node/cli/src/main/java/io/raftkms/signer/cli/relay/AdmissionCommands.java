@@ -62,8 +62,8 @@ final class AdmissionCommands {
 
         @Override
         protected void print(Invitation invitation, PrintWriter out) {
-            out.println("Open the member ports below to the node's host. Then run this command on that"
-                    + " host (as root if you use the packaged service):");
+            out.println("Allow the node's host to connect to the member addresses in the command below. Then run"
+                    + " the command on the node's host (as root if you use the packaged service):");
             out.println("  " + invitation.command());
         }
     }
@@ -84,7 +84,8 @@ final class AdmissionCommands {
                 ExitHelp.BAD_CONFIGURATION,
                 ExitHelp.NOT_RUNNING,
                 ExitHelp.REFUSED
-                        + "the name is revoked or has a different key, or this member cannot change definitions",
+                        + "the relay is revoked or was admitted with a different key, or this member cannot admit"
+                        + " relays",
                 ExitHelp.NO_LEADER_IN_TIME
             })
     static final class RelayAdmitCommand extends ChangingCommand<AdmitReport> {
@@ -138,7 +139,7 @@ final class AdmissionCommands {
                     MessageCode.CONFIGURATION_CONFLICT,
                     configuration.file()
                             + " belongs to a single member, but a relay needs a cluster of several members",
-                    "Let this member dial the node directly, or add members with raftkms cluster grow.");
+                    "Let this member connect to the node directly, or add members with raftkms cluster grow.");
         }
     }
 }

@@ -61,7 +61,8 @@ final class RelayCommands {
                 names = "--days",
                 paramLabel = "DAYS",
                 defaultValue = "730",
-                description = "Issue the certificate for this many days, but not beyond the CA's expiry."
+                description = "Issue the certificate for this many days. The certificate never expires later than"
+                        + " the CA."
                         + " Default: ${DEFAULT-VALUE}.")
         private int days;
 
@@ -167,7 +168,8 @@ final class RelayCommands {
             name = "renew",
             description = {
                 "Issue a new key and certificate for a relay. Run this command on the machine with" + " the CA key.",
-                "The old certificate stays valid until it expires. If it was stolen, revoke the relay instead."
+                "The old certificate stays valid until it expires. If the relay's old key was stolen, revoke the"
+                        + " relay instead."
             },
             exitCodeList = {
                 ExitHelp.OK + "the files are written",
@@ -266,8 +268,8 @@ final class RelayCommands {
             exitCodeList = {
                 ExitHelp.OK + "the relay is revoked on all reachable members; the other members revoke it when"
                         + " they return",
-                ExitHelp.USAGE + "invalid options or arguments, or no relay of this name is admitted or was seen"
-                        + " recently",
+                ExitHelp.USAGE + "invalid options or arguments, or the relay is unknown (not admitted, and not seen"
+                        + " recently)",
                 ExitHelp.BAD_CONFIGURATION,
                 ExitHelp.FILE + "the list of revoked relays cannot be written",
                 ExitHelp.NOT_RUNNING

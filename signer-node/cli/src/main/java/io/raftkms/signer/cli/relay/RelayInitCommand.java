@@ -183,7 +183,7 @@ final class RelayInitCommand extends BaseCommand {
                         home + " is the home of " + subject.commonName().orElse("another relay") + " of cluster "
                                 + String.join(", ", subject.organizations()) + ", not of relay " + relay
                                 + " of cluster " + pinned.clusterId(),
-                        "Stop that relay and move its home away, or name another directory with --out."));
+                        "Stop that relay and move its home away, or give a different directory with --out."));
         Set<X509Certificate> trusted = Set.copyOf(PemFiles.certificates(home.resolve(RelayConfiguration.CA)));
         boolean caChanged = !trusted.equals(Set.copyOf(pinned.certificates()));
         if (caChanged && !own.selfSigned()) {
@@ -191,7 +191,7 @@ final class RelayInitCommand extends BaseCommand {
                     MessageCode.FILE_EXISTS,
                     home + " contains a CA-issued certificate, and its CA certificates do not match the"
                             + " given fingerprints",
-                    "Renew it with raftkms cluster relay renew, or name a new directory with --out.");
+                    "Renew the certificate with raftkms cluster relay renew, or give a new directory with --out.");
         }
         if (caChanged && !dryRun) {
             RelayHome.replaceAuthorities(home, pinned);
@@ -211,7 +211,7 @@ final class RelayInitCommand extends BaseCommand {
                 made.created()
                         ? "Created the home of relay " + made.name() + " in " + home + "."
                         : "Relay " + made.name() + " keeps its key in " + home + "."
-                                + (made.caChanged() ? " Its CA certificates have changed: restart it." : ""));
+                                + (made.caChanged() ? " Its CA certificates have changed. Restart the relay." : ""));
         out.println("To admit the relay, run on a member:");
         out.println("  " + made.admit());
         out.println("To start the relay, run on this host:");

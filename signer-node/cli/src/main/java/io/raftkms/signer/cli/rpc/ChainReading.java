@@ -228,7 +228,7 @@ public final class ChainReading {
             return Optional.empty();
         }
         return Optional.of("this validator has a third of the voting power or more, so chain " + rpc.chainId()
-                + " cannot reach " + mark.asMark() + " without its votes. With this mark the chain halts.");
+                + " cannot reach " + mark.asMark() + " without its votes. If you set this mark, the chain halts.");
     }
 
     /**

@@ -140,7 +140,7 @@ public record HaltedChain(String chainId, long waitsAt, ValidatorSet validators,
         return "chain " + chainId + " is halted at height " + waitsAt
                 + share.map(part -> ", and this validator has " + Math.round(part * 100) + " % of the voting power")
                         .orElse("")
-                + ". With this mark the key never votes at that height. If the chain waits for this validator, it stays"
-                + " halted";
+                + ". With this mark the key never votes at that height. If the chain needs this validator's vote,"
+                + " the chain stays halted";
     }
 }

@@ -26,12 +26,13 @@ import picocli.CommandLine.Mixin;
         name = "reload",
         description = {
             "Reload a running member's configuration, keys and TLS files, as SIGHUP does.",
-            "Everything is checked first; if anything is wrong, nothing changes. Unchanged links stay connected.",
+            "The member checks all files first. If a file has an error, nothing changes. A link to a validator node"
+                    + " stays connected unless the link's settings have changed.",
             "If -c names the relay.toml of a running relay, the relay reloads its [[validator]]"
                     + " tables and identity keys."
         },
         exitCodeList = {
-            ExitHelp.OK + "reloaded, except for settings that are shown as needing a restart",
+            ExitHelp.OK + "the configuration was reloaded. The output lists any settings that need a restart",
             ExitHelp.WRONG_USAGE,
             ExitHelp.CONFIGURATION + "the configuration has errors: nothing has changed",
             ExitHelp.FILE + "the configuration is missing or unreadable: nothing has changed",
@@ -78,7 +79,8 @@ public final class ReloadCommand extends BaseCommand {
             throw new CommandException(
                     MessageCode.MEMBER_NOT_RUNNING,
                     "no relay answers on " + relay.socket(),
-                    "If the relay is running, run this command as its user, or restart the relay. Otherwise start it: raftkms relay -c "
+                    "If the relay is running, run this command as the relay's user, or restart the relay. If the"
+                            + " relay is stopped, start it: raftkms relay -c "
                             + Text.shellWord(relay.file()));
         }
     }

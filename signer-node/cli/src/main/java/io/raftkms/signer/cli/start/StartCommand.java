@@ -31,7 +31,8 @@ import sun.misc.Signal;
         description = {
             "Run a member until it receives SIGTERM or SIGINT. SIGHUP reloads its configuration,"
                     + " like `raftkms reload`.",
-            "A tmkms.toml without [cluster] runs as a single member. Run `raftkms init` on its" + " directory first."
+            "You can also run a single member from a tmkms.toml that has no [cluster] table. First run `raftkms"
+                    + " init` on the directory that contains the file."
         },
         exitCodeList = {
             ExitHelp.OK + "shut down normally",

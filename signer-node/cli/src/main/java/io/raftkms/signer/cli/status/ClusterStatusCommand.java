@@ -32,12 +32,12 @@ import picocli.CommandLine.Spec;
                     + " table gives the cause and what to do."
         },
         exitCodeList = {
-            ExitHelp.OK + "the status was shown, ready or not; with --health: the cluster is healthy; with"
-                    + " --chain-id: the chain signs",
+            ExitHelp.OK + "the status was shown, even if it is NOT READY. With --health, 0 means that the cluster"
+                    + " is healthy. With --chain-id, 0 means that the chain is signing",
             ExitHelp.USAGE + "invalid options or arguments, or an unknown chain",
             ExitHelp.BAD_CONFIGURATION,
             ExitHelp.NOT_RUNNING,
-            ExitHelp.FOUND + "with --health: the cluster is not healthy; with --chain-id: the chain does not sign"
+            ExitHelp.FOUND + "the cluster is not healthy (with --health), or the chain is not signing (with --chain-id)"
         })
 public final class ClusterStatusCommand extends BaseCommand {
     @Spec

@@ -1,7 +1,7 @@
 package io.raftkms.signer.cli.status;
 
-import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.CommandException.Failure;
+import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.ExitCode;
 import io.raftkms.signer.cli.connection.ConfigurationOption;
 import io.raftkms.signer.cli.connection.MemberConnection;
@@ -10,6 +10,7 @@ import io.raftkms.signer.cli.console.Environment;
 import io.raftkms.signer.cli.console.ExitHelp;
 import io.raftkms.signer.cli.console.TerminalScreen;
 import io.raftkms.signer.service.calls.AdminRoute;
+import io.raftkms.signer.service.report.ConfigurationPaths;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
@@ -74,6 +75,9 @@ public final class TopCommand extends BaseCommand {
     }
 
     private static List<String> page(MemberConnection connection) {
-        return TopPage.of(connection.status(), connection.get(AdminRoute.ANSWERS));
+        String file = connection.configuration().file().toString();
+        return TopPage.of(connection.status(), connection.get(AdminRoute.ANSWERS)).stream()
+                .map(line -> ConfigurationPaths.fill(line, file))
+                .toList();
     }
 }

@@ -191,6 +191,27 @@ class ClusterAddCommandTest {
     }
 
     @Test
+    void printsThePathsThatTheHomesHaveOnTheirHosts() {
+        assertThat(add("d=10.0.0.4", "d").out())
+                .contains("10.0.0.4:raftkms-d\n", "raftkms start -c raftkms-d/raftkms.toml\n")
+                .containsPattern("raftkms cluster add 'd#.*' -c /var/lib/raftkms/raftkms.toml\n");
+    }
+
+    @Test
+    void printsTheRealPathsOfHomesOnThisMachine() {
+        CommandRun.line(directory, "cluster init --member a=127.0.0.1 --out local");
+
+        CommandRun run = CommandRun.line(
+                directory, "cluster add d=127.0.0.1:26672 --ca local/ca --out local/d -c local/a/raftkms.toml");
+
+        assertThat(run.out())
+                .as(run.err())
+                .contains(
+                        "raftkms start -c " + directory.resolve("local/d/raftkms.toml"),
+                        "' -c " + directory.resolve("local/a/raftkms.toml"));
+    }
+
+    @Test
     void refusesANameInUseAndIncompleteArguments() {
         assertThat(add("a=10.0.0.4", "d").exitCode()).isEqualTo(22);
         assertThat(CommandRun.line(directory, "cluster add d=1.2.3.4 --out d -c out/a/raftkms.toml")

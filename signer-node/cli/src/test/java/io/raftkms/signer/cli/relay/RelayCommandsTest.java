@@ -84,7 +84,7 @@ class RelayCommandsTest {
     void saysWhichCommandTakesWhichFile() {
         assertThat(run(10, "relay -c out/a/raftkms.toml").err()).contains("a member's configuration");
         assertThat(run(10, "cluster status -c out/relay/relay.toml").err())
-                .contains("a relay's configuration", "-c /var/lib/raftkms/raftkms.toml");
+                .contains("RK-1009", "a relay's configuration", "-c /var/lib/raftkms/raftkms.toml");
         assertThat(run(11, "relay").err()).contains("relay.toml does not exist", "cluster relay add");
     }
 

@@ -51,6 +51,16 @@ class TopCommandTest {
     }
 
     @Test
+    void putsTheRealPathIntoAdvice() throws IOException {
+        Map<String, Object> reports =
+                Map.of("/api/status", SampleStatus.notReady("no leader", "raftkms start -c FILE"), "/v1/answers", NONE);
+
+        try (AdminAnswers member = new AdminAnswers(home.data("admin.sock"), reports)) {
+            assertThat(top().out()).contains("raftkms start -c " + home.configuration());
+        }
+    }
+
+    @Test
     void saysThatNoMemberRuns() {
         CommandRun run = top();
 
