@@ -67,6 +67,14 @@ class DocumentationLinksTest {
                 .isEmpty();
     }
 
+    /** Markdown shows an indented page as one block of code. */
+    @Test
+    void everyPageStartsWithItsTitle() throws IOException {
+        for (Path page : pages(ROOT.resolve("docs"))) {
+            assertThat(Files.readString(page)).as(page.toString()).startsWith("# ");
+        }
+    }
+
     @Test
     void detectsAMissingFileAndAMissingHeading(@TempDir Path directory) throws IOException {
         Files.writeString(directory.resolve("a.md"), """

@@ -78,7 +78,7 @@ public final class ConfigurationDocument {
                 ```
 
                 `config check` lists all errors, each with its line, its column and a suggested fix. An unknown
-            setting is an error.
+                setting is an error.
 
                 The "Applied by" column below shows whether a change needs a reload or a restart. SIGHUP also triggers a
                 reload. A reload first checks the whole configuration, including key and TLS files. If it finds an
@@ -97,7 +97,7 @@ public final class ConfigurationDocument {
                 | A relay | [`[relay]`](#relay) |
 
                 Settings marked "ignored" are accepted for compatibility with tmkms and have no effect. Settings marked
-            "rejected" exist in tmkms but are an error in raftkms.
+                "rejected" exist in tmkms but are an error in raftkms.
                 """);
         TABLES.forEach(table -> append(page, table));
         return page.toString();

@@ -48,6 +48,9 @@ import picocli.CommandLine.Parameters;
 
 /** {@code raftkms cluster add}, {@code replace} and {@code remove}: who belongs to a running cluster. */
 final class MembershipCommands {
+    /** Scripts replace this placeholder in the JSON output. */
+    private static final String ANY_FILE = "HOME/raftkms.toml";
+
     private MembershipCommands() {}
 
     /**
@@ -135,7 +138,7 @@ final class MembershipCommands {
                     && !joiner.id().isWitness()
                     && AcceptedDefinitions.read(new DataDirectory(own.dataDirectory())).chains().values().stream()
                             .anyMatch(chain -> !chain.removed());
-            String file = own.isKeyless() ? HomeLayout.PACKAGED_CONFIGURATION : Text.shellWord(own.file());
+            String file = own.isKeyless() ? ANY_FILE : Text.shellWord(own.file());
             return Optional.of("raftkms chain push -c " + file).filter(any -> needed);
         }
 
@@ -212,12 +215,12 @@ final class MembershipCommands {
                     member,
                     missing.keys().stream().map(Path::toString).toList(),
                     listener || argument.witness() ? List.of() : NoiseIdentities.missing(like, home),
-                    secondStep(member, fileOnHost(like)),
+                    secondStep(member, ANY_FILE),
                     missing.shareFiles().stream()
                             .map(file -> file.path().toString())
                             .toList(),
                     missing.repair()
-                            ? "raftkms cluster shares repair " + argument.name() + " -c " + fileOnHost(like)
+                            ? "raftkms cluster shares repair " + argument.name() + " -c " + ANY_FILE
                             : null);
             result.print(made, out -> print(made, missing, argument, like, out));
         }
@@ -287,8 +290,9 @@ final class MembershipCommands {
             out.println("  " + step++
                     + ". Start the new member on its host: raftkms start -c "
                     + Text.shellWord(homeOnHost.resolve(HomeLayout.CONFIGURATION)));
+            String next = made.next().replace(ANY_FILE, fileOnHost(like));
             if (made.repair() == null) {
-                out.println("  " + step + ". On a member of the cluster: " + made.next());
+                out.println("  " + step + ". On a member of the cluster: " + next);
                 return;
             }
             // A member gets a share only once it belongs to the cluster, and replaces another only once it has one.
@@ -296,13 +300,13 @@ final class MembershipCommands {
             out.println("  " + step++ + ". On a member of the cluster: " + add);
             out.println("  " + step++
                     + ". The new member has no key share yet. Never copy another member's share to it. "
-                    + (add.equals(made.next())
+                    + (add.equals(next)
                             ? "If the previous step recommends a higher threshold, follow that"
                                     + " advice. Otherwise, on"
                             : "On")
-                    + " as many other members as the threshold requires, run: " + made.repair());
-            if (!add.equals(made.next())) {
-                out.println("  " + step + ". On a member of the cluster: " + made.next());
+                    + " as many other members as the threshold requires, run: " + made.repair().replace(ANY_FILE, fileOnHost(like)));
+            if (!add.equals(next)) {
+                out.println("  " + step + ". On a member of the cluster: " + next);
             }
         }
 

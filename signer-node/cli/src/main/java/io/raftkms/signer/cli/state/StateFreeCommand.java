@@ -78,6 +78,6 @@ final class StateFreeCommand extends MemberCommand<FreeReport> {
         }
         report.freed()
                 .forEach(at -> out.println(
-                        "released the guessed vote at " + Text.mark(at) + "; now restart the validator node"));
+                        "canceled the guessed vote at " + Text.mark(at) + "; now restart the validator node"));
     }
 }
