@@ -83,8 +83,8 @@ public enum MessageCode {
             "Two settings contradict each other, or a value that must be unique appears twice. This code"
                     + " also appears if you mix up a relay's relay.toml and a member's raftkms.toml.",
             "If two settings conflict, remove or change one of them. If you passed the wrong"
- + " file, correct the path after -c. A member usually needs `-c"
- + " /var/lib/raftkms/raftkms.toml`, and a relay needs its relay.toml."),
+                    + " file, correct the path after -c. A member usually needs `-c"
+                    + " /var/lib/raftkms/raftkms.toml`, and a relay needs its relay.toml."),
     CONFIGURATION_UNKNOWN_CHAIN(
             1010,
             ExitCode.CONFIGURATION,
@@ -105,7 +105,7 @@ public enum MessageCode {
             "Ambiguous key",
             "The chain has several keys, and the configuration does not say which key the validator node uses.",
             "Set `key = \"NAME\"` in the [[validator]] table. For a key file, NAME is the file's"
- + " path by default."),
+                    + " path by default."),
     CONFIGURATION_KEY_NOT_SHARED(
             1013,
             ExitCode.CONFIGURATION,
@@ -113,7 +113,7 @@ public enum MessageCode {
             "Two validator nodes would request signatures from the same key. This is safe with raftkms,"
                     + " but it is often a mistake.",
             "If this is intended, set `shared_key = true` in the [[chain]] table. Otherwise,"
- + " remove one [[validator]] table."),
+                    + " remove one [[validator]] table."),
     CONFIGURATION_UNKNOWN_MEMBER(
             1014,
             ExitCode.CONFIGURATION,
@@ -128,14 +128,13 @@ public enum MessageCode {
                     + " majority. Four members tolerate one failure, the same as three. Two members tolerate no"
                     + " failure.",
             "Use an odd number of members. To use an even number anyway, pass --allow-even to"
- + " `cluster init`, or set `allow_even = true` in [cluster]."),
+                    + " `cluster init`, or set `allow_even = true` in [cluster]."),
     SOCKET_PATH_TOO_LONG(
             1016,
             ExitCode.CONFIGURATION,
             "Path too long for a Unix socket",
             "The operating system limits the path of a Unix socket to about 100 bytes.",
-            "Choose a shorter path. For example, set `socket = \"/run/raftkms/admin.sock\"` in"
- + " [admin]."),
+            "Choose a shorter path. For example, set `socket = \"/run/raftkms/admin.sock\"` in" + " [admin]."),
     UNSUPPORTED_PROVIDER(
             1017,
             ExitCode.CONFIGURATION,
@@ -206,8 +205,7 @@ public enum MessageCode {
             ExitCode.KEY,
             "Key file accessible to other users",
             "Other users of this machine can read the key.",
-            "Run `chmod 600` on the file and `chmod 700` on its directory. Check who may have"
- + " read the key."),
+            "Run `chmod 600` on the file and `chmod 700` on its directory. Check who may have" + " read the key."),
     KEY_DAMAGED(
             1203,
             ExitCode.KEY,
@@ -225,8 +223,8 @@ public enum MessageCode {
             ExitCode.KEY,
             "Key does not match the enrolled key",
             "The key in the file differs from the key that is enrolled for the chain. The member"
- + " keeps running. It does not try to become leader while another member has more"
- + " usable keys.",
+                    + " keeps running. It does not try to become leader while another member has more"
+                    + " usable keys.",
             "Replace the file with the enrolled key and run `raftkms reload`. To compare public keys,"
                     + " use `raftkms softsign show` and `raftkms state show`."),
     KEY_UNUSABLE(
@@ -241,8 +239,8 @@ public enum MessageCode {
             ExitCode.KEY,
             "Consensus key used as connection identity",
             "The setting secret_key points to a consensus key. This setting is meant for a"
- + " separate key, which identifies the member to a validator node. A consensus key must"
- + " sign only votes and proposals. `raftkms start` prints a warning and continues.",
+                    + " separate key, which identifies the member to a validator node. A consensus key must"
+                    + " sign only votes and proposals. `raftkms start` prints a warning and continues.",
             "Create a separate identity with `raftkms softsign keygen`, and set it as secret_key in [[validator]]."),
     KEY_PASSPHRASE_MISSING(
             1208,
@@ -264,8 +262,8 @@ public enum MessageCode {
             "The device or service that holds the key is unreachable, rejects the request, or holds a"
                     + " different key than the configured one.",
             "Fix the cause shown in the message. See docs/operate/keys/README.md. A member's"
- + " first start needs the device, unless you set public_key in the key's table under"
- + " [providers]."),
+                    + " first start needs the device, unless you set public_key in the key's table under"
+                    + " [providers]."),
     KEYS_APART(
             1211,
             ExitCode.KEY,
@@ -287,8 +285,8 @@ public enum MessageCode {
             ExitCode.KEY,
             "Key shares cannot be combined",
             "Either there are too few matching shares, or the combined key cannot be written in"
- + " the requested format. All shares must come from the same split of the key, and from"
- + " the same refresh. Nothing was written.",
+                    + " the requested format. All shares must come from the same split of the key, and from"
+                    + " the same refresh. Nothing was written.",
             "Copy the current share files from enough members to reach the threshold."),
     // Shares in a running cluster
     KEY_NOT_STORED(
@@ -320,8 +318,8 @@ public enum MessageCode {
             "A member's share is older than the last refresh, comes from a different split, or is a copy"
                     + " of another member's share. The share is not used.",
             "Run `raftkms cluster shares repair NAME`, where NAME is the member with the wrong"
- + " share. With a threshold of 2, for example, run the command on two of the other"
- + " members."),
+                    + " share. With a threshold of 2, for example, run the command on two of the other"
+                    + " members."),
     SHARES_NOT_RENEWED(
             1223,
             ExitCode.KEY,
@@ -353,8 +351,8 @@ public enum MessageCode {
             "Without this member, too few key shares would remain. Signing would stop immediately, or as"
                     + " soon as one more member fails.",
             "First give another member a share with `raftkms cluster shares repair NAME`. To"
- + " continue anyway, add `--allow-no-spare`. Without a spare share, losing one share"
- + " means losing the key."),
+                    + " continue anyway, add `--allow-no-spare`. Without a spare share, losing one share"
+                    + " means losing the key."),
     SHARE_LOWERING(
             1225,
             ExitCode.KEY,
@@ -368,8 +366,8 @@ public enum MessageCode {
             ExitCode.KEY,
             "Wrong threshold",
             "The threshold that you specified is not the threshold with which the key was split."
- + " raftkms checks the number against Horcrux's config.yaml or against the members'"
- + " shares. A Horcrux shard does not record its own threshold.",
+                    + " raftkms checks the number against Horcrux's config.yaml or against the members'"
+                    + " shares. A Horcrux shard does not record its own threshold.",
             "Keep Horcrux running, and correct the threshold. See docs/start/move-from-horcrux.md."),
     SECOND_SHARE_FILE(
             1229,
@@ -392,7 +390,7 @@ public enum MessageCode {
             ExitCode.TLS,
             "TLS file unusable",
             "A file configured in [tls] is not valid PEM, or the files do not belong together."
- + " The certificate must be issued by the cluster's CA, and must match the TLS key.",
+                    + " The certificate must be issued by the cluster's CA, and must match the TLS key.",
             "Copy all three files again from the home directory that `cluster init` created for this member."),
     TLS_EXPIRED(
             1303,
@@ -426,7 +424,7 @@ public enum MessageCode {
             ExitCode.TLS,
             "Cluster CA not found",
             "None of the listed members presented a CA certificate with the fingerprint that you"
- + " specified. Nothing was written.",
+                    + " specified. Nothing was written.",
             "In the firewall, allow this host to connect to the members' peer ports. Run `raftkms"
                     + " cluster relay invite` on a member, and use the command that it prints."),
     TLS_REVOKED(
@@ -448,7 +446,7 @@ public enum MessageCode {
             ExitCode.TLS,
             "CA directory unusable",
             "The files ca.pem and ca.key are missing, cannot be read or do not match. This code"
- + " also appears if the CA certificate has expired or is not valid yet.",
+                    + " also appears if the CA certificate has expired or is not valid yet.",
             "Use the ca/ directory that `raftkms cluster init` created. If you replaced the CA, use the"
                     + " directory that `raftkms cluster cert new-ca` created."),
     CERTIFICATE_ENDS_SOON(
@@ -580,8 +578,7 @@ public enum MessageCode {
             "Too few voting members up to date",
             "After the change, too few voting members would be up to date. Signing would stop"
                     + " immediately or at the next failure.",
-            "Start the listed members, and wait until `raftkms cluster status` shows 0 in their"
- + " `BEHIND` column."),
+            "Start the listed members, and wait until `raftkms cluster status` shows 0 in their" + " `BEHIND` column."),
     GROUP_LEADER_STAYS(
             2703,
             ExitCode.REFUSED,
@@ -647,8 +644,8 @@ public enum MessageCode {
             ExitCode.REFUSED,
             "Output directory does not match",
             "The --out directory was modified, or was created for a different cluster or member"
- + " list. `raftkms cluster grow` can reuse only a directory that it created for the"
- + " same cluster and members.",
+                    + " list. `raftkms cluster grow` can reuse only a directory that it created for the"
+                    + " same cluster and members.",
             "Specify the same members as in the first run, or use a different --out directory. Shred"
                     + " home directories that you no longer need, because they contain keys."),
     MEMBER_REMOVED(
@@ -757,7 +754,7 @@ public enum MessageCode {
             ExitCode.STATE,
             "Watermark file ahead of the log",
             "The file data/watermark contains newer high-water marks than the member's Raft log."
- + " This means that the Raft data comes from an older copy.",
+                    + " This means that the Raft data comes from an older copy.",
             "Replace the member. Never restore a member from a copy."),
     PEERS_FILE_MISSING(
             2601,
@@ -783,7 +780,7 @@ public enum MessageCode {
             ExitCode.STATE,
             "Member data lost or recreated",
             "Another member remembers that this member used to have a different data directory."
- + " Either the disk or volume was lost, or a second machine uses the same identity.",
+                    + " Either the disk or volume was lost, or a second machine uses the same identity.",
             "If the correct volume is not mounted, mount it. Otherwise, replace the member. Never"
                     + " restart a member with an empty data directory."),
     HELLO_STATE_OLD(
@@ -867,8 +864,8 @@ public enum MessageCode {
             ExitCode.REFUSED,
             "Enrollment refused",
             "The key is sealed, or is already enrolled on this chain with different values. This"
- + " code also appears if the values that you gave are not valid for the key. Nothing"
- + " was changed.",
+                    + " code also appears if the values that you gave are not valid for the key. Nothing"
+                    + " was changed.",
             "Check `raftkms state show`. If the key is already enrolled, you usually need to do nothing."
                     + " If another signer has used the key since the enrollment, you must raise the mark. Run"
                     + " `raftkms state import --raise` with that signer's state file, or run `raftkms state raise`."),
@@ -925,8 +922,8 @@ public enum MessageCode {
             ExitCode.REFUSED,
             "Key has signed before",
             "The high-water mark that you gave may be too low, so the key could sign some heights"
- + " a second time. This can happen after `raftkms cluster recover`, after `raftkms"
- + " cluster grow`, or after this member lost its data/ directory. Nothing was enrolled.",
+                    + " a second time. This can happen after `raftkms cluster recover`, after `raftkms"
+                    + " cluster grow`, or after this member lost its data/ directory. Nothing was enrolled.",
             "Run the command shown in the message. If the message shows a height from signed.json, set"
                     + " --height to at least that height. The height in signed.json can be up to 100 blocks ahead"
                     + " of the last signature. If the command needs a file that is lost, see"
@@ -938,8 +935,8 @@ public enum MessageCode {
             "A source that you passed to `raftkms cluster recover` cannot be used. Each source must be a"
                     + " bundle, or a member's data directory with an intact identity.json.",
             "Use another copy of the source. If there is no other copy, omit the source. Then set"
- + " --margin to at least the number of blocks between the highest recovered mark and"
- + " the chain's current height."),
+                    + " --margin to at least the number of blocks between the highest recovered mark and"
+                    + " the chain's current height."),
     RECOVERY_SOURCE_FOREIGN(
             2552,
             ExitCode.FOREIGN,
@@ -951,10 +948,10 @@ public enum MessageCode {
             ExitCode.STATE,
             "Recovery source damaged",
             "Part of an old member's data cannot be read. The record of the key's latest"
- + " signatures may be in the unreadable part.",
+                    + " signatures may be in the unreadable part.",
             "Use an intact copy if you have one. Otherwise, add --accept-damage. Then set"
- + " --margin to at least the number of blocks between the highest recovered mark and"
- + " the chain's current height."),
+                    + " --margin to at least the number of blocks between the highest recovered mark and"
+                    + " the chain's current height."),
     RECOVERY_MEMBER_ANSWERS(
             2554,
             ExitCode.UNSAFE,
@@ -969,7 +966,7 @@ public enum MessageCode {
             "Old member not accounted for",
             "You must state how each member of the lost cluster was destroyed or fenced (permanently isolated).",
             "Add `--fenced NAME=TEXT` for each listed member, or run the command in a terminal"
- + " and answer the prompts."),
+                    + " and answer the prompts."),
     RECOVERY_FLOOR_OVERFLOW(
             2556,
             ExitCode.REFUSED,
@@ -1010,8 +1007,8 @@ public enum MessageCode {
             ExitCode.REFUSED,
             "Recovery margin too small",
             "The margin must cover all blocks since the last vote that your recovery sources"
- + " recorded. Your margin is probably too small for that. The lost cluster may have"
- + " signed those blocks. A cluster from an earlier recovery may also have signed them.",
+                    + " recorded. Your margin is probably too small for that. The lost cluster may have"
+                    + " signed those blocks. A cluster from an earlier recovery may also have signed them.",
             "Use at least the margin shown. If the estimated height is wrong, pass the chain's current"
                     + " height with --chain-height, or the address of a synced node with --rpc."),
     RECOVERY_SEALS_UNKNOWN(
@@ -1019,12 +1016,12 @@ public enum MessageCode {
             ExitCode.REFUSED,
             "Keys may have been sealed after the bundle",
             "You are recovering only from bundles. A bundle cannot show whether a key was later"
- + " moved to another signer. A key that was moved must stay sealed in the new cluster.",
+                    + " moved to another signer. A key that was moved must stay sealed in the new cluster.",
             "Check which keys you have moved out of the cluster since you exported the newest"
- + " bundle. Both `raftkms state export --final` and `raftkms cluster grow` move keys"
- + " out. For each moved key, add `--sealed-since CHAIN-ID`. If no key was moved, add"
- + " `--sealed-since none`. If you are not sure, watch the chain with --rpc and"
- + " --watch-blocks."),
+                    + " bundle. Both `raftkms state export --final` and `raftkms cluster grow` move keys"
+                    + " out. For each moved key, add `--sealed-since CHAIN-ID`. If no key was moved, add"
+                    + " `--sealed-since none`. If you are not sure, watch the chain with --rpc and"
+                    + " --watch-blocks."),
     RAISE_REFUSED(
             2501,
             ExitCode.REFUSED,
@@ -1036,7 +1033,7 @@ public enum MessageCode {
             ExitCode.REFUSED,
             "Cannot lower the mark",
             "The high-water mark can be lowered only while the key is paused. In addition,"
- + " raftkms's record of recent signatures must reach back to the new mark.",
+                    + " raftkms's record of recent signatures must reach back to the new mark.",
             "Follow the instructions in the message."),
     PAUSE_REFUSED(
             2503,
@@ -1058,7 +1055,7 @@ public enum MessageCode {
             "This cluster can still sign with the key. If another signer started from the exported file,"
                     + " the two signers could double-sign.",
             "To move the key to another signer, add --final, which seals the key in this cluster."
- + " For a backup, use `--format bundle`. No signer accepts a bundle as a state file."),
+                    + " For a backup, use `--format bundle`. No signer accepts a bundle as a state file."),
     EXPORT_REFUSED(
             2506,
             ExitCode.REFUSED,
@@ -1117,8 +1114,8 @@ public enum MessageCode {
             ExitCode.REFUSED,
             "Key rotation not ready",
             "A member is unreachable or cannot sign with the new key, so the command has not"
- + " printed the rotation transaction yet. The rotation stays pending, and the chain"
- + " continues with its current key.",
+                    + " printed the rotation transaction yet. The rotation stays pending, and the chain"
+                    + " continues with its current key.",
             "Start or fix that member, and run the command again. The command reuses the same new key."),
     CHANGE_NOT_CONFIRMED(
             2540,
@@ -1133,9 +1130,9 @@ public enum MessageCode {
             "The log contains a chain or relay definition that is outdated or cannot be verified. The"
                     + " member keeps its last verified definition.",
             "Each definition is signed by one member. If you just removed that member, wait until"
- + " another member signs the definition. Otherwise, a member has forged or replayed a"
- + " log entry. Replace the member that did this. Then go to a member that shows this"
- + " warning, and repeat your last change to the chain or relay."),
+                    + " another member signs the definition. Otherwise, a member has forged or replayed a"
+                    + " log entry. Replace the member that did this. Then go to a member that shows this"
+                    + " warning, and repeat your last change to the chain or relay."),
     FREE_REFUSED(
             2512,
             ExitCode.REFUSED,
@@ -1157,7 +1154,7 @@ public enum MessageCode {
             ExitCode.REFUSED,
             "Mark not confirmed in time",
             "To confirm the mark, the leader must see two new blocks on the chain. The leader has"
- + " not seen them yet. It keeps watching the chain for as long as it is the leader.",
+                    + " not seen them yet. It keeps watching the chain for as long as it is the leader.",
             "If the RPC node is failing or out of sync, pass a different node with --rpc. If the chain"
                     + " is halted and waiting for this validator, run `raftkms state raise` with --chain-waits."),
     TAKE_OVER_REFUSED(
@@ -1165,24 +1162,24 @@ public enum MessageCode {
             ExitCode.REFUSED,
             "Takeover refused",
             "The cluster cannot take over signing from the old signer. Nothing was changed, so"
- + " the old signer can keep running.",
+                    + " the old signer can keep running.",
             "Follow the instructions in the message."),
     TAKE_OVER_UNFINISHED(
             2546,
             ExitCode.REFUSED,
             "Takeover not finished",
             "The key is enrolled, but the command has not seen the cluster sign a vote yet. The"
- + " cluster signs as soon as it can.",
+                    + " cluster signs as soon as it can.",
             "Do not start the old signer again. Fix the cause, then run the same command again."),
     COPIED_KEY(
             2515,
             ExitCode.UNSAFE,
             "Another signer uses an enrolled key",
             "A commit on the chain contains a valid signature by an enrolled key, but this"
- + " cluster did not create the signature. Either the key was copied or the old signer"
- + " is still running, so the validator can double-sign. If stop_on_foreign_signature is"
- + " set, the key is paused on all members. If `rpc` is set, the cluster raises the"
- + " high-water mark each time it finds a newer signature by the other signer.",
+                    + " cluster did not create the signature. Either the key was copied or the old signer"
+                    + " is still running, so the validator can double-sign. If stop_on_foreign_signature is"
+                    + " set, the key is paused on all members. If `rpc` is set, the cluster raises the"
+                    + " high-water mark each time it finds a newer signature by the other signer.",
             "Stop the other signer permanently. While you search for that signer, pause this cluster"
                     + " with `raftkms pause` on any member. Before you resume, wait for three new blocks and run"
                     + " `raftkms state raise --height H`, where H is the latest block height."),
@@ -1193,9 +1190,9 @@ public enum MessageCode {
             "--chain-waits works only on a halted chain, and only at the height where the chain is"
                     + " halted. Nothing was changed.",
             "If the chain is producing blocks, run `raftkms cluster status` to see how to confirm"
- + " the mark. If the chain is halted, pass the address of an RPC node with --rpc."
- + " Without an RPC node, pass the last completed height. For example, if the chain is"
- + " waiting for block 500, pass `--height 499`."),
+                    + " the mark. If the chain is halted, pass the address of an RPC node with --rpc."
+                    + " Without an RPC node, pass the last completed height. For example, if the chain is"
+                    + " waiting for block 500, pass `--height 499`."),
     HALT_NOT_CONFIRMED(
             2518,
             ExitCode.REFUSED,
@@ -1209,7 +1206,7 @@ public enum MessageCode {
             ExitCode.REFUSED,
             "Cannot hand over an unconfirmed mark",
             "The high-water mark may be too low, for example because this member was restored"
- + " from a backup. The next signer would trust the mark, and could double-sign.",
+                    + " from a backup. The next signer would trust the mark, and could double-sign.",
             "Wait until `raftkms cluster status` shows the chain as signing, or run `raftkms state"
                     + " confirm` with --rpc. Then run the command again. If the chain is halted, you can run"
                     + " `raftkms state export` with --accept-unconfirmed. Use that option only if you are sure"
@@ -1235,8 +1232,8 @@ public enum MessageCode {
             ExitCode.REFUSED,
             "Drill refused",
             "A drill starts only if every member is running and ready, and the validator node is"
- + " requesting votes. For a site drill, the members outside the tested site must also"
- + " form a majority and be able to sign.",
+                    + " requesting votes. For a site drill, the members outside the tested site must also"
+                    + " form a majority and be able to sign.",
             "Follow the instructions in the message. Check the members with `raftkms cluster status`."),
     DRILL_NOT_CONFIRMED(
             2783,
@@ -1279,8 +1276,8 @@ public enum MessageCode {
             ExitCode.DISK,
             "Disk almost full",
             "The data directory has less free space than floor_free_mb in [disk], or has run out"
- + " of inodes. The member hands over leadership. It tries to lead again only if the"
- + " cluster has no leader. The member exits if a write fails.",
+                    + " of inodes. The member hands over leadership. It tries to lead again only if the"
+                    + " cluster has no leader. The member exits if a write fails.",
             "Free up space or inodes on the file system of data/, but do not delete anything in data/."
                     + " The member then recovers automatically."),
     DATA_DIRECTORY_GONE(
@@ -1397,7 +1394,7 @@ public enum MessageCode {
             "Out of memory",
             "The process ran out of memory and exited.",
             "The service manager restarts the member. If this happens again, increase the heap"
- + " size, for example with `RAFTKMS_JAVA_OPTS=-Xmx512m`.");
+                    + " size, for example with `RAFTKMS_JAVA_OPTS=-Xmx512m`.");
 
     private final int number;
     private final ExitCode exitCode;

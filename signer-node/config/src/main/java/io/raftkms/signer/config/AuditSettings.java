@@ -33,9 +33,9 @@ public record AuditSettings(
             ValueTypes.file(),
             Path.of("data/audit.anchor"),
             "Path of the anchor file. Every second, the member writes the number and hash of the"
- + " audit log's last line to this file. With this file, you can detect a truncated"
- + " audit log. Put the file on a different disk or a network share, in a directory that"
- + " already exists.");
+                    + " audit log's last line to this file. With this file, you can detect a truncated"
+                    + " audit log. Put the file on a different disk or a network share, in a directory that"
+                    + " already exists.");
     static final Key<Integer> FILE_MIB = Key.optional(
             "max_file_mib",
             ValueTypes.integer(1, MAX_FILE_MIB),

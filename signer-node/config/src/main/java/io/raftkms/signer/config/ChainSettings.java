@@ -55,8 +55,8 @@ public record ChainSettings(
             ValueTypes.bool(),
             false,
             "Allow several `[[validator]]` tables of this chain to use the same key. With this"
- + " setting, you confirm that you intend to run several nodes for one validator. The"
- + " cluster signs the same bytes for all nodes.");
+                    + " setting, you confirm that you intend to run several nodes for one validator. The"
+                    + " cluster signs the same bytes for all nodes.");
     static final Key<Network> NETWORK = Key.unset(
             "network",
             ValueTypes.text(200)
@@ -93,11 +93,11 @@ public record ChainSettings(
             ValueTypes.oneOrList(HttpAddress.TYPE, 8),
             "commits are not read",
             "RPC address of a node of the chain, or a list of up to 8 addresses. The leader reads"
- + " every new commit from that node. The leader reports if your votes are missing, if"
- + " the chain halts, or if your validator is not in the validator set. It also reports"
- + " [signatures from another signer](../concepts/commit-watch.md). If you list several"
- + " addresses, the leader polls each address once a second. It reads commits from the"
- + " node with the newest block.");
+                    + " every new commit from that node. The leader reports if your votes are missing, if"
+                    + " the chain halts, or if your validator is not in the validator set. It also reports"
+                    + " [signatures from another signer](../concepts/commit-watch.md). If you list several"
+                    + " addresses, the leader polls each address once a second. It reads commits from the"
+                    + " node with the newest block.");
     static final Key<Path> RPC_CA = Key.unset(
             "rpc_ca",
             ValueTypes.path(),
@@ -116,9 +116,9 @@ public record ChainSettings(
             ValueTypes.bool(),
             false,
             "Set to `true` if this chain's definition is stored in the cluster, for example after"
- + " `raftkms chain add`. The chain then needs no key under `[providers]`. This setting"
- + " lets you add a local `[[validator]]` table for such a chain. You need that table to"
- + " use a Unix socket or a separate `secret_key`.");
+                    + " `raftkms chain add`. The chain then needs no key under `[providers]`. This setting"
+                    + " lets you add a local `[[validator]]` table for such a chain. You need that table to"
+                    + " use a Unix socket or a separate `secret_key`.");
     static final Key<Boolean> SIGN_EXTENSIONS = Key.unused(
             "sign_extensions", ValueTypes.bool(), "Vote extensions are signed whenever the node requests them.");
     static final Key<Path> STATE_FILE = Key.unset(
@@ -126,9 +126,9 @@ public record ChainSettings(
             ValueTypes.pathAsWritten(),
             "",
             "The tmkms state file. raftkms does not use it for signing. `start` and `config"
- + " check` show where the file is and which height it contains. They also print the"
- + " command that imports the file. If the path is relative, raftkms looks in the home"
- + " directory. Like tmkms, raftkms also looks in the current directory.");
+                    + " check` show where the file is and which height it contains. They also print the"
+                    + " command that imports the file. If the path is relative, raftkms looks in the home"
+                    + " directory. Like tmkms, raftkms also looks in the current directory.");
     static final Key<Object> STATE_HOOK = Key.unsupported(
             "state_hook",
             MessageCode.STATE_HOOK_UNSUPPORTED,

@@ -114,8 +114,8 @@ public sealed interface KeySettings {
                 ValueTypes.listOf(ChainSettings.CHAIN_ID, 0, 1000),
                 List.of(),
                 "Ids of the `[[chain]]` tables that use this key. You do not need to list chains that"
- + " you added with `raftkms chain add`. For those chains, raftkms finds the key by its"
- + " public key.");
+                        + " you added with `raftkms chain add`. For those chains, raftkms finds the key by its"
+                        + " public key.");
         static final Key<String> NAME = Key.unset(
                 "name",
                 ValueTypes.matching("1-200 characters without spaces", "[^\\s\\x00-\\x1f\\x7f]{1,200}"),

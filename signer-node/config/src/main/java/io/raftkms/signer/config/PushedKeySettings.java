@@ -23,7 +23,7 @@ public record PushedKeySettings(Optional<Path> passphraseFile) {
     static final Table TABLE = new Table(
             "[pushed_keys]",
             "`chain add` and `chain push` store keys and key shares in the `pushed-keys/`"
- + " directory. This table configures their encryption.",
+                    + " directory. This table configures their encryption.",
             List.of(PASSPHRASE_FILE));
 
     static Optional<PushedKeySettings> read(Section section) {

@@ -57,10 +57,10 @@ public record RelayConfiguration(
     static final Table TABLE = new Table(
             "[relay]",
             "This table is valid only in the `relay.toml` of a [relay](../concepts/relay.md)."
- + " That file also accepts `[log]` and `[[validator]]`. In a relay's `[[validator]]`"
- + " table, the `key` setting takes the address of a consensus key. `cluster status`"
- + " shows that address. `raftkms reload` applies changes to `[[validator]]`. Other"
- + " changes need a restart.",
+                    + " That file also accepts `[log]` and `[[validator]]`. In a relay's `[[validator]]`"
+                    + " table, the `key` setting takes the address of a consensus key. `cluster status`"
+                    + " shows that address. `raftkms reload` applies changes to `[[validator]]`. Other"
+                    + " changes need a restart.",
             List.of(MEMBERS, HTTP));
 
     /** What {@code [relay]} says. */

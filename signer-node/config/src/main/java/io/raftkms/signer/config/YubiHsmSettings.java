@@ -48,8 +48,8 @@ public record YubiHsmSettings(
                     .then("`tcp://host:port` or `https://host:port`", YubiHsmSettings::readConnector, URI::toString),
             "`" + CONNECTOR + "`",
             "Address of the yubihsm-connector.");
-    static final Key<Integer> TIMEOUT_MS =
-            Key.unused("timeout_ms", ValueTypes.integer(0, Integer.MAX_VALUE), "raftkms uses a fixed timeout of 1 s for signing.");
+    static final Key<Integer> TIMEOUT_MS = Key.unused(
+            "timeout_ms", ValueTypes.integer(0, Integer.MAX_VALUE), "raftkms uses a fixed timeout of 1 s for signing.");
     static final Table ADAPTER_TABLE = new Table(
             "adapter = { … }", "An inline table in `[[providers.yubihsm]]`.", List.of(TYPE, ADDR, TIMEOUT_MS));
     static final Key<URI> ADAPTER = Key.required(

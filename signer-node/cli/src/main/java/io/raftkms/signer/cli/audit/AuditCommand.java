@@ -102,9 +102,9 @@ public final class AuditCommand extends CommandGroup {
                 "Verify the hash chain of an audit log.",
                 "If lines were changed, removed or added, the command prints the file and the line number.",
                 "The hash chain alone cannot show that the end of the log was cut off or rewritten."
- + " To detect this, save the log's head (the number and hash of its last line) in"
- + " another place. When you verify the log later, pass the saved head with --head,"
- + " --anchor or -c."
+                        + " To detect this, save the log's head (the number and hash of its last line) in"
+                        + " another place. When you verify the log later, pass the saved head with --head,"
+                        + " --anchor or -c."
             },
             exitCodeList = {
                 ExitHelp.OK + "the audit log is intact",
@@ -266,7 +266,7 @@ public final class AuditCommand extends CommandGroup {
                 "A request conflicts if different data was already reserved at the same height, round"
                         + " and step. The command shows both the requested data and the reserved data.",
                 "raftkms has refused every request in the list. A conflict means that a validator"
- + " node is faulty, or that several nodes share the key."
+                        + " node is faulty, or that several nodes share the key."
             },
             exitCodeList = {
                 ExitHelp.OK + "the conflicts were listed, or there are none",

@@ -87,8 +87,8 @@ public final class BenchCommand extends NodeCommand {
             names = "--listen",
             paramLabel = "ADDRESS",
             description = "Listen for the signer on this address: tcp://HOST:PORT or unix://PATH. With"
- + " --validators, give --listen once for each simulated node. If you give only one TCP"
- + " address, the nodes use consecutive ports.")
+                    + " --validators, give --listen once for each simulated node. If you give only one TCP"
+                    + " address, the nodes use consecutive ports.")
     private List<String> listen;
 
     @Option(names = "--chain-id", paramLabel = "ID", description = "Request signatures for this chain.")
@@ -141,7 +141,7 @@ public final class BenchCommand extends NodeCommand {
     @Option(
             names = "--old-accept",
             description = "Accept connections one at a time, including dead connections. This imitates node"
- + " versions v0.34, v0.37.0 to v0.37.10, and v0.38.0 to v0.38.5.")
+                    + " versions v0.34, v0.37.0 to v0.37.10, and v0.38.0 to v0.38.5.")
     private boolean oldAccept;
 
     @Mixin
@@ -159,10 +159,10 @@ public final class BenchCommand extends NodeCommand {
             names = "--round-trip",
             paramLabel = "MS",
             description = "Benchmark three local members with this round-trip time between them, in"
- + " milliseconds. The run takes two minutes. It shows how the node's connection and the"
- + " leadership both move to the member closest to the node. As root, the command"
- + " simulates sites with network namespaces. Otherwise, it uses proxies. You can"
- + " combine this option only with --threshold and --json.")
+                    + " milliseconds. The run takes two minutes. It shows how the node's connection and the"
+                    + " leadership both move to the member closest to the node. As root, the command"
+                    + " simulates sites with network namespaces. Otherwise, it uses proxies. You can"
+                    + " combine this option only with --threshold and --json.")
     private Integer roundTrip;
 
     @Option(

@@ -33,7 +33,7 @@ import picocli.CommandLine.Option;
         description = {
             "Demonstrate a failover on this machine.",
             "The demo starts three members that sign for a simulated validator node. Halfway"
- + " through, it kills the leader with SIGKILL.",
+                    + " through, it kills the leader with SIGKILL.",
             "The demo reports the latency and the failover pause, and checks that nothing was signed"
                     + " twice. It uses throw-away keys and free ports."
         },

@@ -71,13 +71,13 @@ public final class CertificateCommand extends CommandGroup {
             description = {
                 "Show the certificates of all members and the CA.",
                 "Run this command on a running member. That member gets the certificates of the other"
- + " members through TLS handshakes. If a handshake fails, the two members cannot open"
- + " new connections to each other.",
+                        + " members through TLS handshakes. If a handshake fails, the two members cannot open"
+                        + " new connections to each other.",
                 "The command cannot show the certificate of an unreachable member. To find that"
                         + " certificate's serial number, see docs/operate/certificates.md.",
                 "The last lines show the fingerprints of this member and the CA. When you push a key"
- + " to this member, the confirmation prompt also shows the member's fingerprint. Check"
- + " that the two values match."
+                        + " to this member, the confirmation prompt also shows the member's fingerprint. Check"
+                        + " that the two values match."
             },
             exitCodeList = {
                 ExitHelp.OK + "shown",

@@ -37,8 +37,8 @@ import picocli.CommandLine.Parameters;
         description = {
             "Prepare a chain: send its key to the members, and define the chain in the cluster.",
             "Your old signer can keep running. Until you run `chain take-over`, the cluster does"
- + " not sign for the chain or connect to its nodes. You can repeat `chain add`, for"
- + " example to send the key to a member that was down."
+                    + " not sign for the chain or connect to its nodes. You can repeat `chain add`, for"
+                    + " example to send the key to a member that was down."
         },
         exitCodeList = {
             ExitHelp.OK + "the chain is prepared",

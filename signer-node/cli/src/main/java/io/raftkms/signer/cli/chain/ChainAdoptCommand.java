@@ -43,7 +43,7 @@ import picocli.CommandLine.Parameters;
             "Move the chain settings from this member's raftkms.toml into the cluster, without"
                     + " interrupting signing.",
             "The command does not edit any file. It prints which tables you can delete from"
- + " raftkms.toml afterwards."
+                    + " raftkms.toml afterwards."
         },
         exitCodeList = {
             ExitHelp.OK + "the cluster defines the chains",
@@ -60,8 +60,7 @@ public final class ChainAdoptCommand extends ChangingCommand<ChainAdoptCommand.R
     @Option(
             names = "--yes",
             description =
-                    "Continue without asking, even if the command cannot check another member's"
- + " raftkms.toml.")
+                    "Continue without asking, even if the command cannot check another member's" + " raftkms.toml.")
     private boolean yes;
 
     /** What {@code --json} prints. */

@@ -31,18 +31,18 @@ final class ChainOptions {
             names = "--relay",
             paramLabel = "NAME[:PORT]",
             description = "Reach the node through this relay. PORT is the loopback port of the node's"
- + " priv_validator_laddr. If you omit PORT, the chain keeps its current port on this"
- + " relay. If the chain has no port there yet, it gets a port that no other chain uses."
- + " Repeat the option for several nodes. To give one node its own RPC port, write"
- + " val-1:27101,rpc=36657. To turn RPC off for one node, write val-1:27101,rpc=off.")
+                    + " priv_validator_laddr. If you omit PORT, the chain keeps its current port on this"
+                    + " relay. If the chain has no port there yet, it gets a port that no other chain uses."
+                    + " Repeat the option for several nodes. To give one node its own RPC port, write"
+                    + " val-1:27101,rpc=36657. To turn RPC off for one node, write val-1:27101,rpc=off.")
     private List<String> relays;
 
     @Option(
             names = "--relay-rpc",
             paramLabel = "PORT",
             description = "Set the loopback port of the node's RPC server. The cluster reads the chain from"
- + " that port through the relay. If you set an address with --rpc, the cluster uses"
- + " that address instead. Default: 26657.")
+                    + " that port through the relay. If you set an address with --rpc, the cluster uses"
+                    + " that address instead. Default: 26657.")
     private Integer relayRpc;
 
     @Option(
@@ -104,7 +104,7 @@ final class ChainOptions {
             names = "--address-prefix",
             paramLabel = "PREFIX",
             description = "Set the bech32 prefix, such as cosmosvalcons. raftkms then also shows the"
- + " validator's address in the format that block explorers use.")
+                    + " validator's address in the format that block explorers use.")
     private String addressPrefix;
 
     @Option(names = "--no-address-prefix", description = "Remove the chain's address prefix.")

@@ -35,7 +35,7 @@ final class ChainPushCommand extends ChangingCommand<KeyPush.Result> {
             names = "--to",
             paramLabel = "FINGERPRINT",
             description = "With --yes: allow a new member to receive keys. Give the fingerprint of that"
- + " member's certificate. Repeat for several members.")
+                    + " member's certificate. Repeat for several members.")
     private List<String> to = List.of();
 
     ChainPushCommand(Environment environment) {

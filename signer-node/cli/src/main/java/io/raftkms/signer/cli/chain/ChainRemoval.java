@@ -38,10 +38,9 @@ final class ChainRemoval {
     @Option(
             names = "--out",
             paramLabel = "FILE",
-            description =
-                    "Write the key's final signing state to this file. An existing file is never"
- + " overwritten. By default, the file is created in the current directory, and its name"
- + " contains the chain id and the last height.")
+            description = "Write the key's final signing state to this file. An existing file is never"
+                    + " overwritten. By default, the file is created in the current directory, and its name"
+                    + " contains the chain id and the last height.")
     private Path out;
 
     @Option(

@@ -36,7 +36,7 @@ import picocli.CommandLine.Parameters;
         name = "rename",
         description = {
             "Move a chain's key, nodes and settings to a new chain id. The command seals the key"
- + " for the old chain id, and removes the old chain from the cluster.",
+                    + " for the old chain id, and removes the old chain from the cluster.",
             "If the command is interrupted, run it again."
         },
         exitCodeList = {
@@ -47,7 +47,7 @@ import picocli.CommandLine.Parameters;
             ExitHelp.KEY + "the state file needs the key's last signature, but the key cannot sign now",
             ExitHelp.NOT_RUNNING,
             ExitHelp.REFUSED + "the new chain id is in use or already has a high-water mark, or you did not answer a"
- + " prompt",
+                    + " prompt",
             ExitHelp.NO_LEADER_IN_TIME
         })
 final class ChainRenameCommand extends ChangingCommand<ChainRenameCommand.Result> {

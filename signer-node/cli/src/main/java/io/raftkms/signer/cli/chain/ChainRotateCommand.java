@@ -44,12 +44,12 @@ import picocli.CommandLine.Parameters;
             "Prepare a new consensus key for an active chain, and print the transaction that"
                     + " switches the validator to that key.",
             "The cluster starts signing with the new key at the height where the chain activates"
- + " that key. The cluster needs RPC to detect that height. Repeat the command to finish"
- + " an interrupted run, or to print the transaction again."
+                    + " that key. The cluster needs RPC to detect that height. Repeat the command to finish"
+                    + " an interrupted run, or to print the transaction again."
         },
         exitCodeList = {
             ExitHelp.OK + "all members except witnesses and listeners have the new key, or the rotation is"
- + " canceled",
+                    + " canceled",
             ExitHelp.WRONG_USAGE,
             ExitHelp.BAD_CONFIGURATION,
             ExitHelp.FILE + "the backup exists or cannot be written",
@@ -77,7 +77,7 @@ final class ChainRotateCommand extends ChangingCommand<ChainRotateCommand.Result
     @Option(
             names = "--whole",
             description = "Give every member the whole new key. By default, the new key is split into shares"
- + " only if the current key is split.")
+                    + " only if the current key is split.")
     private boolean whole;
 
     @Option(
@@ -89,7 +89,7 @@ final class ChainRotateCommand extends ChangingCommand<ChainRotateCommand.Result
     @Option(
             names = "--cancel",
             description = "Cancel a pending key rotation. Use this option only if you have not sent the"
- + " rotation transaction. No key file is deleted.")
+                    + " rotation transaction. No key file is deleted.")
     private boolean cancel;
 
     /**

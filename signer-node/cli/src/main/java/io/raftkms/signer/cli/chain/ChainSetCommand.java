@@ -17,7 +17,7 @@ import picocli.CommandLine.Parameters;
         description = {
             "Change a chain's settings on all members and relays, without a restart.",
             "Settings that you omit stay as they are. If you give --relay, your list replaces the"
- + " chain's whole list of relays. The same applies to --validator and --rpc."
+                    + " chain's whole list of relays. The same applies to --validator and --rpc."
         },
         exitCodeList = {
             ExitHelp.OK + "the chain has these settings",

@@ -63,11 +63,11 @@ import picocli.CommandLine.Parameters;
         name = "take-over",
         description = {
             "Start signing for a chain that you have prepared with `chain add`. The command shows"
- + " its progress until your validator's vote appears in a block.",
+                    + " its progress until your validator's vote appears in a block.",
             "If the cluster can read the chain through RPC, you do not need your old signer's"
- + " state file. A relay provides RPC by default. Without a state file, start the"
- + " command while the old signer is running. Stop that signer when the command tells"
- + " you to. If the command is interrupted, run it again."
+                    + " state file. A relay provides RPC by default. Without a state file, start the"
+                    + " command while the old signer is running. Stop that signer when the command tells"
+                    + " you to. If the command is interrupted, run it again."
         },
         exitCodeList = {
             ExitHelp.OK
@@ -97,8 +97,8 @@ final class ChainTakeOverCommand extends ChangingCommand<ChainTakeOverCommand.Re
             paramLabel = "FILE",
             arity = "1..*",
             description = "Import this state file from your old signer: the node itself, tmkms or Horcrux. Copy"
- + " the file after you stop that signer. For Horcrux, give both state files of every"
- + " cosigner.")
+                    + " the file after you stop that signer. For Horcrux, give both state files of every"
+                    + " cosigner.")
     private List<Path> stateFiles = List.of();
 
     @Mixin

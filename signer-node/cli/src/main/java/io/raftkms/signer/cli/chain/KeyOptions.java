@@ -19,8 +19,8 @@ public final class KeyOptions {
             names = "--key",
             paramLabel = "FILE",
             description = "Send this key to the members: a priv_validator_key.json or a key file. Use - to read"
- + " standard input. If you give a share file or a Horcrux shard, it is not sent: only"
- + " this member stores it.")
+                    + " standard input. If you give a share file or a Horcrux shard, it is not sent: only"
+                    + " this member stores it.")
     private Path file;
 
     @Option(
@@ -34,8 +34,8 @@ public final class KeyOptions {
             names = "--threshold",
             paramLabel = "T",
             description = "Use key shares, so that any T members can sign together. If you give a whole key,"
- + " the command splits the key on this host, and sends each member its own share. Every"
- + " member that gets a share must be running.")
+                    + " the command splits the key on this host, and sends each member its own share. Every"
+                    + " member that gets a share must be running.")
     private Integer threshold;
 
     @Option(names = "--yes", description = "Do not ask for confirmation.")
@@ -45,7 +45,7 @@ public final class KeyOptions {
             names = "--to",
             paramLabel = "FINGERPRINT",
             description = "With --yes: allow a new member to receive keys. Give the fingerprint of that"
- + " member's certificate. Repeat for several members.")
+                    + " member's certificate. Repeat for several members.")
     private List<String> to = List.of();
 
     /** Fingerprints of new members that the operator has confirmed in advance. */

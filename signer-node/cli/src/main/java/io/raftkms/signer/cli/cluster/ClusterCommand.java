@@ -176,8 +176,8 @@ public final class ClusterCommand extends CommandGroup {
             name = "finalize-upgrade",
             description = {
                 "Run this command after you have upgraded every member. It switches the cluster to"
- + " the new version of the Raft log format. Members can then no longer be downgraded to"
- + " the old version of raftkms.",
+                        + " the new version of the Raft log format. Members can then no longer be downgraded to"
+                        + " the old version of raftkms.",
                 "The command is refused until every member supports the new version. It is safe to" + " repeat."
             },
             exitCodeList = {

@@ -15,9 +15,9 @@ import io.raftkms.signer.cli.console.Text;
 import io.raftkms.signer.cli.home.AuthorityDirectory;
 import io.raftkms.signer.cli.home.ClusterHomes.MemberPlan;
 import io.raftkms.signer.cli.home.HomeLayout;
+import io.raftkms.signer.cli.home.JoiningHome;
 import io.raftkms.signer.cli.home.JoiningHome.Missing;
 import io.raftkms.signer.cli.home.JoiningHome.MissingShareFile;
-import io.raftkms.signer.cli.home.JoiningHome;
 import io.raftkms.signer.cli.home.NoiseIdentities;
 import io.raftkms.signer.cli.home.UnusableMaterialException;
 import io.raftkms.signer.cli.init.ExistingMembers;
@@ -219,15 +219,14 @@ final class MembershipCommands {
                     missing.shareFiles().stream()
                             .map(file -> file.path().toString())
                             .toList(),
-                    missing.repair()
-                            ? "raftkms cluster shares repair " + argument.name() + " -c " + ANY_FILE
-                            : null);
+                    missing.repair() ? "raftkms cluster shares repair " + argument.name() + " -c " + ANY_FILE : null);
             result.print(made, out -> print(made, missing, argument, like, out));
         }
 
         /** The file of a member on another host is only a copy here, so the path of the packaged service is assumed. */
         private static String fileOnHost(Configuration member) {
-            return SocketAddressText.isLoopback(member.cluster().orElseThrow().self().host())
+            return SocketAddressText.isLoopback(
+                            member.cluster().orElseThrow().self().host())
                     ? Text.shellWord(member.file())
                     : HomeLayout.PACKAGED_CONFIGURATION;
         }
@@ -259,10 +258,9 @@ final class MembershipCommands {
                     + ". The running cluster is unchanged. Complete the steps below. If a member's home is in a"
                     + " different place, adjust the path after -c.");
             for (String key : made.missingKeys()) {
-                out.println(
-                        "  " + step++ + ". Give the new member the consensus key: raftkms softsign import"
-                                + " priv_validator_key.json "
-                                + Text.shellWord(Path.of(made.home()).resolve(key)));
+                out.println("  " + step++ + ". Give the new member the consensus key: raftkms softsign import"
+                        + " priv_validator_key.json "
+                        + Text.shellWord(Path.of(made.home()).resolve(key)));
             }
             for (MissingShareFile file : missing.shareFiles()) {
                 out.println("  " + step++ + ". " + emptyShareStep(file, Path.of(made.home())));
@@ -304,7 +302,8 @@ final class MembershipCommands {
                             ? "If the previous step recommends a higher threshold, follow that"
                                     + " advice. Otherwise, on"
                             : "On")
-                    + " as many other members as the threshold requires, run: " + made.repair().replace(ANY_FILE, fileOnHost(like)));
+                    + " as many other members as the threshold requires, run: "
+                    + made.repair().replace(ANY_FILE, fileOnHost(like)));
             if (!add.equals(next)) {
                 out.println("  " + step + ". On a member of the cluster: " + next);
             }

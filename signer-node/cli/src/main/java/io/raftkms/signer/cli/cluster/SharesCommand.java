@@ -65,9 +65,8 @@ public final class SharesCommand extends CommandGroup {
                     + ". A holder gets its new share automatically when it returns. The old shares"
                     + " remain valid until every holder is back or removed.");
         } else if (plan.missing() == 0 && !plan.settled()) {
-            lines.add(
-                    "Not every holder has deleted its old share yet. `raftkms cluster status` shows a warning until"
-                            + " all old shares are deleted.");
+            lines.add("Not every holder has deleted its old share yet. `raftkms cluster status` shows a warning until"
+                    + " all old shares are deleted.");
         }
         return lines;
     }
@@ -123,9 +122,9 @@ public final class SharesCommand extends CommandGroup {
                 "Create a new key share for a member whose share is missing or outdated. The whole"
                         + " key is not needed.",
                 "Other members must approve the repair. With a threshold of 2, for example, run this"
- + " command on two other members within 15 minutes. The share is created as soon as"
- + " enough members have approved. Never repair the share of a member that may be"
- + " compromised: replace that member."
+                        + " command on two other members within 15 minutes. The share is created as soon as"
+                        + " enough members have approved. Never repair the share of a member that may be"
+                        + " compromised: replace that member."
             },
             exitCodeList = {
                 ExitHelp.OK + "this member approved the repair, or the repair is complete",
@@ -176,9 +175,9 @@ public final class SharesCommand extends CommandGroup {
             description = {
                 "Change the threshold, or the members that hold key shares. The whole key is not" + " needed.",
                 "The current share holders must approve the change. If the current threshold is 2,"
- + " for example, run the same command on two holders within 15 minutes. The new shares"
- + " are created as soon as enough holders have approved. All new holders must be"
- + " running."
+                        + " for example, run the same command on two holders within 15 minutes. The new shares"
+                        + " are created as soon as enough holders have approved. All new holders must be"
+                        + " running."
             },
             exitCodeList = {
                 ExitHelp.OK + "this member approved the change, or the holders have their new shares",
@@ -206,7 +205,7 @@ public final class SharesCommand extends CommandGroup {
         @Option(
                 names = "--allow-no-spare",
                 description = "Allow a threshold that needs every share, such as 2 of 2. If one share is then lost,"
- + " the key is lost.")
+                        + " the key is lost.")
         private boolean allowNoSpare;
 
         @Option(
@@ -259,8 +258,8 @@ public final class SharesCommand extends CommandGroup {
             name = "accept-lowering",
             description = {
                 "Confirm to this member that you have lowered the mark with `state lower`. The member"
- + " can then sign with its key share at heights between the new mark and the old mark."
- + " Run this command on every member.",
+                        + " can then sign with its key share at heights between the new mark and the old mark."
+                        + " Run this command on every member.",
                 "Give the same position that you gave to `state lower`. The member needs your"
                         + " confirmation because a compromised leader could also lower the mark. Never run this"
                         + " command unless you lowered the mark yourself."

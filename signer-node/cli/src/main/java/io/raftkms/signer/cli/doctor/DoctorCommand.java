@@ -42,9 +42,9 @@ import picocli.CommandLine.Mixin;
             "Check this machine and a member's files for problems.",
             "Run this command before the first start or while the member is running. It changes nothing.",
             "Each check prints PASS, WARN or FAIL, with advice. The command measures the disk"
- + " (200 small writes) and the round-trip time to the other members, and recommends a"
- + " `profile`. The command never connects to a validator node, because that would"
- + " interrupt signing for several seconds.",
+                    + " (200 small writes) and the round-trip time to the other members, and recommends a"
+                    + " `profile`. The command never connects to a validator node, because that would"
+                    + " interrupt signing for several seconds.",
             "If you pass a relay.toml, the command checks the relay's files and links. It also checks"
                     + " that each member accepts the relay."
         },
@@ -52,8 +52,7 @@ import picocli.CommandLine.Mixin;
             ExitHelp.OK + "no check failed",
             ExitHelp.WRONG_USAGE,
             ExitHelp.FOUND + "a check failed",
-            "10-24, 32:a check found an error; the code has the same meaning as for `start` and"
- + " the other commands"
+            "10-24, 32:a check found an error; the code has the same meaning as for `start` and" + " the other commands"
         })
 public final class DoctorCommand extends BaseCommand {
     /** A file that is no configuration at all can have thousands of errors. */

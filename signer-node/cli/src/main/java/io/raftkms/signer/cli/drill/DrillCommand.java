@@ -226,7 +226,7 @@ public final class DrillCommand extends CommandGroup {
                         + " must be running and ready. The drill stops if the cluster does not recover from a"
                         + " round.",
                 "The drill cannot kill a leader on another host. Instead, it prints a command, and"
- + " waits until you run that command on the leader's host."
+                        + " waits until you run that command on the leader's host."
             },
             exitCodeList = {
                 ExitHelp.OK + "the cluster recovered from every round, and no vote was late",
@@ -342,9 +342,9 @@ public final class DrillCommand extends CommandGroup {
                 "The members of the site stop responding, as if their network had failed. They reconnect"
                         + " automatically when the time is up, even if this command exits.",
                 "Run this command on a member in one of the sites that stay connected. That member"
- + " must hold the key. The drill shows its plan and asks for confirmation. Every member"
- + " must be running and ready. The members that stay connected must form a majority."
- + " They must also hold the key or enough key shares."
+                        + " must hold the key. The drill shows its plan and asks for confirmation. Every member"
+                        + " must be running and ready. The members that stay connected must form a majority."
+                        + " They must also hold the key or enough key shares."
             },
             exitCodeList = {
                 ExitHelp.OK + "votes were signed while the site was disconnected, and none was late",

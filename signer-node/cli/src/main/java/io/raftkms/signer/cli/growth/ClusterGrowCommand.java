@@ -43,7 +43,7 @@ import picocli.CommandLine.Option;
                     + " cluster with the same keys, chains and validator nodes. Then it seals every key on the old"
                     + " member, exports the state for the new cluster, and prints the remaining steps.",
             "If the command is interrupted, you can safely run it again with the same arguments."
- + " The new cluster can sign with a key only after the old member has sealed that key."
+                    + " The new cluster can sign with a key only after the old member has sealed that key."
         },
         exitCodeList = {
             ExitHelp.OK + "the home directories were created, and every key was sealed (except with --prepare)",
@@ -71,7 +71,7 @@ public final class ClusterGrowCommand extends BaseCommand {
             names = "--validator",
             paramLabel = "OLD=NEW",
             description = "Make the new members connect to a validator node at the address NEW. OLD is that"
- + " node's address in the old member's configuration.")
+                    + " node's address in the old member's configuration.")
     private List<String> validators = List.of();
 
     @Option(

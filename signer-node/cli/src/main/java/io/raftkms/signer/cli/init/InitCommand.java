@@ -48,8 +48,8 @@ import picocli.CommandLine.Parameters;
         description = {
             "Create the home directory of a single member, like `tmkms init`.",
             "If the directory already contains a tmkms.toml or raftkms.toml, the command keeps"
- + " that file. It adds a member identity, a data directory and TLS files. Nothing is"
- + " overwritten. For three or more members, use `raftkms cluster init`."
+                    + " that file. It adds a member identity, a data directory and TLS files. Nothing is"
+                    + " overwritten. For three or more members, use `raftkms cluster init`."
         },
         exitCodeList = {
             ExitHelp.OK + "the home is complete",

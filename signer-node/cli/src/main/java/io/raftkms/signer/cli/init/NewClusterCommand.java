@@ -62,10 +62,10 @@ public abstract class NewClusterCommand extends BaseCommand {
             required = true,
             paramLabel = MemberArgument.FORM,
             description = "Define a member; repeat for each member. HOST is the address at which the other"
- + " members reach it. RAFT is the Raft port (default: 26670). PEER is the peer port"
- + " (default: the Raft port plus 1). BIND is the address to listen on, if it differs"
- + " from HOST. SITE is the member's data center, which `drill site` uses. A witness"
- + " takes part in Raft votes, but has no key and no link to a node.")
+                    + " members reach it. RAFT is the Raft port (default: 26670). PEER is the peer port"
+                    + " (default: the Raft port plus 1). BIND is the address to listen on, if it differs"
+                    + " from HOST. SITE is the member's data center, which `drill site` uses. A witness"
+                    + " takes part in Raft votes, but has no key and no link to a node.")
     private List<String> members;
 
     @Option(
@@ -79,8 +79,8 @@ public abstract class NewClusterCommand extends BaseCommand {
             names = "--relay",
             paramLabel = "NAME",
             description = "Also create a home for a relay with this name. The relay runs on the validator"
- + " node's host and passes the node's requests to the members. With a relay,"
- + " --validator is usually tcp://127.0.0.1:26658.")
+                    + " node's host and passes the node's requests to the members. With a relay,"
+                    + " --validator is usually tcp://127.0.0.1:26658.")
     private String relay;
 
     @Option(

@@ -31,8 +31,8 @@ public final class ThresholdOptions {
             names = "--public-key",
             paramLabel = "KEY",
             description = "With --threshold: use a key that is already split into shares. Give its public key"
- + " in hexadecimal, base64 or JSON. Each home gets an empty share file. On each"
- + " member's host, import the member's share into that file with `softsign import`.")
+                    + " in hexadecimal, base64 or JSON. Each home gets an empty share file. On each"
+                    + " member's host, import the member's share into that file with `softsign import`.")
     private String publicKey;
 
     @Mixin

@@ -164,7 +164,7 @@ final class ShareCommands {
             description = {
                 "Create an empty share file.",
                 "A member needs an empty share file before it can receive a key share through"
- + " `cluster shares repair`."
+                        + " `cluster shares repair`."
             })
     static final class EmptyShareCommand extends BaseCommand {
         @Option(

@@ -182,11 +182,11 @@ public final class SoftsignCommand extends CommandGroup {
                 defaultValue = "json",
                 description = {
                     "Read IN in this format (default: ${DEFAULT-VALUE}, a priv_validator_key.json)."
- + " raftkms automatically detects softsign key files, and files that contain only a key"
- + " in base64 or hexadecimal.",
+                            + " raftkms automatically detects softsign key files, and files that contain only a key"
+                            + " in base64 or hexadecimal.",
                     "Use `hex` for a private key of 64 hexadecimal digits. A public key can also have 64"
- + " digits, and raftkms cannot tell the difference. Check that the printed address is"
- + " your validator's address."
+                            + " digits, and raftkms cannot tell the difference. Check that the printed address is"
+                            + " your validator's address."
                 })
         private Form format;
 
@@ -271,11 +271,10 @@ public final class SoftsignCommand extends CommandGroup {
             name = "export",
             description = {
                 "Export a key file as a priv_validator_key.json.",
-                "With the exported file (mode 0600), a validator node can sign without a remote"
- + " signer.",
+                "With the exported file (mode 0600), a validator node can sign without a remote" + " signer.",
                 "Before you start a node with the exported key, seal the key with `raftkms state"
- + " export --final`. Replace the node's data/priv_validator_state.json with the"
- + " exported state file."
+                        + " export --final`. Replace the node's data/priv_validator_state.json with the"
+                        + " exported state file."
             })
     public static final class ExportCommand extends BaseCommand {
         /** The forms that OUT may get. */

@@ -264,9 +264,9 @@ final class YubiHsmKeysCommand extends CommandGroup {
                 names = {"-t", "--type"},
                 paramLabel = "TYPE",
                 description = "Set the file type: `wrap` for a backup from `keys export`, or `json` or `base64` for"
- + " a key file. A priv_validator_key.json is detected automatically. By default, any"
- + " other file is read as a key file if you give --id. Without --id, it is read as a"
- + " backup.")
+                        + " a key file. A priv_validator_key.json is detected automatically. By default, any"
+                        + " other file is read as a key file if you give --id. Without --id, it is read as a"
+                        + " backup.")
         private Form form;
 
         @Option(

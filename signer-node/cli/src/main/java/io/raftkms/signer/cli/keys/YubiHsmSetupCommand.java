@@ -38,8 +38,8 @@ import picocli.CommandLine.Option;
                     + " creates an authentication key for the administrator, an authentication key that can only"
                     + " sign, and a wrap key for backups.",
             "The command stores the two passwords and the wrap key in three files (mode 0600). If"
- + " these files already exist, the command reuses them. Use the same files for every"
- + " device."
+                    + " these files already exist, the command reuses them. Use the same files for every"
+                    + " device."
         })
 final class YubiHsmSetupCommand extends BaseCommand {
     /** An authentication key has 128 bits for each of its purposes. */

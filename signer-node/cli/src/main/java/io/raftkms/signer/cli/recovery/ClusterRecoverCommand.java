@@ -55,10 +55,10 @@ import picocli.CommandLine.Option;
             "Replace a cluster that has permanently lost its majority.",
             "The command creates the home directories of a new cluster, and a recovery.json file.",
             "The command works offline. It reads two kinds of sources: exported bundles, and the"
- + " data directories of old members. It changes neither. For each key, the command"
- + " finds the highest high-water mark in these sources. It then adds the number of"
- + " heights that you give with --margin. The new cluster signs only above the resulting"
- + " height, called the floor. Read docs/operate/recovery/README.md first.",
+                    + " data directories of old members. It changes neither. For each key, the command"
+                    + " finds the highest high-water mark in these sources. It then adds the number of"
+                    + " heights that you give with --margin. The new cluster signs only above the resulting"
+                    + " height, called the floor. Read docs/operate/recovery/README.md first.",
             "YOU MUST DESTROY OR FENCE (ISOLATE) EVERY OLD MEMBER. An old member that comes back can"
                     + " double-sign, and this command cannot prevent that."
         },
@@ -103,7 +103,7 @@ public final class ClusterRecoverCommand extends NewClusterCommand {
             names = {"--old-ca", "--bundle-ca"},
             paramLabel = "CA.pem",
             description = "Give the lost cluster's CA certificate. The command uses it to verify bundles and"
- + " chain definitions.")
+                    + " chain definitions.")
     private Path authority;
 
     @Option(
@@ -111,15 +111,17 @@ public final class ClusterRecoverCommand extends NewClusterCommand {
             description = "Recover only the high-water marks, without the chain definitions.")
     private boolean withoutDefinitions;
 
-    @Option(names = "--accept-damage", description = "Continue even if part of a data directory or bundle cannot be read.")
+    @Option(
+            names = "--accept-damage",
+            description = "Continue even if part of a data directory or bundle cannot be read.")
     private boolean acceptDamage;
 
     @Option(
             names = "--sealed-since",
             paramLabel = "CHAIN-ID|none",
             description = "Keep this chain's key sealed. Use this option for each key that moved to another"
- + " signer after you exported the newest bundle. Pass `none` if no key moved. This"
- + " option is required if you recover only from bundles.")
+                    + " signer after you exported the newest bundle. Pass `none` if no key moved. This"
+                    + " option is required if you recover only from bundles.")
     private List<String> sealedSince = List.of();
 
     @Option(
@@ -127,23 +129,23 @@ public final class ClusterRecoverCommand extends NewClusterCommand {
             required = true,
             paramLabel = "HEIGHTS",
             description = "Add this many heights to the highest mark found in the bundles and data directories."
- + " The old cluster may have signed more blocks after that mark was saved. Choose a"
- + " margin that covers all of those blocks.")
+                    + " The old cluster may have signed more blocks after that mark was saved. Choose a"
+                    + " margin that covers all of those blocks.")
     private long margin;
 
     @Option(
             names = "--chain-height",
             paramLabel = "H",
             description = "Set the chain's current height, as shown in a block explorer. By default, the"
- + " command estimates the height from the bundles and data directories. To read the"
- + " height from a node instead, use --rpc.")
+                    + " command estimates the height from the bundles and data directories. To read the"
+                    + " height from a node instead, use --rpc.")
     private Long chainHeight;
 
     @Option(
             names = "--old-member",
             paramLabel = "NAME=HOST[:RAFT[,PEER]]",
             description = "Name a member of the old cluster that is not listed in any --from directory. This"
- + " option is required if you recover only from bundles.")
+                    + " option is required if you recover only from bundles.")
     private List<String> oldMembers = List.of();
 
     @Option(
@@ -156,9 +158,9 @@ public final class ClusterRecoverCommand extends NewClusterCommand {
     @Option(
             names = "--chain-waits",
             description = "Confirm that the chain is halted and waiting for this validator. The command then"
- + " does not apply --margin to this chain's keys. You also confirm that the key's last"
- + " vote is recorded in a bundle, in a data directory, or on the RPC node. Requires"
- + " --rpc and --chain-id.")
+                    + " does not apply --margin to this chain's keys. You also confirm that the key's last"
+                    + " vote is recorded in a bundle, in a data directory, or on the RPC node. Requires"
+                    + " --rpc and --chain-id.")
     private boolean chainWaits;
 
     @Mixin

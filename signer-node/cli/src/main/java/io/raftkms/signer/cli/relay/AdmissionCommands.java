@@ -73,10 +73,10 @@ final class AdmissionCommands {
             name = "admit",
             description = {
                 "Admit a relay to the cluster by its name and key. Run this command on any member"
- + " except a witness or a listener.",
+                        + " except a witness or a listener.",
                 "An admitted relay can request signatures for every chain that is configured to use"
- + " that relay. Use only a fingerprint that you have read on the relay's own host. Both"
- + " `raftkms relay init` and `raftkms config check` print the fingerprint there."
+                        + " that relay. Use only a fingerprint that you have read on the relay's own host. Both"
+                        + " `raftkms relay init` and `raftkms config check` print the fingerprint there."
             },
             exitCodeList = {
                 ExitHelp.OK + "the relay is admitted",

@@ -89,7 +89,7 @@ final class RelayCommands {
                 "Create the home of a relay with a certificate from the CA. Run this command on"
                         + " the machine with the CA key.",
                 "With its certificate, the relay can request signatures for its chains. It cannot"
- + " administer the cluster.",
+                        + " administer the cluster.",
                 "To create a relay without the CA key, use `raftkms cluster relay invite`."
             },
             exitCodeList = {
@@ -263,7 +263,7 @@ final class RelayCommands {
                 "Permanently revoke a relay. All members then refuse every certificate with its"
                         + " name. Run this command on any member.",
                 "Nodes that use a revoked relay get no signatures. To sign for those nodes again, set"
- + " up a relay with a different name."
+                        + " up a relay with a different name."
             },
             exitCodeList = {
                 ExitHelp.OK + "the relay is revoked on all reachable members; the other members revoke it when"

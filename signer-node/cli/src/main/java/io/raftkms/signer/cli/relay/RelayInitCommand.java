@@ -42,7 +42,7 @@ import picocli.CommandLine.Parameters;
         name = "init",
         description = {
             "Create a relay's home directory and key. Run this command on the host of a validator"
- + " node. You do not need the CA key.",
+                    + " node. You do not need the CA key.",
             "Run `raftkms cluster relay invite NAME` on a member to get the full command line."
                     + " `relay init` then prints the command that admits the relay.",
             "If the home already exists, the command updates only the CA certificates. The"

@@ -52,7 +52,7 @@ public final class WatchOption {
             names = "--rpc",
             paramLabel = "URL",
             description = "Compare the key's high-water mark with the chain. Give a node's RPC address, such as"
- + " http://HOST:26657. Repeat the option to add fallback nodes.")
+                    + " http://HOST:26657. Repeat the option to add fallback nodes.")
     private List<URI> rpc = List.of();
 
     @Mixin

@@ -7,9 +7,9 @@ public final class ChainWaitsOptions {
     @Option(
             names = "--chain-waits",
             description = "Confirm that the chain is halted and waiting for this validator. You also confirm"
- + " that the key has not signed at the height where the chain halted. The key can then"
- + " sign at that height, without waiting for the chain to confirm the high-water mark."
- + " Restart the validator node afterwards.")
+                    + " that the key has not signed at the height where the chain halted. The key can then"
+                    + " sign at that height, without waiting for the chain to confirm the high-water mark."
+                    + " Restart the validator node afterwards.")
     private boolean chainWaits;
 
     @Option(names = "--yes", description = "Accept the detected height without asking.")
@@ -18,8 +18,8 @@ public final class ChainWaitsOptions {
     @Option(
             names = "--ignore-rpc",
             description = "With --chain-waits: skip the RPC check that the chain is really waiting for this"
- + " validator. Use this option only if the RPC node is stuck, or does not serve"
- + " /consensus_state.")
+                    + " validator. Use this option only if the RPC node is stuck, or does not serve"
+                    + " /consensus_state.")
     private boolean ignoreRpc;
 
     public boolean given() {

@@ -15,9 +15,9 @@ import picocli.CommandLine.Option;
         name = "pause",
         description = {
             "Pause signing on all members until you run `raftkms resume`. Use `pause` for an"
- + " emergency stop. For a planned halt, add --at-height.",
+                    + " emergency stop. For a planned halt, add --at-height.",
             "If you pause the same key twice, for example at heights 100 and 200, signing stops"
- + " at the lower height."
+                    + " at the lower height."
         },
         exitCodeList = {
             ExitHelp.OK + "the keys are paused",

@@ -26,8 +26,8 @@ final class PauseCommands {
         @Option(
                 names = "--public-key",
                 paramLabel = "KEY",
-                description =
-                        "Select only the key with this public key, " + PublicKeyArgument.FORMS + ". Default: all keys of the chain.")
+                description = "Select only the key with this public key, " + PublicKeyArgument.FORMS
+                        + ". Default: all keys of the chain.")
         private String publicKey;
 
         @Spec

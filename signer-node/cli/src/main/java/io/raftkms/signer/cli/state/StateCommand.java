@@ -107,7 +107,7 @@ public final class StateCommand extends CommandGroup {
             name = "init",
             description = {
                 "Enroll a chain's key without a state file. You specify the high-water mark, and the"
- + " key signs only above that mark.",
+                        + " key signs only above that mark.",
                 "Repeating the command with the same values changes nothing."
             },
             exitCodeList = {
@@ -240,8 +240,8 @@ public final class StateCommand extends CommandGroup {
             name = "lower",
             description = {
                 "Lower the high-water mark of a paused key. Use this command if the chain was"
- + " restarted at a lower height. The command asks for confirmation and for a reason,"
- + " which is kept in the log.",
+                        + " restarted at a lower height. The command asks for confirmation and for a reason,"
+                        + " which is kept in the log.",
                 "The cluster remembers the key's signatures above the new mark, and refuses requests that conflict with"
                         + " those signatures. To forget the signatures, add --forget-recent."
             },
@@ -399,10 +399,10 @@ public final class StateCommand extends CommandGroup {
             name = "recover",
             description = {
                 "After `raftkms cluster recover`, enroll the lost cluster's keys in the new cluster."
- + " Run this command on the new leader.",
+                        + " Run this command on the new leader.",
                 "Every key starts paused. After you resume a key, it signs only above its high-water"
- + " mark from recovery.json. A sealed key stays sealed. If the command was interrupted,"
- + " run it again."
+                        + " mark from recovery.json. A sealed key stays sealed. If the command was interrupted,"
+                        + " run it again."
             },
             exitCodeList = {
                 ExitHelp.OK + "all keys in the file are enrolled",
@@ -537,8 +537,8 @@ public final class StateCommand extends CommandGroup {
         @Option(
                 names = "--public-key",
                 paramLabel = "KEY",
-                description = "If the chain has several keys, give the public key of the key to use, " + PublicKeyArgument.FORMS
-                        + ". `raftkms softsign show` prints the public key.")
+                description = "If the chain has several keys, give the public key of the key to use, "
+                        + PublicKeyArgument.FORMS + ". `raftkms softsign show` prints the public key.")
         private String publicKey;
 
         /** For a command that names its key in another way. */

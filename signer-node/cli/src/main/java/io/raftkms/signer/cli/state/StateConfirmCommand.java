@@ -28,7 +28,7 @@ import picocli.CommandLine.Option;
             "Confirm the high-water mark of a key by reading the chain. The command takes about two blocks. It also"
                     + " works if the validator is jailed, or if the node requests only nil votes.",
             "If the chain has an `rpc` setting, you do not need this command. The leader confirms"
- + " the mark automatically."
+                    + " the mark automatically."
         },
         exitCodeList = {
             ExitHelp.OK + "the mark is confirmed",

@@ -23,12 +23,12 @@ import picocli.CommandLine.Mixin;
         name = "free",
         description = {
             "Cancel a guessed vote that a member reserved before it failed. The key can then sign"
- + " a different vote at the same position. You need this command only if the chain is"
- + " halted and waiting for your validator. On a running chain, your validator just"
- + " misses the vote.",
+                    + " a different vote at the same position. You need this command only if the chain is"
+                    + " halted and waiting for your validator. On a running chain, your validator just"
+                    + " misses the vote.",
             "A failed member usually cancels its guessed vote when it restarts. If the guess"
- + " remains, make that member the leader, and run this command there. Then restart the"
- + " validator node, so that it repeats its request."
+                    + " remains, make that member the leader, and run this command there. Then restart the"
+                    + " validator node, so that it repeats its request."
         },
         exitCodeList = {
             ExitHelp.OK + "no guessed vote is left",

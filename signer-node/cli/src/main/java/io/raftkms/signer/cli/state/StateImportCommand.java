@@ -31,8 +31,8 @@ import picocli.CommandLine.Parameters;
             "Enroll a chain's key from the state file of its previous signer: CometBFT"
                     + " (priv_validator_state.json), tmkms or Horcrux.",
             "If the state file contains a valid last signature, the cluster can send that"
- + " signature to the node again. Otherwise, the command imports only the height, round"
- + " and step."
+                    + " signature to the node again. Otherwise, the command imports only the height, round"
+                    + " and step."
         },
         exitCodeList = {
             ExitHelp.OK + "the key is enrolled, or the dry run succeeded",
@@ -64,7 +64,7 @@ final class StateImportCommand extends BaseCommand {
     @Option(
             names = "--never-used-elsewhere",
             description = "Let a sealed key sign in this cluster again. Give the state file that this cluster"
- + " exported. With this option, you confirm that no other signer ever had the key.")
+                    + " exported. With this option, you confirm that no other signer ever had the key.")
     private boolean neverUsedElsewhere;
 
     @Option(
@@ -82,7 +82,7 @@ final class StateImportCommand extends BaseCommand {
             paramLabel = "STATE.json",
             arity = "1..*",
             description = "The old signer's state file, copied after that signer was stopped. For Horcrux, give"
- + " both state files of every cosigner: the highest position is imported.")
+                    + " both state files of every cosigner: the highest position is imported.")
     private List<Path> given;
 
     @Mixin

@@ -1,7 +1,7 @@
 package io.raftkms.signer.cli.status;
 
-import io.raftkms.consensus.message.CommandException.Failure;
 import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.CommandException.Failure;
 import io.raftkms.consensus.message.ExitCode;
 import io.raftkms.signer.cli.connection.ConfigurationOption;
 import io.raftkms.signer.cli.connection.MemberConnection;

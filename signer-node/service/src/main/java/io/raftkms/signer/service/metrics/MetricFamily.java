@@ -39,8 +39,7 @@ public enum MetricFamily {
     UNSIGNED(
             MetricType.COUNTER,
             "raftkms_unsigned_total",
-            "Requests from validator nodes to this member that were refused or got no answer, by"
- + " reason code",
+            "Requests from validator nodes to this member that were refused or got no answer, by" + " reason code",
             "chain",
             "code"),
     REQUESTS_HELD(MetricType.GAUGE, "raftkms_requests_held", "Requests currently waiting for an answer"),
@@ -53,7 +52,7 @@ public enum MetricFamily {
             MetricType.COUNTER,
             "raftkms_guesses_total",
             "Votes that the leader reserved in advance, by result (right, wrong or late). Late"
- + " means that the node requested the vote before a majority had stored the reservation",
+                    + " means that the node requested the vote before a majority had stored the reservation",
             "chain",
             "result"),
     WRONG_CHAIN(
@@ -166,14 +165,13 @@ public enum MetricFamily {
     SHARES_FORMER_HOLDERS(
             MetricType.GAUGE,
             "raftkms_shares_former_holders",
-            "Number of removed members whose key shares could still sign together with this"
- + " member's share",
+            "Number of removed members whose key shares could still sign together with this" + " member's share",
             "address"),
     SHARES_UNSAVED(
             MetricType.GAUGE,
             "raftkms_shares_unsaved",
             "1 if this member's share is only in memory. The share file is missing or damaged,"
- + " and the member cannot rewrite it",
+                    + " and the member cannot rewrite it",
             "address"),
     DISK_FREE(
             MetricType.GAUGE,

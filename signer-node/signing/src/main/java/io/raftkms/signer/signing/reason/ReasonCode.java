@@ -59,7 +59,8 @@ public enum ReasonCode {
             "a previous leader may have signed a different vote at this position",
             "another vote was reserved at this position by a previous leader and may have been signed",
             s -> "the next vote is not affected; act only if the chain is halted and waiting for this"
- + " vote; in that case, run this command and then restart the node: " + s.chainCommand("state free")),
+                    + " vote; in that case, run this command and then restart the node: "
+                    + s.chainCommand("state free")),
 
     // Refusals by a link, or by one member.
     WRONG_CHAIN(
@@ -87,8 +88,8 @@ public enum ReasonCode {
             "the node asks to sign raw bytes for a height far above the mark",
             "the raw bytes of %s belong to a height far above the last signed height, %s",
             s -> "nothing to do if the node has missed blocks: signing of raw bytes resumes after the"
- + " node's next vote; if the node has missed no blocks, check whether the node is"
- + " compromised"),
+                    + " node's next vote; if the node has missed no blocks, check whether the node is"
+                    + " compromised"),
     UPGRADE_NOT_FINAL(
             "this chain needs a newer Raft log format than the cluster uses",
             "the votes of %s need log entries of version %s, but this cluster still writes an older version",
@@ -105,8 +106,8 @@ public enum ReasonCode {
             "the members refuse the relay",
             "%s",
             s -> "if the relay is revoked, set up a relay with a new name and assign the chain to the"
- + " new relay (docs/operate/relays/renew.md); if the relay is not yet admitted or"
- + " assigned to the chain, finish the steps in docs/operate/relays/set-up.md"),
+                    + " new relay (docs/operate/relays/renew.md); if the relay is not yet admitted or"
+                    + " assigned to the chain, finish the steps in docs/operate/relays/set-up.md"),
     RELAY_LACKS_CHAIN(
             "the relay's certificate does not list the chain",
             "the certificate of relay %s does not list chain %s",
@@ -114,9 +115,11 @@ public enum ReasonCode {
     RELAY_PORT_IN_USE(
             "two chains use the same port on the relay's host",
             "%s is already used by the node of chain %s",
-            s -> "give the node of " + s.chainId() + " a different port in its priv_validator_laddr, then set the same port with raftkms"
- + " chain set --relay; alternatively, free the port if the other chain no longer needs"
- + " it; to do so, delete the other chain's [[validator]] table from the relay.toml of " + s.holder()),
+            s -> "give the node of " + s.chainId()
+                    + " a different port in its priv_validator_laddr, then set the same port with raftkms"
+                    + " chain set --relay; alternatively, free the port if the other chain no longer needs"
+                    + " it; to do so, delete the other chain's [[validator]] table from the relay.toml of "
+                    + s.holder()),
     RELAY_MISCONFIGURED(
             "the relay cannot use part of its configuration or an identity key",
             "%s",
@@ -222,8 +225,11 @@ public enum ReasonCode {
     /**
      * A code from a newer release, or a sentence from an older release that {@link OlderReasons} does not recognize.
      */
-    UNKNOWN("another member runs a different raftkms version and sent an error that this version"
- + " does not recognize", "%s", s -> "read the log of " + s.holder());
+    UNKNOWN(
+            "another member runs a different raftkms version and sent an error that this version"
+                    + " does not recognize",
+            "%s",
+            s -> "read the log of " + s.holder());
 
     private final String summary;
     private final String sentence;
@@ -371,8 +377,8 @@ public enum ReasonCode {
                 .map(chain -> " --chain-id " + chain)
                 .collect(Collectors.joining());
         return "issue a new certificate, copy renewed/tls to the relay's home directory, and restart"
- + " the relay; to issue the certificate, run this command in the parent directory of"
- + " the cluster's ca/ directory: raftkms cluster relay renew " + relay.name()
+                + " the relay; to issue the certificate, run this command in the parent directory of"
+                + " the cluster's ca/ directory: raftkms cluster relay renew " + relay.name()
                 + " --ca ca --out renewed" + chains;
     }
 
