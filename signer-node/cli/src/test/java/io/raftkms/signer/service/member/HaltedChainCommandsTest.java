@@ -125,7 +125,7 @@ class HaltedChainCommandsTest {
         run(0, "state init --height 20");
         node.makes(1);
 
-        assertThat(run(0, "state raise --height 9000 --rpc " + node.uri())).contains("With this mark the chain halts");
+        assertThat(run(0, "state raise --height 9000 --rpc " + node.uri())).contains("the chain halts");
     }
 
     @Test

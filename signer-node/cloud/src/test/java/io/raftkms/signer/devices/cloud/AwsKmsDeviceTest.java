@@ -100,8 +100,8 @@ class AwsKmsDeviceTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-        ED25519       | ECC_SECG_P256K1       | but with secp256k1; set `algorithm`
-        SECP256K1_ETH | ECC_NIST_EDWARDS25519 | but with Ed25519; remove `algorithm`
+        ED25519       | ECC_SECG_P256K1       | secp256k1 key; set `algorithm`
+        SECP256K1_ETH | ECC_NIST_EDWARDS25519 | Ed25519 key; remove the `algorithm`
         SECP256K1     | ECC_NIST_P256         | create a key with --key-spec ECC_SECG_P256K1
         """)
     void saysThatTheSpecDoesNotFitTheAlgorithm(KeyType configured, String spec, String advice) {

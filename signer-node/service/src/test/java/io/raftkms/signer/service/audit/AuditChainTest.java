@@ -276,7 +276,7 @@ class AuditChainTest {
         Files.delete(file(0));
         assertThat(verify(head).findings())
                 .singleElement()
-                .satisfies(found -> assertThat(found.what()).contains("retention"));
+                .satisfies(found -> assertThat(found.what()).contains("no record"));
     }
 
     @Test

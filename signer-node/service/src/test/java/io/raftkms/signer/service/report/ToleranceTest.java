@@ -48,7 +48,7 @@ class ToleranceTest {
     @Test
     void advisesToStartTheHolderThatIsMissing() {
         assertThat(SampleShares.of(2, "a b:down w:witness").chains().get(0).next())
-                .startsWith("a signature needs 2 shares, so start b;");
+                .startsWith("a signature needs 2 shares, so start b.");
     }
 
     @Test
