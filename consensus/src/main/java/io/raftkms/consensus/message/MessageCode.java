@@ -112,8 +112,8 @@ public enum MessageCode {
             "Several validator nodes share one key",
             "Two validator nodes would request signatures from the same key. This is safe with raftkms,"
                     + " but it is often a mistake.",
-            "If this is intended, set `shared_key = true` in the [[chain]] table. Otherwise,"
-                    + " remove one [[validator]] table."),
+            "If you want both nodes to use the key, set `shared_key = true` in the [[chain]]"
+ + " table. Otherwise, remove one [[validator]] table."),
     CONFIGURATION_UNKNOWN_MEMBER(
             1014,
             ExitCode.CONFIGURATION,
@@ -142,8 +142,10 @@ public enum MessageCode {
             "The configuration uses a key provider that this program does not support. The tmkms"
                     + " provider fortanixdsm is never supported. A cloud KMS needs a build of raftkms that"
                     + " includes the cloud module.",
-            "For fortanixdsm, use the device's PKCS#11 module under [[providers.pkcs11]], or keep that"
-                    + " key in tmkms. For a cloud KMS, install a release build of raftkms."),
+            "If the key is in Fortanix DSM, configure the device's PKCS#11 module under"
+ + " [[providers.pkcs11]]. If you cannot use that module, keep the key in tmkms. If the"
+ + " key is in a cloud KMS, install a release build of raftkms, which includes the cloud"
+ + " module."),
     STATE_HOOK_UNSUPPORTED(
             1018,
             ExitCode.CONFIGURATION,
@@ -211,7 +213,8 @@ public enum MessageCode {
             ExitCode.KEY,
             "Key file damaged",
             "The file does not contain a key in the configured format.",
-            "Import the key again, or correct key_format."),
+            "If key_format does not match the file's format, correct key_format. If the file is"
+ + " damaged, import the key again."),
     KEY_TYPE_UNSUPPORTED(
             1204,
             ExitCode.KEY,
@@ -261,15 +264,15 @@ public enum MessageCode {
             "Key device unusable",
             "The device or service that holds the key is unreachable, rejects the request, or holds a"
                     + " different key than the configured one.",
-            "Fix the cause shown in the message. See docs/operate/keys/README.md. A member's"
-                    + " first start needs the device, unless you set public_key in the key's table under"
-                    + " [providers]."),
+            "Fix the cause shown in the message. See docs/operate/keys/README.md. If the key's"
+ + " table under [providers] has no public_key, the key device must be reachable when"
+ + " the member first starts."),
     KEYS_APART(
             1211,
             ExitCode.KEY,
             "Chain's key is not on the leader",
-            "Only the leader signs, and no single member holds the keys of all chains. As a result, the"
-                    + " votes of one chain are not signed.",
+            "Nothing is signed on this chain, because the leader cannot use the chain's key."
+ + " Leadership does not move, because no member holds more keys than the leader.",
             "Put the keys of all chains on every member, then run `raftkms reload` on each member."),
     KEY_OTHER_KIND(
             1212,
@@ -285,8 +288,8 @@ public enum MessageCode {
             ExitCode.KEY,
             "Key shares cannot be combined",
             "Either there are too few matching shares, or the combined key cannot be written in"
-                    + " the requested format. All shares must come from the same split of the key, and from"
-                    + " the same refresh. Nothing was written.",
+ + " the requested format. All shares must come from the same split of the key, and"
+ + " belong to the same generation. Nothing was written.",
             "Copy the current share files from enough members to reach the threshold."),
     // Shares in a running cluster
     KEY_NOT_STORED(
@@ -315,11 +318,12 @@ public enum MessageCode {
             1222,
             ExitCode.KEY,
             "Key share does not match",
-            "A member's share is older than the last refresh, comes from a different split, or is a copy"
-                    + " of another member's share. The share is not used.",
+            "A member's key share cannot sign together with the other shares, so it is not used."
+ + " The share belongs to an older generation, comes from a separate split of the key,"
+ + " or is a copy of another member's share.",
             "Run `raftkms cluster shares repair NAME`, where NAME is the member with the wrong"
-                    + " share. With a threshold of 2, for example, run the command on two of the other"
-                    + " members."),
+ + " share. Run the command on as many other members as the threshold: on two members if"
+ + " the threshold is 2."),
     SHARES_NOT_RENEWED(
             1223,
             ExitCode.KEY,
@@ -341,9 +345,9 @@ public enum MessageCode {
             "Key share is only in memory",
             "A share file was deleted or replaced while the member was running. The member restores a"
                     + " deleted file, but never overwrites a replaced file.",
-            "Do not restart the member while the status shows this warning. Make the directory writable,"
-                    + " or move the replacement file elsewhere. If you replaced the file on purpose, run `raftkms"
-                    + " reload`."),
+            "Do not restart the member while the status shows this warning. If the share file is"
+ + " missing, make its directory writable. If the file was replaced by mistake, move the"
+ + " new file elsewhere. If you replaced the file on purpose, run `raftkms reload`."),
     SHARES_TOO_FEW(
             1224,
             ExitCode.KEY,
@@ -368,7 +372,8 @@ public enum MessageCode {
             "The threshold that you specified is not the threshold with which the key was split."
                     + " raftkms checks the number against Horcrux's config.yaml or against the members'"
                     + " shares. A Horcrux shard does not record its own threshold.",
-            "Keep Horcrux running, and correct the threshold. See docs/start/move-from-horcrux.md."),
+            "Keep Horcrux running. Give raftkms the threshold from Horcrux's config.yaml. If you"
+ + " already imported the shards, see docs/start/horcrux-special-cases.md."),
     SECOND_SHARE_FILE(
             1229,
             ExitCode.KEY,
@@ -416,7 +421,8 @@ public enum MessageCode {
             1650,
             ExitCode.TLS,
             "Relay not admitted",
-            "The relay has created its own key, but the members have not admitted a relay with this name and key.",
+            "The relay has created its own key, but is not allowed to connect yet. The members"
+ + " have no definition with this relay's name and key.",
             "If this is your relay, run `raftkms config check` with its relay.toml on the relay's host."
                     + " The output contains the command that admits the relay. Run that command on a member."),
     RELAY_CA_NOT_FOUND(
@@ -425,8 +431,9 @@ public enum MessageCode {
             "Cluster CA not found",
             "None of the listed members presented a CA certificate with the fingerprint that you"
                     + " specified. Nothing was written.",
-            "In the firewall, allow this host to connect to the members' peer ports. Run `raftkms"
-                    + " cluster relay invite` on a member, and use the command that it prints."),
+            "If the members are unreachable, allow this host to connect to their peer ports in"
+ + " the firewall. If the fingerprint does not match, run `raftkms cluster relay invite`"
+ + " on a member. Then run the printed command on this host."),
     TLS_REVOKED(
             1701,
             ExitCode.TLS,
@@ -659,9 +666,9 @@ public enum MessageCode {
             1622,
             ExitCode.CONFIGURATION,
             "No cluster configured",
-            "The configuration has no [cluster] table. A new member needs a certificate from the"
-                    + " cluster's CA. `raftkms init` does not store the CA key, so you cannot add members to this"
-                    + " cluster.",
+            "This member runs alone: its configuration has no [cluster] table. You cannot add a"
+ + " member, because `raftkms init` did not store the CA key. That key is needed to"
+ + " issue a new member's certificate.",
             "To grow from one member to three, use `raftkms cluster grow`. See docs/operate/members/grow.md."),
     EXPORT_NOT_WRITTEN(
             1605,
@@ -675,8 +682,9 @@ public enum MessageCode {
             "Key did not sign the export",
             "The export must contain the last signature, so that the next signer can repeat it. The key"
                     + " on the leader failed to produce this signature.",
-            "Check the key in `raftkms cluster status`, or transfer leadership to another member. Then"
-                    + " run the same command again."),
+            "Run `raftkms cluster status`, and fix any problem with the leader's key. If you"
+ + " cannot fix the problem, transfer leadership to another member. Then run the failed"
+ + " command again."),
     EXPORT_NOT_SIGNED(
             1607,
             ExitCode.TLS,
@@ -704,9 +712,10 @@ public enum MessageCode {
             2101,
             ExitCode.FOREIGN,
             "Cluster or member does not match",
-            "The identity, the configuration and the certificate do not all belong to the same cluster and member.",
-            "Use the data/, tls/ and configuration of the same member. Never give one member's data to"
-                    + " another member."),
+            "The data directory, the configuration and the certificate do not all belong to the"
+ + " same cluster and member.",
+            "Make sure that the configuration file, data/ and tls/ all belong to this member."
+ + " Never give one member's data to another member."),
     RAFT_DATA_FOREIGN(
             2102,
             ExitCode.FOREIGN,
@@ -747,8 +756,9 @@ public enum MessageCode {
             "The cluster's log would undo or repeat entries that this member has already applied. Either"
                     + " this member's Raft data was reset or swapped, or the other members were restored to an"
                     + " older state.",
-            "Do not start this member again. If only this member's data was changed, replace the member."
-                    + " If the other members were restored, stop them, because this member has the newest state."),
+            "Do not start this member again. If only this member's data was changed, replace the"
+ + " member. If the other members were restored from old copies, stop those members."
+ + " Their state is older than this member's state."),
     WATERMARK_AHEAD(
             2016,
             ExitCode.STATE,
@@ -774,7 +784,8 @@ public enum MessageCode {
             ExitCode.FOREIGN,
             "Member of a different cluster",
             "This member contacted a running member that belongs to a different cluster.",
-            "Use the data/, tls/ and configuration of the same cluster."),
+            "Make sure that this member's data/, tls/ and raftkms.toml all belong to the intended"
+ + " cluster."),
     HELLO_BEGUN_ANEW(
             2604,
             ExitCode.STATE,
@@ -891,8 +902,9 @@ public enum MessageCode {
             2209,
             ExitCode.REFUSED,
             "State file of a different key or chain",
-            "The last signature in the file belongs to a different key, chain or position. State files"
-                    + " of all validators have the same name, so they are easy to mix up. Nothing was changed.",
+            "The last signature in the file does not match your key, your chain, or the position"
+ + " stated in the file. State files of all validators have the same name, so they are"
+ + " easy to mix up. Nothing was changed.",
             "Find the latest state file for this key and chain. If the file is lost, stop every signer"
                     + " that uses the key and wait for three new blocks. Then run `raftkms state init --height H`,"
                     + " where H is the latest block height."),
@@ -916,7 +928,8 @@ public enum MessageCode {
             "Home directory belongs to a cluster member",
             "`raftkms init` does not give a cluster member a new identity. The cluster would reject the"
                     + " new identity, and the loss of the member's data would go unnoticed.",
-            "Replace the member with `raftkms cluster replace`, or choose a different home directory."),
+            "If the member lost its data, replace the member with `raftkms cluster replace`. To"
+ + " set up a separate signer, choose a new home directory."),
     ENROLMENT_ELSEWHERE(
             2208,
             ExitCode.REFUSED,
@@ -924,10 +937,10 @@ public enum MessageCode {
             "The high-water mark that you gave may be too low, so the key could sign some heights"
                     + " a second time. This can happen after `raftkms cluster recover`, after `raftkms"
                     + " cluster grow`, or after this member lost its data/ directory. Nothing was enrolled.",
-            "Run the command shown in the message. If the message shows a height from signed.json, set"
-                    + " --height to at least that height. The height in signed.json can be up to 100 blocks ahead"
-                    + " of the last signature. If the command needs a file that is lost, see"
-                    + " docs/operate/recovery/everything-lost.md."),
+            "Run the command shown in the message. The file signed.json records how far each key"
+ + " has signed, plus up to 100 blocks. If the message shows a height from this file, do"
+ + " not set --height any lower. If the command needs a file that is lost, see"
+ + " docs/operate/recovery/everything-lost.md."),
     RECOVERY_SOURCE_UNUSABLE(
             2551,
             ExitCode.REFUSED,
@@ -949,9 +962,9 @@ public enum MessageCode {
             "Recovery source damaged",
             "Part of an old member's data cannot be read. The record of the key's latest"
                     + " signatures may be in the unreadable part.",
-            "Use an intact copy if you have one. Otherwise, add --accept-damage. Then set"
-                    + " --margin to at least the number of blocks between the highest recovered mark and"
-                    + " the chain's current height."),
+            "Use an intact copy if you have one. Otherwise, subtract the height of the highest"
+ + " recovered mark from the chain's current height. Run the command again with"
+ + " --accept-damage, and set --margin to at least that difference."),
     RECOVERY_MEMBER_ANSWERS(
             2554,
             ExitCode.UNSAFE,
@@ -978,7 +991,8 @@ public enum MessageCode {
             ExitCode.REFUSED,
             "No key in any source",
             "The sources contain no key, so there is nothing to recover.",
-            "Use other sources. If you have no other sources, see docs/operate/recovery/everything-lost.md."),
+            "If you have another data directory or bundle from the lost cluster, recover from"
+ + " that one. Otherwise, see docs/operate/recovery/everything-lost.md."),
     RECOVERY_FILE_REFUSED(
             2558,
             ExitCode.REFUSED,
@@ -1006,9 +1020,10 @@ public enum MessageCode {
             2561,
             ExitCode.REFUSED,
             "Recovery margin too small",
-            "The margin must cover all blocks since the last vote that your recovery sources"
-                    + " recorded. Your margin is probably too small for that. The lost cluster may have"
-                    + " signed those blocks. A cluster from an earlier recovery may also have signed them.",
+            "The margin is the number of blocks that the new cluster skips after the last vote in"
+ + " your recovery sources. Your margin probably does not reach the chain's current"
+ + " height. The lost cluster, or a cluster from an earlier recovery, may have signed up"
+ + " to that height.",
             "Use at least the margin shown. If the estimated height is wrong, pass the chain's current"
                     + " height with --chain-height, or the address of a synced node with --rpc."),
     RECOVERY_SEALS_UNKNOWN(
@@ -1032,8 +1047,8 @@ public enum MessageCode {
             2502,
             ExitCode.REFUSED,
             "Cannot lower the mark",
-            "The high-water mark can be lowered only while the key is paused. In addition,"
-                    + " raftkms's record of recent signatures must reach back to the new mark.",
+            "The high-water mark can be lowered only while the key is paused. The cluster must"
+ + " also still have a record of every signature above the new mark.",
             "Follow the instructions in the message."),
     PAUSE_REFUSED(
             2503,
@@ -1066,14 +1081,16 @@ public enum MessageCode {
             2507,
             ExitCode.REFUSED,
             "Sealing not confirmed",
-            "Sealing needs confirmation, because this cluster can no longer sign with a sealed key.",
+            "Sealing stops the key from signing in this cluster, so the command needs your"
+ + " confirmation.",
             "Run the command in a terminal and confirm at the prompt, or add --yes."),
     BUNDLE_REFUSED(
             2508,
             ExitCode.REFUSED,
             "Bundle refused",
             "The file is not a bundle, was modified, or does not match the given CA certificate.",
-            "Use another copy of the bundle, or the CA certificate of the cluster that wrote it."),
+            "Check that the CA certificate belongs to the cluster that exported the bundle. If"
+ + " the certificate is correct, use another copy of the bundle."),
     FOREIGN_SIGNATURE(
             2509,
             ExitCode.REFUSED,
@@ -1086,8 +1103,8 @@ public enum MessageCode {
             ExitCode.REFUSED,
             "Could not watch enough blocks",
             "The command saw too few blocks to tell whether another signer uses the key. Nothing was enrolled.",
-            "Check the --rpc address, or repeat --rpc to use several nodes. If the chain is slow, watch"
-                    + " fewer blocks."),
+            "Check the --rpc address. If that node is unreliable, add a second node with another"
+ + " --rpc option. If the chain is slow, pass a smaller number to --watch-blocks."),
     UPGRADE_REFUSED(
             2511,
             ExitCode.REFUSED,
@@ -1105,8 +1122,8 @@ public enum MessageCode {
             2530,
             ExitCode.REFUSED,
             "Key rotation refused",
-            "The requested step of the key rotation is not possible. This code also appears if a pending"
-                    + " rotation blocks a different command.",
+            "The requested step of the key rotation is not possible. While a rotation is pending,"
+ + " commands such as `raftkms chain remove` also fail with this code.",
             "Follow the instructions in the message. Send a rotation transaction only after `raftkms"
                     + " chain rotate` has printed it."),
     ROTATION_NOT_READY(
@@ -1129,25 +1146,25 @@ public enum MessageCode {
             "Definition not accepted",
             "The log contains a chain or relay definition that is outdated or cannot be verified. The"
                     + " member keeps its last verified definition.",
-            "Each definition is signed by one member. If you just removed that member, wait until"
-                    + " another member signs the definition. Otherwise, a member has forged or replayed a"
-                    + " log entry. Replace the member that did this. Then go to a member that shows this"
-                    + " warning, and repeat your last change to the chain or relay."),
+            "If you just removed the member that signed the definition, wait until another member"
+ + " signs the definition. In all other cases, a log entry was forged or replayed."
+ + " Replace the member that wrote the entry. Then go to a member that shows this"
+ + " warning, and repeat your last change to the chain or relay."),
     FREE_REFUSED(
             2512,
             ExitCode.REFUSED,
             "Guessed vote cannot be freed",
             "A member reserved a vote before the node requested it, and then exited. Only that member"
                     + " can prove that it did not sign the vote.",
-            "Follow the instructions in the message. If the vote cannot be freed, the validator misses"
-                    + " this one vote and signs the next vote."),
+            "Follow the instructions in the message. If `raftkms state free` cannot cancel the"
+ + " guess, the validator misses this one vote and signs the next vote."),
     CONFIRMATION_REFUSED(
             2513,
             ExitCode.REFUSED,
             "Mark cannot be confirmed now",
-            "To confirm a high-water mark, the key must be enrolled, and must not be paused or sealed."
-                    + " The cluster also needs an RPC address for the chain, and must use log entry version 4 or"
-                    + " later.",
+            "To confirm a high-water mark, the key must be enrolled, and must not be paused or"
+ + " sealed. The cluster also needs an RPC address for the chain. The Raft log format"
+ + " must be version 4 or later.",
             "Run `raftkms cluster status` to see the next step for the chain."),
     NOT_CONFIRMED_IN_TIME(
             2514,
@@ -1180,9 +1197,9 @@ public enum MessageCode {
                     + " is still running, so the validator can double-sign. If stop_on_foreign_signature is"
                     + " set, the key is paused on all members. If `rpc` is set, the cluster raises the"
                     + " high-water mark each time it finds a newer signature by the other signer.",
-            "Stop the other signer permanently. While you search for that signer, pause this cluster"
-                    + " with `raftkms pause` on any member. Before you resume, wait for three new blocks and run"
-                    + " `raftkms state raise --height H`, where H is the latest block height."),
+            "Pause this cluster with `raftkms pause` on any member. Then find the other signer,"
+ + " and stop it permanently. Before you resume, wait for three new blocks and run"
+ + " `raftkms state raise --height H`, where H is the latest block height."),
     CHAIN_NOT_WAITING(
             2517,
             ExitCode.REFUSED,
@@ -1217,8 +1234,9 @@ public enum MessageCode {
             "Mark below a signature on the chain",
             "The requested high-water mark is too low, because the chain contains a later signature by"
                     + " this key. With the requested mark, the key could double-sign. Nothing was changed.",
-            "Stop every other signer that uses the key. Then import the state file of the signer that"
-                    + " ran last, or raise the mark above the height of that signature."),
+            "Stop every other signer that uses the key. Then import the state file of the signer"
+ + " that ran last. If that file is missing or outdated, raise the mark above the height"
+ + " of the key's last signature."),
     // Drills and conformance
     KEY_MAY_BE_IN_USE(
             2781,
@@ -1320,7 +1338,8 @@ public enum MessageCode {
             1642,
             ExitCode.FILE,
             "Audit log unreadable",
-            "An audit log file or the anchor file cannot be read.",
+            "The command cannot read an audit log file, or the file that stores the log's latest"
+ + " hash (the anchor file).",
             "Run the command as the member's user, or on a readable copy."),
     NOT_A_DATA_DIRECTORY(
             1643,
@@ -1341,8 +1360,9 @@ public enum MessageCode {
             ExitCode.STATE,
             "Damaged data",
             "A file in the data directory is damaged or incomplete.",
-            "If a running member uses the directory, stop the member and inspect a copy. If the member"
-                    + " was not running, replace the member."),
+            "If the member was running during the inspection, stop the member. Then copy its data"
+ + " directory and inspect the copy. If the member was already stopped, replace the"
+ + " member."),
     ENTRY_UNKNOWN(
             2402,
             ExitCode.UNSAFE,
@@ -1361,33 +1381,37 @@ public enum MessageCode {
             ExitCode.FAIL_STOP,
             "Raft stopped unexpectedly",
             "Raft shut down unexpectedly on this member.",
-            "The service manager restarts the member. Check the preceding log lines for the cause."),
+            "To find the cause, read the log lines before this message. Wait for the service"
+ + " manager to restart the member."),
     RAFT_WORKER_DEAD(
             3003,
             ExitCode.FAIL_STOP,
             "Raft thread failed",
             "A thread that Raft needs has died or is stuck.",
-            "The service manager restarts the member. Check the preceding log lines for the cause."),
+            "To find the cause, read the log lines before this message. Wait for the service"
+ + " manager to restart the member."),
     RAFT_START_FAILED(
             3004,
             ExitCode.FAIL_STOP,
             "Raft did not start",
             "Raft could not be started.",
-            "The service manager restarts the member. Check the preceding log lines for the cause."),
+            "To find the cause, read the log lines before this message. Wait for the service"
+ + " manager to restart the member."),
     FILE_LIMIT(
             3601,
             ExitCode.FAIL_STOP,
             "Too many open files",
             "The process or the host has reached its limit of open files and connections, so a file"
                     + " could not be opened. Nothing was written.",
-            "The service manager restarts the member. Raise the limit of open files (LimitNOFILE), and"
-                    + " use `ss -tnp` to find out where the connections come from."),
+            "Raise the limit of open files (LimitNOFILE). Run `ss -tnp` to see where the"
+ + " connections come from. The service manager restarts the member automatically."),
     THREAD_DIED(
             3005,
             ExitCode.FAIL_STOP,
             "Thread died",
             "A thread failed with an unhandled error, so the member exited.",
-            "The service manager restarts the member. Report the error, and include the preceding log lines."),
+            "Report the error, and include the preceding log lines. The service manager restarts"
+ + " the member automatically."),
     OUT_OF_MEMORY(
             3101,
             ExitCode.OUT_OF_MEMORY,

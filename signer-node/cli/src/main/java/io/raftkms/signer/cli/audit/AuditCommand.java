@@ -63,7 +63,8 @@ public final class AuditCommand extends CommandGroup {
         @Option(
                 names = {"-c", "--config"},
                 paramLabel = "FILE",
-                description = "Use this member's audit log and anchor file.")
+                description = "Read the paths of the audit log and the anchor file from this configuration file."
+ + " The anchor file holds the number and hash of the log's last line.")
         private Path config;
 
         AuditFilesCommand(Environment environment) {
@@ -102,9 +103,10 @@ public final class AuditCommand extends CommandGroup {
                 "Verify the hash chain of an audit log.",
                 "If lines were changed, removed or added, the command prints the file and the line number.",
                 "The hash chain alone cannot show that the end of the log was cut off or rewritten."
-                        + " To detect this, save the log's head (the number and hash of its last line) in"
-                        + " another place. When you verify the log later, pass the saved head with --head,"
-                        + " --anchor or -c."
+ + " To detect this, save the log's head (the number and hash of its last line) in"
+ + " another place. When you verify the log later, pass the saved head with --head. The"
+ + " member also saves the head in a file, called the anchor file. To use the member's"
+ + " current anchor file, give -c. To use a copy of that file, give --anchor."
             },
             exitCodeList = {
                 ExitHelp.OK + "the audit log is intact",
@@ -117,10 +119,12 @@ public final class AuditCommand extends CommandGroup {
         @Option(
                 names = "--head",
                 paramLabel = "SEQ:HASH",
-                description = "Compare the log with this saved head. Can be repeated.")
+                description = "Check that the log's line with the number SEQ still has the hash HASH. Give values"
+ + " that you saved earlier. Can be repeated.")
         private List<String> given = List.of();
 
-        @Option(names = "--anchor", paramLabel = "FILE", description = "Compare the log with this saved anchor file.")
+        @Option(names = "--anchor", paramLabel = "FILE", description = "Compare the log with the head saved in this file. A member saves its log's head"
+ + " every second, by default in data/audit.anchor.")
         private Path anchor;
 
         @Mixin

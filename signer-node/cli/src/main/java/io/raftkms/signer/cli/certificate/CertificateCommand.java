@@ -188,7 +188,7 @@ public final class CertificateCommand extends CommandGroup {
     @Command(
             name = "renew",
             description = {
-                "Issue a certificate for a member's request.",
+                "Issue a member's new certificate from the file that `cluster cert request` wrote.",
                 "Run this command on the machine that holds the CA key. `cluster init` wrote that key to"
                         + " the ca/ directory.",
                 "--member must name the member that created the request."

@@ -34,8 +34,9 @@ final class ChainPushCommand extends ChangingCommand<KeyPush.Result> {
     @Option(
             names = "--to",
             paramLabel = "FINGERPRINT",
-            description = "With --yes: allow a new member to receive keys. Give the fingerprint of that"
-                    + " member's certificate. Repeat for several members.")
+            description = "Allow the member with this certificate fingerprint to receive keys. With --yes"
+ + " alone, keys go only to the voters in raftkms.toml and to members that you confirmed"
+ + " earlier. Repeat for several members.")
     private List<String> to = List.of();
 
     ChainPushCommand(Environment environment) {

@@ -47,7 +47,9 @@ final class ChainRemoval {
             names = "--format",
             paramLabel = "FORMAT",
             description =
-                    "Write the state as filepv (CometBFT's priv_validator_state.json; the default), amino (the same for gno.land) or tmkms.")
+                    "Write the key's final signing state in this format: filepv (CometBFT's"
+ + " priv_validator_state.json), amino (gno.land's state file) or tmkms. Default:"
+ + " filepv.")
     private String format = ExportFormat.FILEPV.toString();
 
     @Option(names = "--yes", description = "Seal the key without asking.")

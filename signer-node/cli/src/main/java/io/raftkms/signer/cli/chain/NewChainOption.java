@@ -24,7 +24,7 @@ final class NewChainOption {
     @Option(
             names = "--initial-height",
             paramLabel = "H",
-            description = "Set the first height of the new chain. Default: 1.")
+            description = "With --new-chain: give the height of the chain's first block. Default: 1.")
     private Long initialHeight;
 
     boolean given() {

@@ -90,8 +90,8 @@ public final class ClusterGrowCommand extends BaseCommand {
 
     @Option(
             names = "--never-used-elsewhere",
-            description = "Also move keys that are already sealed. With this option, you confirm that no other"
-                    + " signer has ever used these keys.")
+            description = "If keys are already sealed, confirm that no other signer has ever used them. Without"
+ + " this confirmation, the command refuses to move those keys.")
     private boolean neverUsedElsewhere;
 
     @Option(names = "--yes", description = "Seal the keys without asking for confirmation.")

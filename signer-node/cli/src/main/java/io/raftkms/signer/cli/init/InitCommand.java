@@ -69,15 +69,16 @@ public final class InitCommand extends BaseCommand {
             names = {"-n", "--networks"},
             split = ",",
             paramLabel = "NETWORKS",
-            description = "Configure a new home for these networks, separated by commas: cosmoshub (default),"
-                    + " irishub, sentinelhub, osmosis, core.")
+            description = "Configure a new home for these chains, separated by commas: cosmoshub (default),"
+ + " irishub, sentinelhub, osmosis, core.")
     private List<String> networkNames = List.of();
 
     @Option(
             names = "--chain-id",
             paramLabel = "ID",
             description =
-                    "Configure a new home for this chain id. Use this option for a chain that -n does not" + " offer.")
+                    "Configure a new home for this chain id. Use this option if your chain is not listed"
+ + " under --networks.")
     private String chainId;
 
     @Option(names = "--network", paramLabel = "NAME", description = NetworkChoice.HELP)

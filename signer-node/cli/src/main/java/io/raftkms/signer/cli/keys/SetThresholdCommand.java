@@ -38,7 +38,8 @@ final class SetThresholdCommand extends BaseCommand {
             names = "--threshold",
             required = true,
             paramLabel = "T",
-            description = "Set this threshold. `cluster status` shows the correct value.")
+            description = "Give the number of shares that the key needs for a signature. `cluster status` shows"
+ + " this threshold.")
     private int threshold;
 
     @Option(

@@ -263,10 +263,10 @@ final class YubiHsmKeysCommand extends CommandGroup {
         @Option(
                 names = {"-t", "--type"},
                 paramLabel = "TYPE",
-                description = "Set the file type: `wrap` for a backup from `keys export`, or `json` or `base64` for"
-                        + " a key file. A priv_validator_key.json is detected automatically. By default, any"
-                        + " other file is read as a key file if you give --id. Without --id, it is read as a"
-                        + " backup.")
+                description = "Give the type of FILE. For a backup from `keys export`, use `wrap`. For a key file,"
+ + " use `json` or `base64`. If you give --id, or if FILE is named"
+ + " priv_validator_key.json, the default is a key file. Otherwise, the default is a"
+ + " backup.")
         private Form form;
 
         @Option(

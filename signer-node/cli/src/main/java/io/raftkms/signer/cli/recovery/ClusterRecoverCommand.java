@@ -136,9 +136,9 @@ public final class ClusterRecoverCommand extends NewClusterCommand {
     @Option(
             names = "--chain-height",
             paramLabel = "H",
-            description = "Set the chain's current height, as shown in a block explorer. By default, the"
-                    + " command estimates the height from the bundles and data directories. To read the"
-                    + " height from a node instead, use --rpc.")
+            description = "Give the chain's current height, as shown in a block explorer. By default, the"
+ + " command estimates the height from the bundles and data directories. To read the"
+ + " height from a node instead, use --rpc.")
     private Long chainHeight;
 
     @Option(
@@ -152,15 +152,16 @@ public final class ClusterRecoverCommand extends NewClusterCommand {
             names = "--fenced",
             paramLabel = "NAME=TEXT",
             description =
-                    "Record how this old member was destroyed or fenced. The command prompts for each member that you omit.")
+                    "Describe how the old member NAME was destroyed or fenced (made permanently unable to"
+ + " sign). The command prompts for each member that you omit.")
     private List<String> fenced = List.of();
 
     @Option(
             names = "--chain-waits",
-            description = "Confirm that the chain is halted and waiting for this validator. The command then"
-                    + " does not apply --margin to this chain's keys. You also confirm that the key's last"
-                    + " vote is recorded in a bundle, in a data directory, or on the RPC node. Requires"
-                    + " --rpc and --chain-id.")
+            description = "Confirm that the chain is halted and waiting for this validator. Use this option"
+ + " only if the validator's last vote is recorded in a bundle, in a data directory, or"
+ + " on the RPC node. With this option, --margin does not apply to this chain. Requires"
+ + " --rpc and --chain-id.")
     private boolean chainWaits;
 
     @Mixin

@@ -33,7 +33,7 @@ import sun.misc.Signal;
 @Command(
         name = "relay",
         description = {
-            "Run a relay on the host of a validator node until it receives SIGTERM or SIGINT.",
+            "Run a relay on the host of a validator node. SIGTERM or SIGINT stops the relay.",
             "A relay holds no consensus key. It acts as the node's signer, and gets each signature"
                     + " from an available member. Create its home with `raftkms relay init`. SIGHUP reloads"
                     + " its configuration."

@@ -106,8 +106,8 @@ final class RelayCommands {
                 names = "--member",
                 required = true,
                 paramLabel = "HOST[:PEER]",
-                description = "Connect to this member. The peer port defaults to 26671. Repeat for each"
-                        + " member except witnesses.")
+                description = "Configure the relay to connect to this member. PEER is the member's peer port"
+ + " (default: 26671). Repeat for each member except witnesses.")
         private List<String> members;
 
         @Option(

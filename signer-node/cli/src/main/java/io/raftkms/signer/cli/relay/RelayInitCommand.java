@@ -43,8 +43,9 @@ import picocli.CommandLine.Parameters;
         description = {
             "Create a relay's home directory and key. Run this command on the host of a validator"
                     + " node. You do not need the CA key.",
-            "Run `raftkms cluster relay invite NAME` on a member to get the full command line."
-                    + " `relay init` then prints the command that admits the relay.",
+            "First run `raftkms cluster relay invite NAME` on a member. It prints a complete"
+ + " `relay init` command for you to run. When `relay init` finishes, it prints the"
+ + " command that admits the relay.",
             "If the home already exists, the command updates only the CA certificates. The"
                     + " relay's key and relay.toml stay unchanged."
         },
@@ -68,8 +69,8 @@ final class RelayInitCommand extends BaseCommand {
             names = "--member",
             required = true,
             paramLabel = "HOST[:PEER]",
-            description = "Connect to this member. The peer port defaults to 26671. Repeat for each member"
-                    + " except witnesses.")
+            description = "Configure the relay to connect to this member. PEER is the member's peer port"
+ + " (default: 26671). Repeat for each member except witnesses.")
     private List<String> members;
 
     @Option(

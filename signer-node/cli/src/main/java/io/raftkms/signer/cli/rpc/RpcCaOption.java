@@ -12,7 +12,8 @@ public final class RpcCaOption {
     @Option(
             names = "--rpc-ca",
             paramLabel = "FILE",
-            description = "Also trust the CA certificates in this PEM file for https RPC addresses.")
+            description = "For https RPC addresses, trust the CA certificates in this PEM file in addition to"
+ + " the host's CAs.")
     private Path file;
 
     private ExtraAuthorities authorities = ExtraAuthorities.NONE;

@@ -14,17 +14,17 @@ public final class PositionOption {
             names = "--height",
             required = true,
             paramLabel = "H",
-            description = "Set the high-water mark to the end of this height. For a position within the height, add"
-                    + " --round and --step.")
+            description = "The height of the lowered mark. Without --round and --step, the mark covers every round"
+                    + " of this height.")
     private long height;
 
-    @Option(names = "--round", paramLabel = "R", description = "Set the round of the mark. Requires --step.")
+    @Option(names = "--round", paramLabel = "R", description = "Give the round of the new mark. Requires --step.")
     private Integer round;
 
     @Option(
             names = "--step",
             paramLabel = "STEP",
-            description = "Set the step of the mark: proposal, prevote or precommit. Requires --round.")
+            description = "Give the step of the new mark: proposal, prevote or precommit. Requires --round.")
     private String step;
 
     public long height() {

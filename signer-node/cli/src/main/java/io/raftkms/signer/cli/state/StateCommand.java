@@ -146,7 +146,7 @@ public final class StateCommand extends CommandGroup {
             @Option(
                     names = "--initial-height",
                     paramLabel = "H",
-                    description = "Set the first height of the new chain. Default: 1.")
+                    description = "With --new-chain: give the height of the chain's first block. Default: 1.")
             private long initialHeight = 1;
         }
 
@@ -160,13 +160,13 @@ public final class StateCommand extends CommandGroup {
                             + " --step, never sign at or below that position.")
             private long height;
 
-            @Option(names = "--round", paramLabel = "R", description = "Set the round of the mark. Requires --step.")
+            @Option(names = "--round", paramLabel = "R", description = "Give the round of the new mark. Requires --step.")
             private Integer round;
 
             @Option(
                     names = "--step",
                     paramLabel = "STEP",
-                    description = "Set the step of the mark: proposal, prevote or precommit. Requires --round.")
+                    description = "Give the step of the new mark: proposal, prevote or precommit. Requires --round.")
             private String step;
         }
 
@@ -537,7 +537,7 @@ public final class StateCommand extends CommandGroup {
         @Option(
                 names = "--public-key",
                 paramLabel = "KEY",
-                description = "If the chain has several keys, give the public key of the key to use, "
+                description = "If the chain has several keys, select one. Give its public key "
                         + PublicKeyArgument.FORMS + ". `raftkms softsign show` prints the public key.")
         private String publicKey;
 

@@ -59,13 +59,13 @@ final class StateRaiseCommand extends MemberCommand<MarkReport> {
                     + " --round and --step.")
     private Long height;
 
-    @Option(names = "--round", paramLabel = "R", description = "Set the round of the mark. Requires --step.")
+    @Option(names = "--round", paramLabel = "R", description = "Give the round of the new mark. Requires --step.")
     private Integer round;
 
     @Option(
             names = "--step",
             paramLabel = "STEP",
-            description = "Set the step of the mark: proposal, prevote or precommit. Requires --round.")
+            description = "Give the step of the new mark: proposal, prevote or precommit. Requires --round.")
     private String step;
 
     @Mixin
@@ -74,7 +74,9 @@ final class StateRaiseCommand extends MemberCommand<MarkReport> {
     @Option(
             names = "--rpc",
             paramLabel = "URL",
-            description = "Also read the chain from this RPC address, such as http://HOST:26657. May be repeated.")
+            description = "Use this RPC address, such as http://HOST:26657, to check whether the chain is"
+ + " halted. The command also uses the RPC addresses in the chain's settings. Repeat for"
+ + " several addresses.")
     private List<URI> rpc = List.of();
 
     @Mixin

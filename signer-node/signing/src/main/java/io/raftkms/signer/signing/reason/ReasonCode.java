@@ -128,8 +128,9 @@ public enum ReasonCode {
             "the members do not have the key that the relay asks for",
             "no member that answers has %s on chain %s",
             s -> "if the chain has a new id, set that id in the relay.toml of " + s.holder()
-                    + " and issue a new certificate with raftkms cluster relay renew; otherwise add the chain and its"
-                    + " key to every member's configuration, then run on each member: " + s.command("reload")),
+                    + " and renew the relay's certificate with raftkms cluster relay renew; if the id has"
+ + " not changed, add the chain and its key to every member's configuration, then run on"
+ + " each member: " + s.command("reload")),
     SEVERAL_KEYS(
             "the relay does not know which key its node uses",
             "chain %s has %s keys",
@@ -206,7 +207,8 @@ public enum ReasonCode {
     WRONG_NODE(
             "the node or the signer has an unexpected id",
             "%s",
-            s -> s.inLinkTable("fix the node id (addr) or the identity key (secret_key)")),
+            s -> s.inLinkTable("if the node has an unexpected id, fix addr; if the node rejects the signer's id, fix"
+ + " secret_key; make the change")),
     PROTOCOL_VIOLATION(
             "the node violates the protocol",
             "%s",
@@ -351,7 +353,8 @@ public enum ReasonCode {
             // A node that restarts during a long halt begins again at round 0. The height is not lost.
             return asked.round() < mark.round()
                     ? "nothing to do: signing resumes at this height when the node reaches round " + mark.round()
-                    : "nothing to do: signing resumes at this height after the node's " + mark.step();
+                    : "nothing to do: signing resumes at the node's current height, once the node is past"
+ + " its " + mark.step();
         }
         String resumes = "signing resumes at height " + (wholeHeight ? mark.height() + 1 : mark.height());
         return s.haltedAt().isPresent()
