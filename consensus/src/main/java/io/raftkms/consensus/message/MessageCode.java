@@ -113,7 +113,7 @@ public enum MessageCode {
             "Two validator nodes would request signatures from the same key. This is safe with raftkms,"
                     + " but it is often a mistake.",
             "If you want both nodes to use the key, set `shared_key = true` in the [[chain]]"
- + " table. Otherwise, remove one [[validator]] table."),
+                    + " table. Otherwise, remove one [[validator]] table."),
     CONFIGURATION_UNKNOWN_MEMBER(
             1014,
             ExitCode.CONFIGURATION,
@@ -143,9 +143,9 @@ public enum MessageCode {
                     + " provider fortanixdsm is never supported. A cloud KMS needs a build of raftkms that"
                     + " includes the cloud module.",
             "If the key is in Fortanix DSM, configure the device's PKCS#11 module under"
- + " [[providers.pkcs11]]. If you cannot use that module, keep the key in tmkms. If the"
- + " key is in a cloud KMS, install a release build of raftkms, which includes the cloud"
- + " module."),
+                    + " [[providers.pkcs11]]. If you cannot use that module, keep the key in tmkms. If the"
+                    + " key is in a cloud KMS, install a release build of raftkms, which includes the cloud"
+                    + " module."),
     STATE_HOOK_UNSUPPORTED(
             1018,
             ExitCode.CONFIGURATION,
@@ -214,7 +214,7 @@ public enum MessageCode {
             "Key file damaged",
             "The file does not contain a key in the configured format.",
             "If key_format does not match the file's format, correct key_format. If the file is"
- + " damaged, import the key again."),
+                    + " damaged, import the key again."),
     KEY_TYPE_UNSUPPORTED(
             1204,
             ExitCode.KEY,
@@ -265,14 +265,14 @@ public enum MessageCode {
             "The device or service that holds the key is unreachable, rejects the request, or holds a"
                     + " different key than the configured one.",
             "Fix the cause shown in the message. See docs/operate/keys/README.md. If the key's"
- + " table under [providers] has no public_key, the key device must be reachable when"
- + " the member first starts."),
+                    + " table under [providers] has no public_key, the key device must be reachable when"
+                    + " the member first starts."),
     KEYS_APART(
             1211,
             ExitCode.KEY,
             "Chain's key is not on the leader",
             "Nothing is signed on this chain, because the leader cannot use the chain's key."
- + " Leadership does not move, because no member holds more keys than the leader.",
+                    + " Leadership does not move, because no member holds more keys than the leader.",
             "Put the keys of all chains on every member, then run `raftkms reload` on each member."),
     KEY_OTHER_KIND(
             1212,
@@ -288,8 +288,8 @@ public enum MessageCode {
             ExitCode.KEY,
             "Key shares cannot be combined",
             "Either there are too few matching shares, or the combined key cannot be written in"
- + " the requested format. All shares must come from the same split of the key, and"
- + " belong to the same generation. Nothing was written.",
+                    + " the requested format. All shares must come from the same split of the key, and"
+                    + " belong to the same generation. Nothing was written.",
             "Copy the current share files from enough members to reach the threshold."),
     // Shares in a running cluster
     KEY_NOT_STORED(
@@ -319,11 +319,11 @@ public enum MessageCode {
             ExitCode.KEY,
             "Key share does not match",
             "A member's key share cannot sign together with the other shares, so it is not used."
- + " The share belongs to an older generation, comes from a separate split of the key,"
- + " or is a copy of another member's share.",
+                    + " The share belongs to an older generation, comes from a separate split of the key,"
+                    + " or is a copy of another member's share.",
             "Run `raftkms cluster shares repair NAME`, where NAME is the member with the wrong"
- + " share. Run the command on as many other members as the threshold: on two members if"
- + " the threshold is 2."),
+                    + " share. Run the command on as many other members as the threshold: on two members if"
+                    + " the threshold is 2."),
     SHARES_NOT_RENEWED(
             1223,
             ExitCode.KEY,
@@ -346,8 +346,8 @@ public enum MessageCode {
             "A share file was deleted or replaced while the member was running. The member restores a"
                     + " deleted file, but never overwrites a replaced file.",
             "Do not restart the member while the status shows this warning. If the share file is"
- + " missing, make its directory writable. If the file was replaced by mistake, move the"
- + " new file elsewhere. If you replaced the file on purpose, run `raftkms reload`."),
+                    + " missing, make its directory writable. If the file was replaced by mistake, move the"
+                    + " new file elsewhere. If you replaced the file on purpose, run `raftkms reload`."),
     SHARES_TOO_FEW(
             1224,
             ExitCode.KEY,
@@ -373,7 +373,7 @@ public enum MessageCode {
                     + " raftkms checks the number against Horcrux's config.yaml or against the members'"
                     + " shares. A Horcrux shard does not record its own threshold.",
             "Keep Horcrux running. Give raftkms the threshold from Horcrux's config.yaml. If you"
- + " already imported the shards, see docs/start/horcrux-special-cases.md."),
+                    + " already imported the shards, see docs/start/horcrux-special-cases.md."),
     SECOND_SHARE_FILE(
             1229,
             ExitCode.KEY,
@@ -422,7 +422,7 @@ public enum MessageCode {
             ExitCode.TLS,
             "Relay not admitted",
             "The relay has created its own key, but is not allowed to connect yet. The members"
- + " have no definition with this relay's name and key.",
+                    + " have no definition with this relay's name and key.",
             "If this is your relay, run `raftkms config check` with its relay.toml on the relay's host."
                     + " The output contains the command that admits the relay. Run that command on a member."),
     RELAY_CA_NOT_FOUND(
@@ -432,8 +432,8 @@ public enum MessageCode {
             "None of the listed members presented a CA certificate with the fingerprint that you"
                     + " specified. Nothing was written.",
             "If the members are unreachable, allow this host to connect to their peer ports in"
- + " the firewall. If the fingerprint does not match, run `raftkms cluster relay invite`"
- + " on a member. Then run the printed command on this host."),
+                    + " the firewall. If the fingerprint does not match, run `raftkms cluster relay invite`"
+                    + " on a member. Then run the printed command on this host."),
     TLS_REVOKED(
             1701,
             ExitCode.TLS,
@@ -667,8 +667,8 @@ public enum MessageCode {
             ExitCode.CONFIGURATION,
             "No cluster configured",
             "This member runs alone: its configuration has no [cluster] table. You cannot add a"
- + " member, because `raftkms init` did not store the CA key. That key is needed to"
- + " issue a new member's certificate.",
+                    + " member, because `raftkms init` did not store the CA key. That key is needed to"
+                    + " issue a new member's certificate.",
             "To grow from one member to three, use `raftkms cluster grow`. See docs/operate/members/grow.md."),
     EXPORT_NOT_WRITTEN(
             1605,
@@ -683,8 +683,8 @@ public enum MessageCode {
             "The export must contain the last signature, so that the next signer can repeat it. The key"
                     + " on the leader failed to produce this signature.",
             "Run `raftkms cluster status`, and fix any problem with the leader's key. If you"
- + " cannot fix the problem, transfer leadership to another member. Then run the failed"
- + " command again."),
+                    + " cannot fix the problem, transfer leadership to another member. Then run the failed"
+                    + " command again."),
     EXPORT_NOT_SIGNED(
             1607,
             ExitCode.TLS,
@@ -713,9 +713,9 @@ public enum MessageCode {
             ExitCode.FOREIGN,
             "Cluster or member does not match",
             "The data directory, the configuration and the certificate do not all belong to the"
- + " same cluster and member.",
+                    + " same cluster and member.",
             "Make sure that the configuration file, data/ and tls/ all belong to this member."
- + " Never give one member's data to another member."),
+                    + " Never give one member's data to another member."),
     RAFT_DATA_FOREIGN(
             2102,
             ExitCode.FOREIGN,
@@ -757,8 +757,8 @@ public enum MessageCode {
                     + " this member's Raft data was reset or swapped, or the other members were restored to an"
                     + " older state.",
             "Do not start this member again. If only this member's data was changed, replace the"
- + " member. If the other members were restored from old copies, stop those members."
- + " Their state is older than this member's state."),
+                    + " member. If the other members were restored from old copies, stop those members."
+                    + " Their state is older than this member's state."),
     WATERMARK_AHEAD(
             2016,
             ExitCode.STATE,
@@ -784,8 +784,7 @@ public enum MessageCode {
             ExitCode.FOREIGN,
             "Member of a different cluster",
             "This member contacted a running member that belongs to a different cluster.",
-            "Make sure that this member's data/, tls/ and raftkms.toml all belong to the intended"
- + " cluster."),
+            "Make sure that this member's data/, tls/ and raftkms.toml all belong to the intended" + " cluster."),
     HELLO_BEGUN_ANEW(
             2604,
             ExitCode.STATE,
@@ -903,8 +902,8 @@ public enum MessageCode {
             ExitCode.REFUSED,
             "State file of a different key or chain",
             "The last signature in the file does not match your key, your chain, or the position"
- + " stated in the file. State files of all validators have the same name, so they are"
- + " easy to mix up. Nothing was changed.",
+                    + " stated in the file. State files of all validators have the same name, so they are"
+                    + " easy to mix up. Nothing was changed.",
             "Find the latest state file for this key and chain. If the file is lost, stop every signer"
                     + " that uses the key and wait for three new blocks. Then run `raftkms state init --height H`,"
                     + " where H is the latest block height."),
@@ -929,7 +928,7 @@ public enum MessageCode {
             "`raftkms init` does not give a cluster member a new identity. The cluster would reject the"
                     + " new identity, and the loss of the member's data would go unnoticed.",
             "If the member lost its data, replace the member with `raftkms cluster replace`. To"
- + " set up a separate signer, choose a new home directory."),
+                    + " set up a separate signer, choose a new home directory."),
     ENROLMENT_ELSEWHERE(
             2208,
             ExitCode.REFUSED,
@@ -938,9 +937,9 @@ public enum MessageCode {
                     + " a second time. This can happen after `raftkms cluster recover`, after `raftkms"
                     + " cluster grow`, or after this member lost its data/ directory. Nothing was enrolled.",
             "Run the command shown in the message. The file signed.json records how far each key"
- + " has signed, plus up to 100 blocks. If the message shows a height from this file, do"
- + " not set --height any lower. If the command needs a file that is lost, see"
- + " docs/operate/recovery/everything-lost.md."),
+                    + " has signed, plus up to 100 blocks. If the message shows a height from this file, do"
+                    + " not set --height any lower. If the command needs a file that is lost, see"
+                    + " docs/operate/recovery/everything-lost.md."),
     RECOVERY_SOURCE_UNUSABLE(
             2551,
             ExitCode.REFUSED,
@@ -963,8 +962,8 @@ public enum MessageCode {
             "Part of an old member's data cannot be read. The record of the key's latest"
                     + " signatures may be in the unreadable part.",
             "Use an intact copy if you have one. Otherwise, subtract the height of the highest"
- + " recovered mark from the chain's current height. Run the command again with"
- + " --accept-damage, and set --margin to at least that difference."),
+                    + " recovered mark from the chain's current height. Run the command again with"
+                    + " --accept-damage, and set --margin to at least that difference."),
     RECOVERY_MEMBER_ANSWERS(
             2554,
             ExitCode.UNSAFE,
@@ -992,7 +991,7 @@ public enum MessageCode {
             "No key in any source",
             "The sources contain no key, so there is nothing to recover.",
             "If you have another data directory or bundle from the lost cluster, recover from"
- + " that one. Otherwise, see docs/operate/recovery/everything-lost.md."),
+                    + " that one. Otherwise, see docs/operate/recovery/everything-lost.md."),
     RECOVERY_FILE_REFUSED(
             2558,
             ExitCode.REFUSED,
@@ -1021,9 +1020,9 @@ public enum MessageCode {
             ExitCode.REFUSED,
             "Recovery margin too small",
             "The margin is the number of blocks that the new cluster skips after the last vote in"
- + " your recovery sources. Your margin probably does not reach the chain's current"
- + " height. The lost cluster, or a cluster from an earlier recovery, may have signed up"
- + " to that height.",
+                    + " your recovery sources. Your margin probably does not reach the chain's current"
+                    + " height. The lost cluster, or a cluster from an earlier recovery, may have signed up"
+                    + " to that height.",
             "Use at least the margin shown. If the estimated height is wrong, pass the chain's current"
                     + " height with --chain-height, or the address of a synced node with --rpc."),
     RECOVERY_SEALS_UNKNOWN(
@@ -1048,7 +1047,7 @@ public enum MessageCode {
             ExitCode.REFUSED,
             "Cannot lower the mark",
             "The high-water mark can be lowered only while the key is paused. The cluster must"
- + " also still have a record of every signature above the new mark.",
+                    + " also still have a record of every signature above the new mark.",
             "Follow the instructions in the message."),
     PAUSE_REFUSED(
             2503,
@@ -1081,8 +1080,7 @@ public enum MessageCode {
             2507,
             ExitCode.REFUSED,
             "Sealing not confirmed",
-            "Sealing stops the key from signing in this cluster, so the command needs your"
- + " confirmation.",
+            "Sealing stops the key from signing in this cluster, so the command needs your" + " confirmation.",
             "Run the command in a terminal and confirm at the prompt, or add --yes."),
     BUNDLE_REFUSED(
             2508,
@@ -1090,7 +1088,7 @@ public enum MessageCode {
             "Bundle refused",
             "The file is not a bundle, was modified, or does not match the given CA certificate.",
             "Check that the CA certificate belongs to the cluster that exported the bundle. If"
- + " the certificate is correct, use another copy of the bundle."),
+                    + " the certificate is correct, use another copy of the bundle."),
     FOREIGN_SIGNATURE(
             2509,
             ExitCode.REFUSED,
@@ -1104,7 +1102,7 @@ public enum MessageCode {
             "Could not watch enough blocks",
             "The command saw too few blocks to tell whether another signer uses the key. Nothing was enrolled.",
             "Check the --rpc address. If that node is unreliable, add a second node with another"
- + " --rpc option. If the chain is slow, pass a smaller number to --watch-blocks."),
+                    + " --rpc option. If the chain is slow, pass a smaller number to --watch-blocks."),
     UPGRADE_REFUSED(
             2511,
             ExitCode.REFUSED,
@@ -1123,7 +1121,7 @@ public enum MessageCode {
             ExitCode.REFUSED,
             "Key rotation refused",
             "The requested step of the key rotation is not possible. While a rotation is pending,"
- + " commands such as `raftkms chain remove` also fail with this code.",
+                    + " commands such as `raftkms chain remove` also fail with this code.",
             "Follow the instructions in the message. Send a rotation transaction only after `raftkms"
                     + " chain rotate` has printed it."),
     ROTATION_NOT_READY(
@@ -1147,9 +1145,9 @@ public enum MessageCode {
             "The log contains a chain or relay definition that is outdated or cannot be verified. The"
                     + " member keeps its last verified definition.",
             "If you just removed the member that signed the definition, wait until another member"
- + " signs the definition. In all other cases, a log entry was forged or replayed."
- + " Replace the member that wrote the entry. Then go to a member that shows this"
- + " warning, and repeat your last change to the chain or relay."),
+                    + " signs the definition. In all other cases, a log entry was forged or replayed."
+                    + " Replace the member that wrote the entry. Then go to a member that shows this"
+                    + " warning, and repeat your last change to the chain or relay."),
     FREE_REFUSED(
             2512,
             ExitCode.REFUSED,
@@ -1157,14 +1155,14 @@ public enum MessageCode {
             "A member reserved a vote before the node requested it, and then exited. Only that member"
                     + " can prove that it did not sign the vote.",
             "Follow the instructions in the message. If `raftkms state free` cannot cancel the"
- + " guess, the validator misses this one vote and signs the next vote."),
+                    + " guess, the validator misses this one vote and signs the next vote."),
     CONFIRMATION_REFUSED(
             2513,
             ExitCode.REFUSED,
             "Mark cannot be confirmed now",
             "To confirm a high-water mark, the key must be enrolled, and must not be paused or"
- + " sealed. The cluster also needs an RPC address for the chain. The Raft log format"
- + " must be version 4 or later.",
+                    + " sealed. The cluster also needs an RPC address for the chain. The Raft log format"
+                    + " must be version 4 or later.",
             "Run `raftkms cluster status` to see the next step for the chain."),
     NOT_CONFIRMED_IN_TIME(
             2514,
@@ -1198,8 +1196,8 @@ public enum MessageCode {
                     + " set, the key is paused on all members. If `rpc` is set, the cluster raises the"
                     + " high-water mark each time it finds a newer signature by the other signer.",
             "Pause this cluster with `raftkms pause` on any member. Then find the other signer,"
- + " and stop it permanently. Before you resume, wait for three new blocks and run"
- + " `raftkms state raise --height H`, where H is the latest block height."),
+                    + " and stop it permanently. Before you resume, wait for three new blocks and run"
+                    + " `raftkms state raise --height H`, where H is the latest block height."),
     CHAIN_NOT_WAITING(
             2517,
             ExitCode.REFUSED,
@@ -1235,8 +1233,8 @@ public enum MessageCode {
             "The requested high-water mark is too low, because the chain contains a later signature by"
                     + " this key. With the requested mark, the key could double-sign. Nothing was changed.",
             "Stop every other signer that uses the key. Then import the state file of the signer"
- + " that ran last. If that file is missing or outdated, raise the mark above the height"
- + " of the key's last signature."),
+                    + " that ran last. If that file is missing or outdated, raise the mark above the height"
+                    + " of the key's last signature."),
     // Drills and conformance
     KEY_MAY_BE_IN_USE(
             2781,
@@ -1339,7 +1337,7 @@ public enum MessageCode {
             ExitCode.FILE,
             "Audit log unreadable",
             "The command cannot read an audit log file, or the file that stores the log's latest"
- + " hash (the anchor file).",
+                    + " hash (the anchor file).",
             "Run the command as the member's user, or on a readable copy."),
     NOT_A_DATA_DIRECTORY(
             1643,
@@ -1361,8 +1359,8 @@ public enum MessageCode {
             "Damaged data",
             "A file in the data directory is damaged or incomplete.",
             "If the member was running during the inspection, stop the member. Then copy its data"
- + " directory and inspect the copy. If the member was already stopped, replace the"
- + " member."),
+                    + " directory and inspect the copy. If the member was already stopped, replace the"
+                    + " member."),
     ENTRY_UNKNOWN(
             2402,
             ExitCode.UNSAFE,
@@ -1382,21 +1380,21 @@ public enum MessageCode {
             "Raft stopped unexpectedly",
             "Raft shut down unexpectedly on this member.",
             "To find the cause, read the log lines before this message. Wait for the service"
- + " manager to restart the member."),
+                    + " manager to restart the member."),
     RAFT_WORKER_DEAD(
             3003,
             ExitCode.FAIL_STOP,
             "Raft thread failed",
             "A thread that Raft needs has died or is stuck.",
             "To find the cause, read the log lines before this message. Wait for the service"
- + " manager to restart the member."),
+                    + " manager to restart the member."),
     RAFT_START_FAILED(
             3004,
             ExitCode.FAIL_STOP,
             "Raft did not start",
             "Raft could not be started.",
             "To find the cause, read the log lines before this message. Wait for the service"
- + " manager to restart the member."),
+                    + " manager to restart the member."),
     FILE_LIMIT(
             3601,
             ExitCode.FAIL_STOP,
@@ -1404,14 +1402,14 @@ public enum MessageCode {
             "The process or the host has reached its limit of open files and connections, so a file"
                     + " could not be opened. Nothing was written.",
             "Raise the limit of open files (LimitNOFILE). Run `ss -tnp` to see where the"
- + " connections come from. The service manager restarts the member automatically."),
+                    + " connections come from. The service manager restarts the member automatically."),
     THREAD_DIED(
             3005,
             ExitCode.FAIL_STOP,
             "Thread died",
             "A thread failed with an unhandled error, so the member exited.",
             "Report the error, and include the preceding log lines. The service manager restarts"
- + " the member automatically."),
+                    + " the member automatically."),
     OUT_OF_MEMORY(
             3101,
             ExitCode.OUT_OF_MEMORY,

@@ -64,7 +64,7 @@ public final class AuditCommand extends CommandGroup {
                 names = {"-c", "--config"},
                 paramLabel = "FILE",
                 description = "Read the paths of the audit log and the anchor file from this configuration file."
- + " The anchor file holds the number and hash of the log's last line.")
+                        + " The anchor file holds the number and hash of the log's last line.")
         private Path config;
 
         AuditFilesCommand(Environment environment) {
@@ -103,10 +103,10 @@ public final class AuditCommand extends CommandGroup {
                 "Verify the hash chain of an audit log.",
                 "If lines were changed, removed or added, the command prints the file and the line number.",
                 "The hash chain alone cannot show that the end of the log was cut off or rewritten."
- + " To detect this, save the log's head (the number and hash of its last line) in"
- + " another place. When you verify the log later, pass the saved head with --head. The"
- + " member also saves the head in a file, called the anchor file. To use the member's"
- + " current anchor file, give -c. To use a copy of that file, give --anchor."
+                        + " To detect this, save the log's head (the number and hash of its last line) in"
+                        + " another place. When you verify the log later, pass the saved head with --head. The"
+                        + " member also saves the head in a file, called the anchor file. To use the member's"
+                        + " current anchor file, give -c. To use a copy of that file, give --anchor."
             },
             exitCodeList = {
                 ExitHelp.OK + "the audit log is intact",
@@ -120,11 +120,14 @@ public final class AuditCommand extends CommandGroup {
                 names = "--head",
                 paramLabel = "SEQ:HASH",
                 description = "Check that the log's line with the number SEQ still has the hash HASH. Give values"
- + " that you saved earlier. Can be repeated.")
+                        + " that you saved earlier. Can be repeated.")
         private List<String> given = List.of();
 
-        @Option(names = "--anchor", paramLabel = "FILE", description = "Compare the log with the head saved in this file. A member saves its log's head"
- + " every second, by default in data/audit.anchor.")
+        @Option(
+                names = "--anchor",
+                paramLabel = "FILE",
+                description = "Compare the log with the head saved in this file. A member saves its log's head"
+                        + " every second, by default in data/audit.anchor.")
         private Path anchor;
 
         @Mixin

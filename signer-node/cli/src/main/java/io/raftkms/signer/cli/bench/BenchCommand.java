@@ -135,8 +135,8 @@ public final class BenchCommand extends NodeCommand {
     @Option(
             names = "--conflicts",
             description = "Add requests that the signer must refuse. The command asks for conflicting blocks at"
- + " the same position, and for older positions. It also asks for neighboring positions"
- + " at the same time.")
+                    + " the same position, and for older positions. It also asks for neighboring positions"
+                    + " at the same time.")
     private boolean conflicts;
 
     @Option(
@@ -160,10 +160,10 @@ public final class BenchCommand extends NodeCommand {
             names = "--round-trip",
             paramLabel = "MS",
             description = "Benchmark three local members with this round-trip time between them, in"
- + " milliseconds. The run takes two minutes. You see the node switch to its closest"
- + " member. That member also becomes the leader. If you are root, the command simulates"
- + " sites with network namespaces. Otherwise, the command uses proxies. You can combine"
- + " this option only with --threshold and --json.")
+                    + " milliseconds. The run takes two minutes. You see the node switch to its closest"
+                    + " member. That member also becomes the leader. If you are root, the command simulates"
+                    + " sites with network namespaces. Otherwise, the command uses proxies. You can combine"
+                    + " this option only with --threshold and --json.")
     private Integer roundTrip;
 
     @Option(

@@ -54,8 +54,11 @@ import picocli.CommandLine.Parameters;
             ExitHelp.NO_LEADER_IN_TIME
         })
 public final class ChainAdoptCommand extends ChangingCommand<ChainAdoptCommand.Result> {
-    @Parameters(paramLabel = "ID", arity = "0..*", description = "The chains to move into the cluster. Default: all chains in this member's"
- + " raftkms.toml.")
+    @Parameters(
+            paramLabel = "ID",
+            arity = "0..*",
+            description =
+                    "The chains to move into the cluster. Default: all chains in this member's" + " raftkms.toml.")
     private List<String> ids = List.of();
 
     @Option(

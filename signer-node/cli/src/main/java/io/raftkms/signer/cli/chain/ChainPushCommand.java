@@ -35,8 +35,8 @@ final class ChainPushCommand extends ChangingCommand<KeyPush.Result> {
             names = "--to",
             paramLabel = "FINGERPRINT",
             description = "Allow the member with this certificate fingerprint to receive keys. With --yes"
- + " alone, keys go only to the voters in raftkms.toml and to members that you confirmed"
- + " earlier. Repeat for several members.")
+                    + " alone, keys go only to the voters in raftkms.toml and to members that you confirmed"
+                    + " earlier. Repeat for several members.")
     private List<String> to = List.of();
 
     ChainPushCommand(Environment environment) {

@@ -72,7 +72,7 @@ import picocli.CommandLine.Parameters;
         exitCodeList = {
             ExitHelp.OK
                     + "the validator's vote is in a block. Without RPC, 0 means that the cluster signed a"
- + " precommit. With --no-wait, 0 means that the key is enrolled",
+                    + " precommit. With --no-wait, 0 means that the key is enrolled",
             ExitHelp.WRONG_USAGE,
             ExitHelp.BAD_CONFIGURATION_OR_CHAIN,
             ExitHelp.FILE + "the state file is missing or unreadable",

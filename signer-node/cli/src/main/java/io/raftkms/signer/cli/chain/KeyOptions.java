@@ -45,8 +45,8 @@ public final class KeyOptions {
             names = "--to",
             paramLabel = "FINGERPRINT",
             description = "Allow the member with this certificate fingerprint to receive keys. With --yes"
- + " alone, keys go only to the voters in raftkms.toml and to members that you confirmed"
- + " earlier. Repeat for several members.")
+                    + " alone, keys go only to the voters in raftkms.toml and to members that you confirmed"
+                    + " earlier. Repeat for several members.")
     private List<String> to = List.of();
 
     /** Fingerprints of new members that the operator has confirmed in advance. */

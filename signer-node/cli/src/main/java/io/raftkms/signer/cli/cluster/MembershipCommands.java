@@ -332,7 +332,8 @@ final class MembershipCommands {
                         + " machine with the CA. MEMBER is " + MemberArgument.FORM
                         + ". The output shows what to copy, and the command for step 2.",
                 "Step 2: start the new member. Then run the command again on any existing member."
- + " Omit --ca and --out. For MEMBER, copy the value that step 1 printed, in the form " + JoiningMember.FORM + "."
+                        + " Omit --ca and --out. For MEMBER, copy the value that step 1 printed, in the form "
+                        + JoiningMember.FORM + "."
             },
             exitCodeList = {
                 ExitHelp.OK + "the change is complete, or was already made",
@@ -387,8 +388,8 @@ final class MembershipCommands {
                 "Step 1: create the new member's home. Run the command with --ca and --out on the"
                         + " machine with the CA. MEMBER is " + MemberArgument.FORM + ".",
                 "Step 2: start the new member. Then run the command again, without --ca and --out, on"
- + " a member that will stay in the cluster. The old member must not be the leader. For"
- + " MEMBER, copy the value that step 1 printed, in the form "
+                        + " a member that will stay in the cluster. The old member must not be the leader. For"
+                        + " MEMBER, copy the value that step 1 printed, in the form "
                         + JoiningMember.FORM + "."
             },
             exitCodeList = {

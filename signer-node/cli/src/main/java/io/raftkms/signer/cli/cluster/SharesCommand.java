@@ -122,9 +122,9 @@ public final class SharesCommand extends CommandGroup {
                 "Create a new key share for a member whose share is missing or outdated. The whole"
                         + " key is not needed.",
                 "Members that hold a valid share must approve the repair. With a threshold of 2, for"
- + " example, run this command on two of those members within 15 minutes. The share is"
- + " created as soon as enough members have approved. Never repair the share of a member"
- + " that may be compromised: replace that member."
+                        + " example, run this command on two of those members within 15 minutes. The share is"
+                        + " created as soon as enough members have approved. Never repair the share of a member"
+                        + " that may be compromised: replace that member."
             },
             exitCodeList = {
                 ExitHelp.OK + "this member approved the repair, or the repair is complete",

@@ -91,7 +91,7 @@ public final class ClusterGrowCommand extends BaseCommand {
     @Option(
             names = "--never-used-elsewhere",
             description = "If keys are already sealed, confirm that no other signer has ever used them. Without"
- + " this confirmation, the command refuses to move those keys.")
+                    + " this confirmation, the command refuses to move those keys.")
     private boolean neverUsedElsewhere;
 
     @Option(names = "--yes", description = "Seal the keys without asking for confirmation.")

@@ -70,15 +70,14 @@ public final class InitCommand extends BaseCommand {
             split = ",",
             paramLabel = "NETWORKS",
             description = "Configure a new home for these chains, separated by commas: cosmoshub (default),"
- + " irishub, sentinelhub, osmosis, core.")
+                    + " irishub, sentinelhub, osmosis, core.")
     private List<String> networkNames = List.of();
 
     @Option(
             names = "--chain-id",
             paramLabel = "ID",
-            description =
-                    "Configure a new home for this chain id. Use this option if your chain is not listed"
- + " under --networks.")
+            description = "Configure a new home for this chain id. Use this option if your chain is not listed"
+                    + " under --networks.")
     private String chainId;
 
     @Option(names = "--network", paramLabel = "NAME", description = NetworkChoice.HELP)

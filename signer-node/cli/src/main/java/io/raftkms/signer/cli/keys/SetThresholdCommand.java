@@ -39,7 +39,7 @@ final class SetThresholdCommand extends BaseCommand {
             required = true,
             paramLabel = "T",
             description = "Give the number of shares that the key needs for a signature. `cluster status` shows"
- + " this threshold.")
+                    + " this threshold.")
     private int threshold;
 
     @Option(

@@ -102,7 +102,7 @@ public final class SoftsignCommand extends CommandGroup {
                 "An Ed25519 key is written as a base64 seed. Other key types are written in the format"
                         + " of priv_validator_key.json. The file has mode 0600.",
                 "The key can sign votes, or it can identify a member to a validator node (secret_key"
- + " in [[validator]]). Never use one key for both purposes."
+                        + " in [[validator]]). Never use one key for both purposes."
             })
     public static final class KeygenCommand extends BaseCommand {
         /** The kinds of key that tmkms can make. */
@@ -182,25 +182,25 @@ public final class SoftsignCommand extends CommandGroup {
                 defaultValue = "json",
                 description = {
                     "Read IN in this format (default: ${DEFAULT-VALUE}, a priv_validator_key.json). You"
- + " do not need this option for a softsign key file, a key in base64, or a key of 128"
- + " hexadecimal digits.",
+                            + " do not need this option for a softsign key file, a key in base64, or a key of 128"
+                            + " hexadecimal digits.",
                     "If IN contains a private key of 64 hexadecimal digits, use `hex`. A public key can"
- + " also have 64 digits, and raftkms cannot tell the difference. Check that the printed"
- + " address is your validator's address."
+                            + " also have 64 digits, and raftkms cannot tell the difference. Check that the printed"
+                            + " address is your validator's address."
                 })
         private Form format;
 
         @Option(
                 names = "--algorithm",
                 description = "If IN contains only the 32 key bytes (in base64 or hexadecimal), give the key's"
- + " algorithm: ${COMPLETION-CANDIDATES} (default: ed25519).")
+                        + " algorithm: ${COMPLETION-CANDIDATES} (default: ed25519).")
         private KeyType algorithm;
 
         @Option(
                 names = "--threshold",
                 paramLabel = "T",
                 description = "For a Horcrux shard, give the threshold that Horcrux used. If the shard's directory"
- + " contains no config.yaml, this option is required.")
+                        + " contains no config.yaml, this option is required.")
         private Integer threshold;
 
         @Mixin

@@ -20,8 +20,8 @@ import picocli.CommandLine.Spec;
             "The command measures operations on key shares and nonces. It checks whether their duration"
                     + " depends on the secret value. No key file is used.",
             "The last line of the output is a control: an operation that leaks on purpose. If"
- + " that line says `no difference found`, the machine is too busy for a reliable"
- + " result."
+                    + " that line says `no difference found`, the machine is too busy for a reliable"
+                    + " result."
         },
         exitCodeList = {
             "0:only the control operation shows a timing difference",

@@ -264,9 +264,9 @@ final class YubiHsmKeysCommand extends CommandGroup {
                 names = {"-t", "--type"},
                 paramLabel = "TYPE",
                 description = "Give the type of FILE. For a backup from `keys export`, use `wrap`. For a key file,"
- + " use `json` or `base64`. If you give --id, or if FILE is named"
- + " priv_validator_key.json, the default is a key file. Otherwise, the default is a"
- + " backup.")
+                        + " use `json` or `base64`. If you give --id, or if FILE is named"
+                        + " priv_validator_key.json, the default is a key file. Otherwise, the default is a"
+                        + " backup.")
         private Form form;
 
         @Option(

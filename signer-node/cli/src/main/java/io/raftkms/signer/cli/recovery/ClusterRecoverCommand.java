@@ -137,8 +137,8 @@ public final class ClusterRecoverCommand extends NewClusterCommand {
             names = "--chain-height",
             paramLabel = "H",
             description = "Give the chain's current height, as shown in a block explorer. By default, the"
- + " command estimates the height from the bundles and data directories. To read the"
- + " height from a node instead, use --rpc.")
+                    + " command estimates the height from the bundles and data directories. To read the"
+                    + " height from a node instead, use --rpc.")
     private Long chainHeight;
 
     @Option(
@@ -151,17 +151,16 @@ public final class ClusterRecoverCommand extends NewClusterCommand {
     @Option(
             names = "--fenced",
             paramLabel = "NAME=TEXT",
-            description =
-                    "Describe how the old member NAME was destroyed or fenced (made permanently unable to"
- + " sign). The command prompts for each member that you omit.")
+            description = "Describe how the old member NAME was destroyed or fenced (made permanently unable to"
+                    + " sign). The command prompts for each member that you omit.")
     private List<String> fenced = List.of();
 
     @Option(
             names = "--chain-waits",
             description = "Confirm that the chain is halted and waiting for this validator. Use this option"
- + " only if the validator's last vote is recorded in a bundle, in a data directory, or"
- + " on the RPC node. With this option, --margin does not apply to this chain. Requires"
- + " --rpc and --chain-id.")
+                    + " only if the validator's last vote is recorded in a bundle, in a data directory, or"
+                    + " on the RPC node. With this option, --margin does not apply to this chain. Requires"
+                    + " --rpc and --chain-id.")
     private boolean chainWaits;
 
     @Mixin

@@ -107,7 +107,7 @@ final class RelayCommands {
                 required = true,
                 paramLabel = "HOST[:PEER]",
                 description = "Configure the relay to connect to this member. PEER is the member's peer port"
- + " (default: 26671). Repeat for each member except witnesses.")
+                        + " (default: 26671). Repeat for each member except witnesses.")
         private List<String> members;
 
         @Option(

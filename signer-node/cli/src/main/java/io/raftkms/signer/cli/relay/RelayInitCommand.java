@@ -44,8 +44,8 @@ import picocli.CommandLine.Parameters;
             "Create a relay's home directory and key. Run this command on the host of a validator"
                     + " node. You do not need the CA key.",
             "First run `raftkms cluster relay invite NAME` on a member. It prints a complete"
- + " `relay init` command for you to run. When `relay init` finishes, it prints the"
- + " command that admits the relay.",
+                    + " `relay init` command for you to run. When `relay init` finishes, it prints the"
+                    + " command that admits the relay.",
             "If the home already exists, the command updates only the CA certificates. The"
                     + " relay's key and relay.toml stay unchanged."
         },
@@ -70,7 +70,7 @@ final class RelayInitCommand extends BaseCommand {
             required = true,
             paramLabel = "HOST[:PEER]",
             description = "Configure the relay to connect to this member. PEER is the member's peer port"
- + " (default: 26671). Repeat for each member except witnesses.")
+                    + " (default: 26671). Repeat for each member except witnesses.")
     private List<String> members;
 
     @Option(

@@ -160,7 +160,10 @@ public final class StateCommand extends CommandGroup {
                             + " --step, never sign at or below that position.")
             private long height;
 
-            @Option(names = "--round", paramLabel = "R", description = "Give the round of the new mark. Requires --step.")
+            @Option(
+                    names = "--round",
+                    paramLabel = "R",
+                    description = "Give the round of the new mark. Requires --step.")
             private Integer round;
 
             @Option(

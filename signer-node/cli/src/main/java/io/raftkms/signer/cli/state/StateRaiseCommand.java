@@ -75,8 +75,8 @@ final class StateRaiseCommand extends MemberCommand<MarkReport> {
             names = "--rpc",
             paramLabel = "URL",
             description = "Use this RPC address, such as http://HOST:26657, to check whether the chain is"
- + " halted. The command also uses the RPC addresses in the chain's settings. Repeat for"
- + " several addresses.")
+                    + " halted. The command also uses the RPC addresses in the chain's settings. Repeat for"
+                    + " several addresses.")
     private List<URI> rpc = List.of();
 
     @Mixin

@@ -91,7 +91,7 @@ class NotReadyTest {
     void leaderThatIsNotReady() {
         member.leadUnready(1);
 
-        assertThat(notReady().cause()).contains("leader", "not ready");
+        assertThat(notReady().cause()).contains("leader", "is not ready yet");
         assertThat(notReady().next()).contains("try again");
     }
 
@@ -119,7 +119,7 @@ class NotReadyTest {
     void keyNotEnrolled() {
         member.lead(1);
 
-        assertThat(notReady().cause()).contains("chain-1", "not enrolled");
+        assertThat(notReady().cause()).contains("chain-1", "is not enrolled");
         assertThat(notReady().next())
                 .contains("state init")
                 .endsWith("raftkms state import -c FILE --chain-id chain-1");
@@ -144,7 +144,7 @@ class NotReadyTest {
         ClusterView view = view(Optional.empty(), key -> "raftkms state recover -c FILE recovery.json");
 
         NotReady why = view.notReady().orElseThrow();
-        assertThat(why.cause()).contains("chain-1", "not enrolled");
+        assertThat(why.cause()).contains("chain-1", "is not enrolled");
         assertThat(why.next()).isEqualTo("raftkms state recover -c FILE recovery.json");
     }
 
@@ -154,7 +154,7 @@ class NotReadyTest {
         enrol(KEY);
         configured = List.of(KEY, SECOND);
 
-        assertThat(notReady().cause()).contains("chain-1", "not enrolled");
+        assertThat(notReady().cause()).contains("chain-1", "is not enrolled");
     }
 
     @Test

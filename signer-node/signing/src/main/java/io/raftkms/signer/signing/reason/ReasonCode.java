@@ -129,8 +129,8 @@ public enum ReasonCode {
             "no member that answers has %s on chain %s",
             s -> "if the chain has a new id, set that id in the relay.toml of " + s.holder()
                     + " and renew the relay's certificate with raftkms cluster relay renew; if the id has"
- + " not changed, add the chain and its key to every member's configuration, then run on"
- + " each member: " + s.command("reload")),
+                    + " not changed, add the chain and its key to every member's configuration, then run on"
+                    + " each member: " + s.command("reload")),
     SEVERAL_KEYS(
             "the relay does not know which key its node uses",
             "chain %s has %s keys",
@@ -208,7 +208,7 @@ public enum ReasonCode {
             "the node or the signer has an unexpected id",
             "%s",
             s -> s.inLinkTable("if the node has an unexpected id, fix addr; if the node rejects the signer's id, fix"
- + " secret_key; make the change")),
+                    + " secret_key; make the change")),
     PROTOCOL_VIOLATION(
             "the node violates the protocol",
             "%s",
@@ -353,8 +353,8 @@ public enum ReasonCode {
             // A node that restarts during a long halt begins again at round 0. The height is not lost.
             return asked.round() < mark.round()
                     ? "nothing to do: signing resumes at this height when the node reaches round " + mark.round()
-                    : "nothing to do: signing resumes at the node's current height, once the node is past"
- + " its " + mark.step();
+                    : "nothing to do: signing resumes at the node's current height, once the node is past" + " its "
+                            + mark.step();
         }
         String resumes = "signing resumes at height " + (wholeHeight ? mark.height() + 1 : mark.height());
         return s.haltedAt().isPresent()
