@@ -245,13 +245,13 @@ class BadInputTest {
                         "RK-1202",
                         12,
                         "member.key has mode 0644"),
-                start("empty key", home -> Home.write(home.key(), ""), "RK-1203", 12, "Import the key again"),
+                start("empty key", home -> Home.write(home.key(), ""), "RK-1203", 12, "import the key again"),
                 start(
                         "half a key",
                         home -> Home.write(home.key(), secret.substring(0, 20)),
                         "RK-1203",
                         12,
-                        "base64 of 32 bytes…Ed25519 seed… Import the key again"),
+                        "base64 of 32 bytes…Ed25519 seed… import the key again"),
                 start(
                         "garbage for a key",
                         home -> Home.write(home.key(), new byte[] {-1, 0, 9, 8}),
@@ -472,7 +472,7 @@ class BadInputTest {
                         "cluster init --chain-id c --member a=h1 --validator tcp://h:1 --key HOME/raftkms.toml --out HOME/new",
                         "RK-1203",
                         12,
-                        "Import the key again"),
+                        "import the key again"),
                 command("home of a member at init", "init HOME", "RK-1101", 11, "initialized before"),
                 command(
                         "host of a container at init",

@@ -12,6 +12,7 @@ import io.raftkms.signer.config.KeySettings.VaultSettings;
 import io.raftkms.signer.signing.keys.KeyUnusableException;
 import io.raftkms.signer.signing.keys.ProcessGroups;
 import io.raftkms.signer.signing.keys.SecretFile;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -82,7 +83,10 @@ class VaultTrustTest {
         try (ServerSocket plain = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             CompletableFuture<Void> answered = CompletableFuture.runAsync(() -> {
                 try (Socket caller = plain.accept()) {
-                    caller.getInputStream().read();
+                    // Read the whole TLS record: closing with unread bytes would reset the connection.
+                    DataInputStream hello = new DataInputStream(caller.getInputStream());
+                    hello.skipNBytes(3);
+                    hello.skipNBytes(hello.readUnsignedShort());
                     caller.getOutputStream().write("HTTP/1.1 400 Bad Request\r\n\r\n".getBytes(US_ASCII));
                 } catch (IOException e) {
                     throw new UncheckedIOException(e);
