@@ -25,6 +25,7 @@
 #include <unistd.h>
 
 #define FILES 256
+#define LINE_BYTES (NAME_MAX + 32)
 
 struct file {
     ino_t number;
@@ -151,14 +152,17 @@ static void keep_content(int fd, struct unsynced what) {
     close(to);
 }
 
-static int is_directory(const struct dirent *one) {
-    return one->d_type == DT_DIR && strcmp(one->d_name, ".") != 0 && strcmp(one->d_name, "..") != 0;
+/* Writes the entry's line of a record. Returns 0 if the entry is neither a file nor a subdirectory. */
+static int line_of(const struct dirent *one, char line[LINE_BYTES]) {
+    int directory = one->d_type == DT_DIR && strcmp(one->d_name, ".") != 0 && strcmp(one->d_name, "..") != 0;
+    snprintf(line, LINE_BYTES, "%lu %c %s\n", (unsigned long)one->d_ino, directory ? 'd' : 'f', one->d_name);
+    return directory || one->d_type == DT_REG;
 }
 
 /* Whether the record lists exactly the directory's current names. It usually does, and rewriting it is slower than the fsync. */
 static int is_recorded(DIR *directory, const char *kept) {
-    char recorded[NAME_MAX + 32];
-    char current[NAME_MAX + 32];
+    char recorded[LINE_BYTES];
+    char current[LINE_BYTES];
     struct dirent *one;
     FILE *in = fopen(kept, "re");
     if (in == NULL) {
@@ -166,8 +170,7 @@ static int is_recorded(DIR *directory, const char *kept) {
     }
     int same = 1;
     while (same && (one = readdir(directory)) != NULL) {
-        if (is_directory(one) || one->d_type == DT_REG) {
-            snprintf(current, sizeof current, "%lu %c %s\n", (unsigned long)one->d_ino, is_directory(one) ? 'd' : 'f', one->d_name);
+        if (line_of(one, current)) {
             same = fgets(recorded, sizeof recorded, in) != NULL && strcmp(recorded, current) == 0;
         }
     }
@@ -197,10 +200,11 @@ static void keep_names(const char *directory) {
         give_up();
     }
     while ((one = readdir(open)) != NULL) {
-        if (is_directory(one)) {
-            fprintf(out, "%lu d %s\n", (unsigned long)one->d_ino, one->d_name);
-        } else if (one->d_type == DT_REG && in_durable(held, "held", one->d_ino)) {
-            fprintf(out, "%lu f %s\n", (unsigned long)one->d_ino, one->d_name);
+        char line[LINE_BYTES];
+        if (line_of(one, line)) {
+            fputs(line, out);
+        }
+        if (one->d_type == DT_REG && in_durable(held, "held", one->d_ino)) {
             linkat(dirfd(open), one->d_name, AT_FDCWD, held, 0);
         }
     }

@@ -207,7 +207,7 @@ public enum MessageCode {
             ExitCode.KEY,
             "Key file accessible to other users",
             "Other users of this machine can read the key.",
-            "Run `chmod 600` on the file and `chmod 700` on its directory. Check who may have" + " read the key."),
+            "Run `chmod 600` on the file and `chmod 700` on its directory. Check who may have read the key."),
     KEY_DAMAGED(
             1203,
             ExitCode.KEY,
@@ -784,7 +784,7 @@ public enum MessageCode {
             ExitCode.FOREIGN,
             "Member of a different cluster",
             "This member contacted a running member that belongs to a different cluster.",
-            "Make sure that this member's data/, tls/ and raftkms.toml all belong to the intended" + " cluster."),
+            "Make sure that this member's data/, tls/ and raftkms.toml all belong to the intended cluster."),
     HELLO_BEGUN_ANEW(
             2604,
             ExitCode.STATE,
@@ -1080,7 +1080,7 @@ public enum MessageCode {
             2507,
             ExitCode.REFUSED,
             "Sealing not confirmed",
-            "Sealing stops the key from signing in this cluster, so the command needs your" + " confirmation.",
+            "Sealing stops the key from signing in this cluster, so the command needs your confirmation.",
             "Run the command in a terminal and confirm at the prompt, or add --yes."),
     BUNDLE_REFUSED(
             2508,

@@ -121,7 +121,7 @@ public final class Watermark implements AutoCloseable {
                 "The watermark " + path + " " + found
                         + ", but run.json says that this member has "
                         + run.lastApplied()
-                                .map(last -> "applied the" + " log up to " + last + " and ")
+                                .map(last -> "applied the log up to " + last + " and ")
                                 .orElse("") + "recorded " + run.marks()
                         + (run.marks() == 1 ? " key. " : " keys. ") + Remedy.REPLACE);
     }

@@ -76,6 +76,6 @@ public sealed interface ImportedState {
                 ? new Reusable(file.at(), last.signBytes())
                 : new FloorOnly(
                         file.at(),
-                        "the file's signature may be a signature share, which does not prove which key" + " signed");
+                        "the file's signature may be a signature share, which does not prove which key signed");
     }
 }

@@ -87,7 +87,7 @@ record KeyText(Form form, String found, Optional<SecretSeed> seed) {
         seed.destroy();
         return without(
                 Form.EXPANDED,
-                found + " that are not a seed followed by its public key (possibly a tmkms expanded" + " secret)");
+                found + " that are not a seed followed by its public key (possibly a tmkms expanded secret)");
     }
 
     /**

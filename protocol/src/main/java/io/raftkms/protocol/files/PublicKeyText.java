@@ -71,7 +71,7 @@ public final class PublicKeyText {
     private static ConsensusPublicKey ofJson(JsonFields json) throws FileFormatException {
         if (json.has("priv_key")) {
             throw new IllegalArgumentException(
-                    "the JSON contains a private key; remove the key from your shell" + " history");
+                    "the JSON contains a private key; remove the key from your shell history");
         }
         Optional<String> inner = WRAPPERS.stream().filter(json::isObject).findFirst();
         if (inner.isPresent()) {

@@ -211,7 +211,7 @@ public final class SecretConnection {
         byte[] peerKey = AuthMessage.decode(authMessage.body()).verify(challenge);
         if (Arrays.equals(peerKey, identity.publicKey())) {
             throw new SecretConnectionException(
-                    Reason.REFLECTED_IDENTITY_KEY, "the peer presented the same" + " identity as this process");
+                    Reason.REFLECTED_IDENTITY_KEY, "the peer presented the same identity as this process");
         }
         peerId = NodeId.of(peerKey);
         challenge = null;

@@ -253,7 +253,7 @@ public sealed interface KeySettings {
                 "type",
                 ValueTypes.oneOf(Use.class),
                 Use.CONSENSUS,
-                "The purpose of the key. raftkms" + " ignores `account` keys.");
+                "The purpose of the key. raftkms ignores `account` keys.");
 
         static final Key<SoftsignFormat> KEY_FORMAT = Key.optional(
                 "key_format",
@@ -427,7 +427,7 @@ public sealed interface KeySettings {
                 "namespace",
                 ValueTypes.matching("path", "[A-Za-z0-9_./-]{1,200}"),
                 "none",
-                "Vault namespace that" + " contains the transit engine.");
+                "Vault namespace that contains the transit engine.");
 
         static final Table TABLE = new Table(
                 "[[providers.vault]]",

@@ -62,7 +62,7 @@ public record ValidatorSettings(
     static final Key<Integer> TIMEOUT = Key.unused(
             "timeout",
             ValueTypes.integer(0, 65_535),
-            "raftkms uses built-in timeouts that suit the" + " node's time limits.");
+            "raftkms uses built-in timeouts that suit the node's time limits.");
     static final Key<String> PROTOCOL_VERSION = Key.unused(
             "protocol_version",
             ValueTypes.text(32),

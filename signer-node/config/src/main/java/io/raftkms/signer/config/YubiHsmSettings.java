@@ -94,7 +94,7 @@ public record YubiHsmSettings(
     static final Key<Object> CONNECTOR_SERVER = Key.unused(
             "connector_server",
             ValueTypes.anything(),
-            "raftkms does not run a connector. Other programs" + " can use yubihsm-connector directly.");
+            "raftkms does not run a connector. Other programs can use yubihsm-connector directly.");
 
     static final Table TABLE = new Table(
             "[[providers.yubihsm]]",

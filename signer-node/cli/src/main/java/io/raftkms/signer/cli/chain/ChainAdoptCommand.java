@@ -57,14 +57,12 @@ public final class ChainAdoptCommand extends ChangingCommand<ChainAdoptCommand.R
     @Parameters(
             paramLabel = "ID",
             arity = "0..*",
-            description =
-                    "The chains to move into the cluster. Default: all chains in this member's" + " raftkms.toml.")
+            description = "The chains to move into the cluster. Default: all chains in this member's raftkms.toml.")
     private List<String> ids = List.of();
 
     @Option(
             names = "--yes",
-            description =
-                    "Continue without asking, even if the command cannot check another member's" + " raftkms.toml.")
+            description = "Continue without asking, even if the command cannot check another member's raftkms.toml.")
     private boolean yes;
 
     /** What {@code --json} prints. */
@@ -265,8 +263,8 @@ public final class ChainAdoptCommand extends ChangingCommand<ChainAdoptCommand.R
             if (node.address() instanceof ValidatorAddress.Unix) {
                 keep.add("Keep the chain's tables: a definition cannot contain the socket " + node.address() + ".");
             } else if (!node.secretKey().equals(file.home().resolve(ValidatorSettings.DEFAULT_SECRET_KEY))) {
-                keep.add("Keep the chain's tables: a definition cannot contain the identity" + " key "
-                        + node.secretKey() + ".");
+                keep.add("Keep the chain's tables: a definition cannot contain the identity key " + node.secretKey()
+                        + ".");
             }
         }
         if (own.commits().stream()

@@ -113,8 +113,7 @@ final class ChainOptions {
     @Option(
             names = "--raw-bytes",
             negatable = true,
-            description =
-                    "--raw-bytes is the older form of --network celestia. --no-raw-bytes removes that" + " setting.")
+            description = "--raw-bytes is the older form of --network celestia. --no-raw-bytes removes that setting.")
     private Boolean rawBytes;
 
     @Option(

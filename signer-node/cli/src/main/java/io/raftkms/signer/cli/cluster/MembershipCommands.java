@@ -71,7 +71,7 @@ final class MembershipCommands {
                 names = "--out",
                 paramLabel = "DIR",
                 description =
-                        "For step 1: the directory for the new member's home. The directory must be new or" + " empty.")
+                        "For step 1: the directory for the new member's home. The directory must be new or empty.")
         private Path out;
 
         @Option(

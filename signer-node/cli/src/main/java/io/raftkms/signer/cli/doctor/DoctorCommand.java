@@ -52,7 +52,7 @@ import picocli.CommandLine.Mixin;
             ExitHelp.OK + "no check failed",
             ExitHelp.WRONG_USAGE,
             ExitHelp.FOUND + "a check failed",
-            "10-24, 32:a check found an error; the code has the same meaning as for `start` and" + " the other commands"
+            "10-24, 32:a check found an error; the code has the same meaning as for `start` and the other commands"
         })
 public final class DoctorCommand extends BaseCommand {
     /** A file that is no configuration at all can have thousands of errors. */

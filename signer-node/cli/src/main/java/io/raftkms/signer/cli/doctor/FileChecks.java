@@ -26,6 +26,7 @@ import io.raftkms.signer.service.definitions.AcceptedDefinitions;
 import io.raftkms.signer.service.origin.FirstMarks;
 import io.raftkms.signer.service.report.ClusterReport;
 import io.raftkms.signer.service.report.MemberFacts;
+import io.raftkms.signer.service.report.NotReady;
 import io.raftkms.signer.service.report.SigningVerdict;
 import io.raftkms.signer.signing.keys.ConsensusKey;
 import io.raftkms.signer.signing.keys.KeyFaultException;
@@ -336,10 +337,7 @@ final class FileChecks {
 
         private static Finding signing(ClusterReport status) {
             if (status.health().healthy() && status.chains().isEmpty()) {
-                return Finding.warn(
-                        "cluster",
-                        "the cluster is healthy, but has no chain",
-                        "to add a chain, see: raftkms chain add --help");
+                return Finding.warn("cluster", "the cluster is healthy, but has no chain", NotReady.ADD_A_CHAIN);
             }
             if (!status.ready()) {
                 return Finding.fail("cluster", "the cluster cannot sign: " + status.cause(), status.next());

@@ -271,7 +271,7 @@ public final class SoftsignCommand extends CommandGroup {
             name = "export",
             description = {
                 "Export a key file as a priv_validator_key.json.",
-                "With the exported file (mode 0600), a validator node can sign without a remote" + " signer.",
+                "With the exported file (mode 0600), a validator node can sign without a remote signer.",
                 "Before you start a node with the exported key, seal the key with `raftkms state"
                         + " export --final`. Replace the node's data/priv_validator_state.json with the"
                         + " exported state file."

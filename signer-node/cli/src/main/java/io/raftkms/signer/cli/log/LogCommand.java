@@ -44,7 +44,7 @@ public final class LogCommand extends CommandGroup {
             description = {
                 "Show the segments and entries of a Raft log.",
                 "The command works offline on a data directory or a copy, and changes nothing.",
-                "If the member is running, the last record of the newest log segment can appear" + " incomplete."
+                "If the member is running, the last record of the newest log segment can appear incomplete."
             },
             exitCodeList = {
                 ExitHelp.OK + "the log is intact",

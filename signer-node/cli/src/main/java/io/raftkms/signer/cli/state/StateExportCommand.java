@@ -77,7 +77,7 @@ final class StateExportCommand extends BaseCommand {
     @Option(
             names = "--final",
             description =
-                    "Seal the key permanently before the export. The key can then no longer sign in this" + " cluster.")
+                    "Seal the key permanently before the export. The key can then no longer sign in this cluster.")
     private boolean last;
 
     @Option(names = "--yes", description = "Seal the key without asking.")

@@ -69,7 +69,7 @@ final class StateImportCommand extends BaseCommand {
 
     @Option(
             names = "--dry-run",
-            description = "Show what would be done, but change nothing. A dry run works on any" + " member.")
+            description = "Show what would be done, but change nothing. A dry run works on any member.")
     private boolean dryRun;
 
     @Mixin

@@ -135,7 +135,8 @@ class ChainCommandsTest {
         assertThat(apply(exported).out()).contains("Changed 2 chains.");
         assertThat(works("chain export")).isEqualTo(exported);
 
-        assertThat(apply(exported.replace("network", "netwrk")).err()).contains("chains.toml:9:1:", "netwrk");
+        assertThat(apply(exported.replace("network", "netwrk")).err())
+                .contains("chains.toml:9:1: unknown setting", "netwrk");
         assertThat(apply(exported.replace("r:1", "r")).err()).contains("chains.toml:4:1: one: a relay");
         assertThat(apply(exported.replace("\"7\"", "\"8\"").replace(KEY_1, publicKey()))
                         .err())

@@ -34,7 +34,7 @@ final class CloudKms {
             return fault + ", because it is a secp256k1 key; " + DeviceEcdsa.SET_ALGORITHM;
         }
         if (ed25519 && configured.onSecp256k1()) {
-            return fault + ", because it is an Ed25519 key; remove the `algorithm` setting, or create a key" + " with "
+            return fault + ", because it is an Ed25519 key; remove the `algorithm` setting, or create a key with "
                     + options;
         }
         return fault + "; create a key with " + options;

@@ -225,7 +225,7 @@ public final class LedgerDevice implements KeyDevice {
                     found.isEmpty()
                             ? "no Ledger is connected to this host. Plug the Ledger in, unlock it, and open its"
                                     + " validator app"
-                            : "this host has several Ledgers; set `device` in [[providers.ledgertm]] to one" + " of "
+                            : "this host has several Ledgers; set `device` in [[providers.ledgertm]] to one of "
                                     + found);
         }
 

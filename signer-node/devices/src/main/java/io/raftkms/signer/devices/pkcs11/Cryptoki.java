@@ -167,8 +167,7 @@ interface Cryptoki {
         HOST_MEMORY(0x2, "the module is out of memory: give this process more memory"),
         SLOT_ID_INVALID(0x3, "the token is no longer in its slot: plug it in"),
         GENERAL_ERROR(
-                0x5,
-                "the module failed: read the module's log, and check that the module can find its" + " configuration"),
+                0x5, "the module failed: read the module's log, and check that the module can find its configuration"),
         FUNCTION_FAILED(0x6, "the device failed: see the module's own log"),
         ARGUMENTS_BAD(0x7, "the module rejected the arguments: install a newer version"),
         CANT_LOCK(0xA, "the module does not support multiple threads: install a newer version"),

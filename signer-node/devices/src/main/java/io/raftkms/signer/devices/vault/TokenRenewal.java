@@ -123,7 +123,7 @@ final class TokenRenewal {
         VaultAnswer answer = ask(old.text(), caller -> server.post("auth/token/renew-self", "{}", caller, LIMIT));
         if (answer.status() == FORBIDDEN) {
             throw new KeyUnusableException(
-                    "the token's policy" + " needs " + VaultServer.policy("auth/token/renew-self", "update"));
+                    "the token's policy needs " + VaultServer.policy("auth/token/renew-self", "update"));
         }
         if (!answer.isOk()) {
             throw server.refused("auth/token/renew-self", answer);

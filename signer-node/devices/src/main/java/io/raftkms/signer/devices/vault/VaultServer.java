@@ -289,7 +289,7 @@ final class VaultServer {
         }
         if (answer.reason().contains("active cluster node not found")) {
             return new KeyUnusableException(
-                    this + " is a standby and finds no active server: start or unseal the" + " other Vault servers");
+                    this + " is a standby and finds no active server: start or unseal the other Vault servers");
         }
         return answer.status() == UNAVAILABLE ? unavailable(path, answer) : plain(path, answer);
     }

@@ -39,7 +39,7 @@ public enum MetricFamily {
     UNSIGNED(
             MetricType.COUNTER,
             "raftkms_unsigned_total",
-            "Requests from validator nodes to this member that were refused or got no answer, by" + " reason code",
+            "Requests from validator nodes to this member that were refused or got no answer, by reason code",
             "chain",
             "code"),
     REQUESTS_HELD(MetricType.GAUGE, "raftkms_requests_held", "Requests currently waiting for an answer"),
@@ -165,7 +165,7 @@ public enum MetricFamily {
     SHARES_FORMER_HOLDERS(
             MetricType.GAUGE,
             "raftkms_shares_former_holders",
-            "Number of removed members whose key shares could still sign together with this" + " member's share",
+            "Number of removed members whose key shares could still sign together with this member's share",
             "address"),
     SHARES_UNSAVED(
             MetricType.GAUGE,
@@ -238,7 +238,7 @@ public enum MetricFamily {
     RELAY_CLUSTER_READY(
             MetricType.GAUGE,
             "raftkms_relay_cluster_ready",
-            "1 if the relay can reach a member that is the leader" + " or is in contact with the leader"),
+            "1 if the relay can reach a member that is the leader or is in contact with the leader"),
     RELAY_CHAIN_NOT_READY(
             MetricType.GAUGE,
             "raftkms_relay_chain_not_ready",

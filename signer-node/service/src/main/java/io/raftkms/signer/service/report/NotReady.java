@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
  * @param next a command, or what to look at; a command comes last
  */
 public record NotReady(String headline, String cause, String next) {
-    static final String ADD_A_CHAIN = "to add a chain, see: raftkms chain add --help";
+    public static final String ADD_A_CHAIN = "to add a chain, see: raftkms chain add --help";
     private static final String PAUSED = "paused";
     private static final String NO_LEADER = "no leader";
     private static final String START =

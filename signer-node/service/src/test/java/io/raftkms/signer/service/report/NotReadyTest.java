@@ -119,7 +119,8 @@ class NotReadyTest {
     void keyNotEnrolled() {
         member.lead(1);
 
-        assertThat(notReady().cause()).contains("chain-1", "is not enrolled");
+        // on-host.sh parses this part of the line.
+        assertThat(notReady().line()).startsWith("NOT READY: key of chain chain-1 is not enrolled:");
         assertThat(notReady().next())
                 .contains("state init")
                 .endsWith("raftkms state import -c FILE --chain-id chain-1");

@@ -123,7 +123,7 @@ public enum ReasonCode {
     RELAY_MISCONFIGURED(
             "the relay cannot use part of its configuration or an identity key",
             "%s",
-            s -> "fix the relay.toml of " + s.holder() + " or the identity key file, then reload the" + " relay"),
+            s -> "fix the relay.toml of " + s.holder() + " or the identity key file, then reload the relay"),
     KEY_NOT_CONFIGURED(
             "the members do not have the key that the relay asks for",
             "no member that answers has %s on chain %s",
@@ -353,7 +353,7 @@ public enum ReasonCode {
             // A node that restarts during a long halt begins again at round 0. The height is not lost.
             return asked.round() < mark.round()
                     ? "nothing to do: signing resumes at this height when the node reaches round " + mark.round()
-                    : "nothing to do: signing resumes at the node's current height, once the node is past" + " its "
+                    : "nothing to do: signing resumes at the node's current height, once the node is past its "
                             + mark.step();
         }
         String resumes = "signing resumes at height " + (wholeHeight ? mark.height() + 1 : mark.height());
