@@ -104,16 +104,16 @@ public enum MessageCode {
             ExitCode.CONFIGURATION,
             "Ambiguous key",
             "The chain has several keys, and the configuration does not say which key the validator node uses.",
-            "Set `key = \"NAME\"` in the [[validator]] table. For a key file, NAME is the file's"
-                    + " path by default."),
+            "Set `key = \"NAME\"` in the [[validator]] table. If the key is stored in a file, its default name is"
+                    + " the file's path."),
     CONFIGURATION_KEY_NOT_SHARED(
             1013,
             ExitCode.CONFIGURATION,
             "Several validator nodes share one key",
             "Two validator nodes would request signatures from the same key. This is safe with raftkms,"
                     + " but it is often a mistake.",
-            "If you want both nodes to use the key, set `shared_key = true` in the [[chain]]"
-                    + " table. Otherwise, remove one [[validator]] table."),
+            "If you want two validator nodes to share the key, set `shared_key = true` in the [[chain]] table."
+                    + " Otherwise, remove one [[validator]] table."),
     CONFIGURATION_UNKNOWN_MEMBER(
             1014,
             ExitCode.CONFIGURATION,
@@ -142,10 +142,9 @@ public enum MessageCode {
             "The configuration uses a key provider that this program does not support. The tmkms"
                     + " provider fortanixdsm is never supported. A cloud KMS needs a build of raftkms that"
                     + " includes the cloud module.",
-            "If the key is in Fortanix DSM, configure the device's PKCS#11 module under"
-                    + " [[providers.pkcs11]]. If you cannot use that module, keep the key in tmkms. If the"
-                    + " key is in a cloud KMS, install a release build of raftkms, which includes the cloud"
-                    + " module."),
+            "If the key is in Fortanix DSM, configure the Fortanix PKCS#11 module under [[providers.pkcs11]]. If you"
+                    + " cannot use that module, keep the key in tmkms. If the key is in a cloud KMS, install a"
+                    + " release build of raftkms, which includes the cloud module."),
     STATE_HOOK_UNSUPPORTED(
             1018,
             ExitCode.CONFIGURATION,
@@ -225,9 +224,8 @@ public enum MessageCode {
             1205,
             ExitCode.KEY,
             "Key does not match the enrolled key",
-            "The key in the file differs from the key that is enrolled for the chain. The member"
-                    + " keeps running. It does not try to become leader while another member has more"
-                    + " usable keys.",
+            "The key in the file differs from the key that is enrolled for the chain. The member keeps running. It"
+                    + " does not try to become leader as long as another member can sign with more keys.",
             "Replace the file with the enrolled key and run `raftkms reload`. To compare public keys,"
                     + " use `raftkms softsign show` and `raftkms state show`."),
     KEY_UNUSABLE(
@@ -264,15 +262,14 @@ public enum MessageCode {
             "Key device unusable",
             "The device or service that holds the key is unreachable, rejects the request, or holds a"
                     + " different key than the configured one.",
-            "Fix the cause shown in the message. See docs/operate/keys/README.md. If the key's"
-                    + " table under [providers] has no public_key, the key device must be reachable when"
-                    + " the member first starts."),
+            "Fix the cause shown in the message. See docs/operate/keys/README.md. The key device must be reachable"
+                    + " at the member's first start, unless you set public_key in the key's table under [providers]."),
     KEYS_APART(
             1211,
             ExitCode.KEY,
             "Chain's key is not on the leader",
-            "Nothing is signed on this chain, because the leader cannot use the chain's key."
-                    + " Leadership does not move, because no member holds more keys than the leader.",
+            "Nothing is signed on this chain, because the leader cannot use the chain's key. The leader would hand"
+                    + " over leadership to a member with more keys, but there is no such member.",
             "Put the keys of all chains on every member, then run `raftkms reload` on each member."),
     KEY_OTHER_KIND(
             1212,
@@ -310,8 +307,8 @@ public enum MessageCode {
             1221,
             ExitCode.KEY,
             "Whole key mixed with key shares",
-            "One member holds the whole key, while other members hold shares of it. raftkms stops using"
-                    + " the whole key as soon as there are enough shares to sign.",
+            "One member holds the whole key, while other members hold shares of it. As soon as enough members hold"
+                    + " shares, raftkms signs with the shares and ignores the whole key.",
             "Give a key share to the member that holds the whole key. Then delete the file with the"
                     + " whole key. See docs/operate/shares/create.md."),
     SHARE_UNFIT(
@@ -321,9 +318,8 @@ public enum MessageCode {
             "A member's key share cannot sign together with the other shares, so it is not used."
                     + " The share belongs to an older generation, comes from a separate split of the key,"
                     + " or is a copy of another member's share.",
-            "Run `raftkms cluster shares repair NAME`, where NAME is the member with the wrong"
-                    + " share. Run the command on as many other members as the threshold: on two members if"
-                    + " the threshold is 2."),
+            "Run `raftkms cluster shares repair NAME`, where NAME is the member with the wrong share. Run the"
+                    + " command on T other members, where T is the key's threshold."),
     SHARES_NOT_RENEWED(
             1223,
             ExitCode.KEY,
@@ -334,46 +330,48 @@ public enum MessageCode {
             1227,
             ExitCode.KEY,
             "Share of a removed member is still valid",
-            "A member was removed, but its key share stays valid until the other members refresh their"
-                    + " shares. They refresh automatically when all of them are running and can write their share"
-                    + " files. An automatic refresh also needs more members than the threshold.",
+            "A member was removed, but its key share stays valid until the other members refresh their shares. They"
+                    + " refresh automatically when all of them are running and can write their share files. An"
+                    + " automatic refresh also needs a spare share: with a threshold of 2, at least three members"
+                    + " must hold matching shares.",
             "Follow the advice in `raftkms cluster status`. Until the warning is gone, protect the"
                     + " removed member's disk."),
     SHARE_UNSAVED(
             1228,
             ExitCode.KEY,
             "Key share is only in memory",
-            "A share file was deleted or replaced while the member was running. The member restores a"
-                    + " deleted file, but never overwrites a replaced file.",
-            "Do not restart the member while the status shows this warning. If the share file is"
-                    + " missing, make its directory writable. If the file was replaced by mistake, move the"
-                    + " new file elsewhere. If you replaced the file on purpose, run `raftkms reload`."),
+            "A share file was deleted or replaced while the member was running. If the file was deleted, the member"
+                    + " writes it again from memory. If a different file took its place, the member never overwrites"
+                    + " that file.",
+            "Do not restart the member while the status shows this warning. If the share file is missing, make its"
+                    + " directory writable. If a different file took its place by mistake, move that file elsewhere."
+                    + " If you replaced the file on purpose, run `raftkms reload`."),
     SHARES_TOO_FEW(
             1224,
             ExitCode.KEY,
             "Too few shares would be left",
-            "Without this member, too few key shares would remain. Signing would stop immediately, or as"
-                    + " soon as one more member fails.",
-            "First give another member a share with `raftkms cluster shares repair NAME`. To"
-                    + " continue anyway, add `--allow-no-spare`. Without a spare share, losing one share"
-                    + " means losing the key."),
+            "The change would leave too few key shares. With fewer shares than the threshold, the key cannot sign."
+                    + " With exactly as many shares as the threshold, one more member failure stops signing.",
+            "First start the members that are down, or give another member a share with `raftkms cluster shares"
+                    + " repair NAME`. Use `--allow-no-spare` only if enough shares would remain to reach the"
+                    + " threshold. Without a spare share, losing one share means losing the key."),
     SHARE_LOWERING(
             1225,
             ExitCode.KEY,
             "Lowered mark not accepted",
-            "A member with a key share refuses to sign twice at the same position, even if the leader"
-                    + " has lowered the high-water mark.",
-            "If you lowered the mark yourself, run `raftkms cluster shares accept-lowering` on every"
-                    + " member. If you did not, stop all members, because the leader is compromised."),
+            "The leader has lowered the high-water mark. Until you accept this change, a member with a key share"
+                    + " refuses to sign a second time at the same position.",
+            "If you lowered the mark yourself, run `raftkms cluster shares accept-lowering` on every member. If you"
+                    + " did not lower the mark, the leader is compromised: stop all members."),
     THRESHOLD_WRONG(
             1226,
             ExitCode.KEY,
             "Wrong threshold",
-            "The threshold that you specified is not the threshold with which the key was split."
-                    + " raftkms checks the number against Horcrux's config.yaml or against the members'"
-                    + " shares. A Horcrux shard does not record its own threshold.",
-            "Keep Horcrux running. Give raftkms the threshold from Horcrux's config.yaml. If you"
-                    + " already imported the shards, see docs/start/horcrux-special-cases.md."),
+            "The threshold that you specified is not the threshold with which the key was split. A Horcrux shard"
+                    + " file does not record the threshold, so raftkms checks your number against Horcrux's"
+                    + " config.yaml or the members' shares.",
+            "Keep Horcrux running. Look up the threshold in Horcrux's config.yaml, and use that number for raftkms."
+                    + " If you already imported the shards, see docs/start/horcrux-special-cases.md."),
     SECOND_SHARE_FILE(
             1229,
             ExitCode.KEY,
@@ -396,7 +394,8 @@ public enum MessageCode {
             "TLS file unusable",
             "A file configured in [tls] is not valid PEM, or the files do not belong together."
                     + " The certificate must be issued by the cluster's CA, and must match the TLS key.",
-            "Copy all three files again from the home directory that `cluster init` created for this member."),
+            "Copy all three files again: the CA certificate, the member's certificate and the TLS key. They are in"
+                    + " the home directory that `cluster init` created for this member."),
     TLS_EXPIRED(
             1303,
             ExitCode.TLS,
@@ -409,7 +408,7 @@ public enum MessageCode {
             ExitCode.TLS,
             "Certificate not valid yet",
             "The certificate's validity period has not started.",
-            "Check this host's clock (NTP). A starting member waits until the certificate is valid."),
+            "Check this host's clock (NTP). At startup, a member waits until the certificate becomes valid."),
     TLS_MISMATCH(
             1305,
             ExitCode.TLS,
@@ -421,10 +420,11 @@ public enum MessageCode {
             1650,
             ExitCode.TLS,
             "Relay not admitted",
-            "The relay has created its own key, but is not allowed to connect yet. The members"
-                    + " have no definition with this relay's name and key.",
-            "If this is your relay, run `raftkms config check` with its relay.toml on the relay's host."
-                    + " The output contains the command that admits the relay. Run that command on a member."),
+            "A member refused a connection from a relay. The relay identifies itself with a name and a key that it"
+                    + " created. You must admit this name and key before the relay can connect.",
+            "Make sure that the relay is yours. On the relay's host, run `raftkms config check`, and pass the path"
+                    + " of relay.toml with -c. The output contains a `raftkms cluster relay admit` command. Run that"
+                    + " command on a member."),
     RELAY_CA_NOT_FOUND(
             1651,
             ExitCode.TLS,
@@ -446,8 +446,8 @@ public enum MessageCode {
             ExitCode.TLS,
             "Certificate request refused",
             "The request is damaged, is for a different member or cluster, or has an invalid signature.",
-            "Create a new request on the member with `raftkms cluster cert request`, and pass that"
-                    + " member's name to --member."),
+            "Create a new request on the member with `raftkms cluster cert request`. Then run `raftkms cluster cert"
+                    + " renew`, and set --member to that member's name."),
     CA_UNUSABLE(
             1703,
             ExitCode.TLS,
@@ -528,8 +528,8 @@ public enum MessageCode {
             1502,
             ExitCode.WRONG_PLACE,
             "This member is not the leader",
-            "Commands that lower a high-water mark or unseal a key must run on the leader's host. If the"
-                    + " leader runs an older version, all commands must run on the leader's host.",
+            "Commands that lower a high-water mark or unseal a key must run on the leader's host. If the leader has"
+                    + " an older version of raftkms, you must run all commands on its host.",
             "Run the printed command on the leader's host."),
     MEMBER_TOO_OLD(
             1503,
@@ -562,8 +562,8 @@ public enum MessageCode {
             3401,
             ExitCode.NO_LEADER,
             "Conflicting membership change",
-            "Another membership change is in progress, or the membership has changed since the command"
-                    + " started. Only one member can change at a time.",
+            "Another membership change is in progress, or the membership has changed since the command started. You"
+                    + " can add or remove only one member at a time.",
             "Check `raftkms cluster status`, then run the command again if it is still needed."),
     GROUP_NO_ANSWER(
             3402,
@@ -571,8 +571,8 @@ public enum MessageCode {
             "Member unreachable",
             "A member that is needed for the change is unreachable, or did not catch up with the leader."
                     + " This can be the new member or an existing member. No member was added.",
-            "Start that member, and check the addresses and ports between the members. Then run the same"
-                    + " command again."),
+            "Start the unreachable member, and check that the members can reach each other's addresses and ports."
+                    + " Then run the same command again."),
     GROUP_CHANGE_FAILED(
             2701,
             ExitCode.REFUSED,
@@ -596,8 +596,8 @@ public enum MessageCode {
             2704,
             ExitCode.REFUSED,
             "New member cannot sign yet",
-            "The new member has joined, but cannot sign with every enrolled key yet. The old member"
-                    + " stays in the cluster until the new member can sign.",
+            "The new member has joined, but cannot sign with every enrolled key yet. The member that you are"
+                    + " replacing stays in the cluster until the new member can sign.",
             "On the new member, import the keys with `raftkms softsign import` and run `raftkms reload`."
                     + " Then run the same command again."),
     DRAIN_REFUSED(
@@ -611,11 +611,13 @@ public enum MessageCode {
             2707,
             ExitCode.REFUSED,
             "Too few voting members",
-            "A cluster with fewer than three voting members tolerates no failure. Two members are worse"
-                    + " than one, because signing stops if either member fails.",
-            "To grow from one member to three, use `raftkms cluster grow`. To replace one of three"
-                    + " members, use `raftkms cluster replace`. To shrink to one member, seal the keys with"
-                    + " `raftkms state export --final` and move them to a new cluster."),
+            "The change was refused, because the cluster would have fewer than three voting members. With only one"
+                    + " or two voting members, a single failure stops signing. You also get this error if every"
+                    + " remaining voting member would be a witness.",
+            "To grow from one member to three, use `raftkms cluster grow`. To replace one of three members, use"
+                    + " `raftkms cluster replace`. If you want only one member, create a new one-member cluster."
+                    + " Seal the keys in the old cluster with `raftkms state export --final`, then move the keys to"
+                    + " the new cluster."),
     JOINER_TOO_OLD(
             2708,
             ExitCode.REFUSED,
@@ -628,8 +630,8 @@ public enum MessageCode {
             2712,
             ExitCode.REFUSED,
             "Command not allowed on a witness",
-            "A witness holds no key and is trusted less than other members. A witness cannot run"
-                    + " commands that enable signing, export a signature or add a member.",
+            "A witness holds no key and is trusted less than other members. You cannot use a witness to enable"
+                    + " signing, to export a signature or to add a member.",
             "Run the command on a member that holds the key."),
     GROWTH_REFUSED(
             2709,
@@ -660,15 +662,14 @@ public enum MessageCode {
             ExitCode.UNSAFE,
             "This member was removed",
             "The cluster removed this member and continues without it. Its member id cannot be used again.",
-            "If the removal was intended, shred the member's home directory and never start it again. To"
-                    + " run a member on this host again, create a new home directory with `raftkms cluster add`."),
+            "If the removal was intended, never start the member again, and shred its home directory. To run a"
+                    + " member on this host again, create a new home directory with `raftkms cluster add`."),
     NO_CLUSTER_TABLE(
             1622,
             ExitCode.CONFIGURATION,
             "No cluster configured",
-            "This member runs alone: its configuration has no [cluster] table. You cannot add a"
-                    + " member, because `raftkms init` did not store the CA key. That key is needed to"
-                    + " issue a new member's certificate.",
+            "This member runs alone: its configuration has no [cluster] table. You cannot add a member. Issuing a"
+                    + " new member's certificate needs the CA key, and `raftkms init` did not store that key.",
             "To grow from one member to three, use `raftkms cluster grow`. See docs/operate/members/grow.md."),
     EXPORT_NOT_WRITTEN(
             1605,
@@ -680,8 +681,8 @@ public enum MessageCode {
             1606,
             ExitCode.KEY,
             "Key did not sign the export",
-            "The export must contain the last signature, so that the next signer can repeat it. The key"
-                    + " on the leader failed to produce this signature.",
+            "The leader could not recreate the key's last signature. The export must contain this signature, in case"
+                    + " the node asks the next signer for it again.",
             "Run `raftkms cluster status`, and fix any problem with the leader's key. If you"
                     + " cannot fix the problem, transfer leadership to another member. Then run the failed"
                     + " command again."),
@@ -739,8 +740,8 @@ public enum MessageCode {
             2015,
             ExitCode.STATE,
             "Watermark file missing",
-            "The file data/watermark is missing, or lacks the mark of a key. Other data of this member"
-                    + " still exists, so files were deleted or the directory was only partly copied.",
+            "The file data/watermark is missing, or lacks the mark of a key. The data directory is incomplete: files"
+                    + " were deleted, or the directory was only partly copied.",
             "Replace the member. Never restore a member from a copy."),
     WATERMARK_DAMAGED(
             2003,
@@ -756,9 +757,8 @@ public enum MessageCode {
             "The cluster's log would undo or repeat entries that this member has already applied. Either"
                     + " this member's Raft data was reset or swapped, or the other members were restored to an"
                     + " older state.",
-            "Do not start this member again. If only this member's data was changed, replace the"
-                    + " member. If the other members were restored from old copies, stop those members."
-                    + " Their state is older than this member's state."),
+            "Do not start this member again. If only this member's data was changed, replace the member. If the"
+                    + " other members were restored from old copies, stop them, because their state is outdated."),
     WATERMARK_AHEAD(
             2016,
             ExitCode.STATE,
@@ -791,8 +791,8 @@ public enum MessageCode {
             "Member data lost or recreated",
             "Another member remembers that this member used to have a different data directory."
                     + " Either the disk or volume was lost, or a second machine uses the same identity.",
-            "If the correct volume is not mounted, mount it. Otherwise, replace the member. Never"
-                    + " restart a member with an empty data directory."),
+            "Mount the volume that holds the member's data. If the data is lost or the correct volume is already"
+                    + " mounted, replace the member. Never restart a member with an empty data directory."),
     HELLO_STATE_OLD(
             2605,
             ExitCode.STATE,
@@ -806,16 +806,16 @@ public enum MessageCode {
             2606,
             ExitCode.UNSAFE,
             "Member was started from another copy",
-            "Two copies of this member's data directory have been started. Each member counts its"
-                    + " starts. Another member noticed that this member's count went backward or was repeated.",
+            "This member has run from two copies of its data directory. The directory holds a counter that increases"
+                    + " at every start. Another member saw the counter repeat a value or go backward.",
             "Stop the copy permanently, and keep only the original. If you are not sure which directory"
                     + " is the original, replace the member."),
     HELLO_RUNS_TWICE(
             2607,
             ExitCode.UNSAFE,
             "Member already running",
-            "This member waited 30 seconds, but a second instance of the same member is still responding"
-                    + " at the member's address.",
+            "Another instance of this member is responding at the member's address. The new instance waited 30"
+                    + " seconds for it to stop.",
             "Stop one of the two instances. Use a data directory on one machine only, and never start a copy of it."),
     RAFT_LOG_TORN(
             2012,
@@ -883,7 +883,8 @@ public enum MessageCode {
             2202,
             ExitCode.REFUSED,
             "State file refused",
-            "The file does not match the chain and key, or would move the high-water mark in the wrong direction.",
+            "The file does not match the chain and key, or its position is too low for the key's current high-water"
+                    + " mark.",
             "Fix the cause shown in the message. To see the contents of a state file, run `raftkms state"
                     + " import --dry-run`."),
     IMPORT_HEIGHT_ZERO(
@@ -901,8 +902,8 @@ public enum MessageCode {
             2209,
             ExitCode.REFUSED,
             "State file of a different key or chain",
-            "The last signature in the file does not match your key, your chain, or the position"
-                    + " stated in the file. State files of all validators have the same name, so they are"
+            "The signature in the file was made with a different key, for a different chain, or at a different"
+                    + " position than the file states. State files of all validators have the same name, so they are"
                     + " easy to mix up. Nothing was changed.",
             "Find the latest state file for this key and chain. If the file is lost, stop every signer"
                     + " that uses the key and wait for three new blocks. Then run `raftkms state init --height H`,"
@@ -925,20 +926,20 @@ public enum MessageCode {
             2207,
             ExitCode.REFUSED,
             "Home directory belongs to a cluster member",
-            "`raftkms init` does not give a cluster member a new identity. The cluster would reject the"
-                    + " new identity, and the loss of the member's data would go unnoticed.",
+            "`raftkms init` does not give a cluster member a new identity. A new identity would hide the fact that"
+                    + " the member lost its data. The cluster would also reject that identity.",
             "If the member lost its data, replace the member with `raftkms cluster replace`. To"
                     + " set up a separate signer, choose a new home directory."),
     ENROLMENT_ELSEWHERE(
             2208,
             ExitCode.REFUSED,
             "Key has signed before",
-            "The high-water mark that you gave may be too low, so the key could sign some heights"
-                    + " a second time. This can happen after `raftkms cluster recover`, after `raftkms"
-                    + " cluster grow`, or after this member lost its data/ directory. Nothing was enrolled.",
-            "Run the command shown in the message. The file signed.json records how far each key"
-                    + " has signed, plus up to 100 blocks. If the message shows a height from this file, do"
-                    + " not set --height any lower. If the command needs a file that is lost, see"
+            "The high-water mark that you gave may be too low, so the key could sign some heights a second time. You"
+                    + " can get this error after `raftkms cluster recover`, after `raftkms cluster grow`, or after"
+                    + " this member lost its data/ directory. Nothing was enrolled.",
+            "Run the command shown in the message. If the message shows a height from the file signed.json, set"
+                    + " --height to at least that height. The height in signed.json is up to 100 blocks above the"
+                    + " key's last signature. If the command needs a file that is lost, see"
                     + " docs/operate/recovery/everything-lost.md."),
     RECOVERY_SOURCE_UNUSABLE(
             2551,
@@ -946,9 +947,9 @@ public enum MessageCode {
             "Recovery source unusable",
             "A source that you passed to `raftkms cluster recover` cannot be used. Each source must be a"
                     + " bundle, or a member's data directory with an intact identity.json.",
-            "Use another copy of the source. If there is no other copy, omit the source. Then set"
-                    + " --margin to at least the number of blocks between the highest recovered mark and"
-                    + " the chain's current height."),
+            "Use another copy of the source. If there is no other copy, omit the source and set --margin. The margin"
+                    + " must cover every block from the highest recovered mark to the chain's current height. For a"
+                    + " mark at 900 and a chain at 1000, use at least 100."),
     RECOVERY_SOURCE_FOREIGN(
             2552,
             ExitCode.FOREIGN,
@@ -961,9 +962,9 @@ public enum MessageCode {
             "Recovery source damaged",
             "Part of an old member's data cannot be read. The record of the key's latest"
                     + " signatures may be in the unreadable part.",
-            "Use an intact copy if you have one. Otherwise, subtract the height of the highest"
-                    + " recovered mark from the chain's current height. Run the command again with"
-                    + " --accept-damage, and set --margin to at least that difference."),
+            "Use an intact copy if you have one. If you have none, run the command again with --accept-damage and"
+                    + " --margin. The margin must cover every block from the highest recovered mark to the chain's"
+                    + " current height. For a mark at 900 and a chain at 1000, use at least 100."),
     RECOVERY_MEMBER_ANSWERS(
             2554,
             ExitCode.UNSAFE,
@@ -977,14 +978,15 @@ public enum MessageCode {
             ExitCode.REFUSED,
             "Old member not accounted for",
             "You must state how each member of the lost cluster was destroyed or fenced (permanently isolated).",
-            "Add `--fenced NAME=TEXT` for each listed member, or run the command in a terminal"
-                    + " and answer the prompts."),
+            "Add `--fenced NAME=TEXT` for each listed member, where TEXT says how you destroyed or isolated the"
+                    + " member. You can also run the command in a terminal and answer the prompts."),
     RECOVERY_FLOOR_OVERFLOW(
             2556,
             ExitCode.REFUSED,
             "Recovered mark exceeds the maximum height",
-            "The highest high-water mark plus the margin exceeds the maximum height.",
-            "Check the source shown in the message. No real chain reaches this height."),
+            "Recovery adds --margin to the highest mark in your sources. The sum exceeds the largest possible block"
+                    + " height.",
+            "Check the recovery source shown in the message. It contains a height that no real chain reaches."),
     RECOVERY_NOTHING_FOUND(
             2557,
             ExitCode.REFUSED,
@@ -997,9 +999,9 @@ public enum MessageCode {
             ExitCode.REFUSED,
             "Recovery file refused",
             "The file was modified, or was not written by `raftkms cluster recover`.",
-            "Copy the file again from the directory that contains the new homes. Do not edit it. If you"
-                    + " need a larger margin, run `raftkms state raise` after the recovery and before you resume"
-                    + " the keys."),
+            "Copy the file again from the directory that contains the new homes. Do not edit it. If the marks in the"
+                    + " file are too low, finish the recovery, then run `raftkms state raise` before you resume the"
+                    + " keys."),
     RECOVERY_OTHER_CLUSTER(
             2559,
             ExitCode.FOREIGN,
@@ -1019,23 +1021,22 @@ public enum MessageCode {
             2561,
             ExitCode.REFUSED,
             "Recovery margin too small",
-            "The margin is the number of blocks that the new cluster skips after the last vote in"
-                    + " your recovery sources. Your margin probably does not reach the chain's current"
-                    + " height. The lost cluster, or a cluster from an earlier recovery, may have signed up"
-                    + " to that height.",
+            "The margin is the number of blocks that the new cluster skips after the last vote in your recovery"
+                    + " sources. With your margin, the new cluster could probably sign below the chain's current"
+                    + " height. The lost cluster, or a cluster from an earlier recovery, may have signed up to that"
+                    + " height.",
             "Use at least the margin shown. If the estimated height is wrong, pass the chain's current"
                     + " height with --chain-height, or the address of a synced node with --rpc."),
     RECOVERY_SEALS_UNKNOWN(
             2562,
             ExitCode.REFUSED,
-            "Keys may have been sealed after the bundle",
+            "Keys may have been sealed after the bundle was exported",
             "You are recovering only from bundles. A bundle cannot show whether a key was later"
                     + " moved to another signer. A key that was moved must stay sealed in the new cluster.",
-            "Check which keys you have moved out of the cluster since you exported the newest"
-                    + " bundle. Both `raftkms state export --final` and `raftkms cluster grow` move keys"
-                    + " out. For each moved key, add `--sealed-since CHAIN-ID`. If no key was moved, add"
-                    + " `--sealed-since none`. If you are not sure, watch the chain with --rpc and"
-                    + " --watch-blocks."),
+            "Check which keys you have moved out of the cluster since you exported the newest bundle. Both `raftkms"
+                    + " state export --final` and `raftkms cluster grow` move keys out. For each moved key, add"
+                    + " `--sealed-since CHAIN-ID`. If no key was moved, add `--sealed-since none`. If you are not"
+                    + " sure, add --rpc and --watch-blocks to check whether a key is still signing blocks."),
     RAISE_REFUSED(
             2501,
             ExitCode.REFUSED,
@@ -1046,8 +1047,8 @@ public enum MessageCode {
             2502,
             ExitCode.REFUSED,
             "Cannot lower the mark",
-            "The high-water mark can be lowered only while the key is paused. The cluster must"
-                    + " also still have a record of every signature above the new mark.",
+            "The high-water mark can be lowered only while the key is paused. Lowering also fails if the cluster no"
+                    + " longer remembers every signature above the new mark.",
             "Follow the instructions in the message."),
     PAUSE_REFUSED(
             2503,
@@ -1068,8 +1069,9 @@ public enum MessageCode {
             "Key must be sealed for export",
             "This cluster can still sign with the key. If another signer started from the exported file,"
                     + " the two signers could double-sign.",
-            "To move the key to another signer, add --final, which seals the key in this cluster."
-                    + " For a backup, use `--format bundle`. No signer accepts a bundle as a state file."),
+            "To move the key to another signer, add --final, which seals the key in this cluster. For a backup, use"
+                    + " `--format bundle`. A bundle is safe to export without sealing, because no signer accepts it"
+                    + " as a state file."),
     EXPORT_REFUSED(
             2506,
             ExitCode.REFUSED,
@@ -1107,8 +1109,8 @@ public enum MessageCode {
             2511,
             ExitCode.REFUSED,
             "Upgrade not finalized",
-            "At least one member has not reported that it can read the new log entry format. A member"
-                    + " that cannot read the format would exit.",
+            "At least one member has not reported that it can read the new log entry format. If the cluster switched"
+                    + " to the new format now, that member might exit.",
             "Install the new version on the listed members, start them, and run the command again."),
     DEFINITION_REFUSED(
             2520,
@@ -1131,7 +1133,8 @@ public enum MessageCode {
             "A member is unreachable or cannot sign with the new key, so the command has not"
                     + " printed the rotation transaction yet. The rotation stays pending, and the chain"
                     + " continues with its current key.",
-            "Start or fix that member, and run the command again. The command reuses the same new key."),
+            "Start or fix the member that is not ready, and run the command again. The command reuses the same new"
+                    + " key."),
     CHANGE_NOT_CONFIRMED(
             2540,
             ExitCode.REFUSED,
@@ -1144,16 +1147,16 @@ public enum MessageCode {
             "Definition not accepted",
             "The log contains a chain or relay definition that is outdated or cannot be verified. The"
                     + " member keeps its last verified definition.",
-            "If you just removed the member that signed the definition, wait until another member"
-                    + " signs the definition. In all other cases, a log entry was forged or replayed."
-                    + " Replace the member that wrote the entry. Then go to a member that shows this"
-                    + " warning, and repeat your last change to the chain or relay."),
+            "Each definition is signed by one member. If you just removed that member, wait until another member"
+                    + " signs the definition. In all other cases, a log entry was forged or replayed: replace the"
+                    + " member that wrote the entry. Then go to a member that shows this warning, and repeat your"
+                    + " last change to the chain or relay."),
     FREE_REFUSED(
             2512,
             ExitCode.REFUSED,
             "Guessed vote cannot be freed",
-            "A member reserved a vote before the node requested it, and then exited. Only that member"
-                    + " can prove that it did not sign the vote.",
+            "A member exited after it reserved a vote in advance (a guess). Canceling the guess needs proof that the"
+                    + " vote was never signed. Only the member that made the guess has this proof.",
             "Follow the instructions in the message. If `raftkms state free` cannot cancel the"
                     + " guess, the validator misses this one vote and signs the next vote."),
     CONFIRMATION_REFUSED(
@@ -1204,10 +1207,10 @@ public enum MessageCode {
             "Chain is not halted at this height",
             "--chain-waits works only on a halted chain, and only at the height where the chain is"
                     + " halted. Nothing was changed.",
-            "If the chain is producing blocks, run `raftkms cluster status` to see how to confirm"
-                    + " the mark. If the chain is halted, pass the address of an RPC node with --rpc."
-                    + " Without an RPC node, pass the last completed height. For example, if the chain is"
-                    + " waiting for block 500, pass `--height 499`."),
+            "If the chain is producing blocks, run `raftkms cluster status` to see how to confirm the mark. If the"
+                    + " chain is halted, pass the address of an RPC node with --rpc. If you have no RPC node, set"
+                    + " --height to the chain's last completed block. For example, if the chain is waiting for block"
+                    + " 500, pass `--height 499`."),
     HALT_NOT_CONFIRMED(
             2518,
             ExitCode.REFUSED,
@@ -1242,7 +1245,8 @@ public enum MessageCode {
             "Not confirmed as a throw-away key",
             "The command requests signatures at arbitrary heights. With a real validator key, this can"
                     + " get the validator slashed or stop it from signing.",
-            "Use a key that no validator uses or will use. Confirm this at the prompt, or add --throw-away-key."),
+            "Use a test key that is not, and never will be, a real validator's key. Confirm this at the prompt, or"
+                    + " add --throw-away-key."),
     DRILL_REFUSED(
             2782,
             ExitCode.REFUSED,
@@ -1269,8 +1273,8 @@ public enum MessageCode {
             3702,
             ExitCode.NO_LEADER,
             "Drill not completed",
-            "The drill printed a command for you to run on the leader's host, but the leader did not"
-                    + " change in time.",
+            "The drill asked you to force a leader change by running a command on the leader's host. After 5"
+                    + " minutes, the same member was still the leader.",
             "Start the drill again. While the drill waits, run the printed command on the leader's host."),
     // Disk
     DISK_WRITE_FAILED(
@@ -1323,7 +1327,8 @@ public enum MessageCode {
             ExitCode.UNSAFE,
             "Unsafe Raft setting",
             "An enabled Raft setting can make this member lose log entries that it has already acknowledged.",
-            "Remove the system property or option that enables the setting. Check RAFTKMS_JAVA_OPTS."),
+            "Remove the system property or option that enables the setting. Look for it in the environment variable"
+                    + " RAFTKMS_JAVA_OPTS."),
     // Audit and inspection
     AUDIT_MISSING(
             1641,
@@ -1338,7 +1343,7 @@ public enum MessageCode {
             "Audit log unreadable",
             "The command cannot read an audit log file, or the file that stores the log's latest"
                     + " hash (the anchor file).",
-            "Run the command as the member's user, or on a readable copy."),
+            "Run the command as the member's user, or use a readable copy of the audit log."),
     NOT_A_DATA_DIRECTORY(
             1643,
             ExitCode.FILE,
@@ -1401,8 +1406,8 @@ public enum MessageCode {
             "Too many open files",
             "The process or the host has reached its limit of open files and connections, so a file"
                     + " could not be opened. Nothing was written.",
-            "Raise the limit of open files (LimitNOFILE). Run `ss -tnp` to see where the"
-                    + " connections come from. The service manager restarts the member automatically."),
+            "Raise the limit of open files (LimitNOFILE). Network connections count toward the limit, so run `ss"
+                    + " -tnp` to see who is connected. The service manager restarts the member automatically."),
     THREAD_DIED(
             3005,
             ExitCode.FAIL_STOP,
