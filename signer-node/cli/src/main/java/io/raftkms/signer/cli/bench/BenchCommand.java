@@ -134,15 +134,15 @@ public final class BenchCommand extends NodeCommand {
 
     @Option(
             names = "--conflicts",
-            description = "Add requests that the signer must refuse. The command asks for conflicting blocks at"
-                    + " the same position, and for older positions. It also asks for neighboring positions"
-                    + " at the same time.")
+            description = "Add requests that the signer must refuse. The command asks for conflicting blocks at the"
+                    + " same position, and for older positions. It also sends simultaneous requests for consecutive"
+                    + " positions.")
     private boolean conflicts;
 
     @Option(
             names = "--old-accept",
-            description = "Accept connections one at a time, including dead connections. This imitates node"
-                    + " versions v0.34, v0.37.0 to v0.37.10, and v0.38.0 to v0.38.5.")
+            description = "Imitate the old accept loop, which detects dead connections only one at a time. This loop"
+                    + " is in node versions v0.34, v0.37.0 to v0.37.10, and v0.38.0 to v0.38.5.")
     private boolean oldAccept;
 
     @Mixin
@@ -159,11 +159,11 @@ public final class BenchCommand extends NodeCommand {
     @Option(
             names = "--round-trip",
             paramLabel = "MS",
-            description = "Benchmark three local members with this round-trip time between them, in"
-                    + " milliseconds. The run takes two minutes. You see the node switch to its closest"
-                    + " member. That member also becomes the leader. If you are root, the command simulates"
-                    + " sites with network namespaces. Otherwise, the command uses proxies. You can combine"
-                    + " this option only with --threshold and --json.")
+            description = "Benchmark three local members with this round-trip time between them, in milliseconds."
+                    + " The run takes two minutes. During the run, the simulated node switches to the closest"
+                    + " member, and that member becomes the leader. If you are root, the command simulates sites"
+                    + " with network namespaces. Otherwise, the command uses proxies. You can combine this option"
+                    + " only with --threshold and --json.")
     private Integer roundTrip;
 
     @Option(

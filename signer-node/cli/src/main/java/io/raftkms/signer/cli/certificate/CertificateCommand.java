@@ -70,14 +70,14 @@ public final class CertificateCommand extends CommandGroup {
             name = "show",
             description = {
                 "Show the certificates of all members and the CA.",
-                "Run this command on a running member. That member gets the certificates of the other"
-                        + " members through TLS handshakes. If a handshake fails, the two members cannot open"
-                        + " new connections to each other.",
+                "Run this command on a running member. That member gets the certificates of the other members"
+                        + " through TLS handshakes. A failed handshake between two members means that they cannot"
+                        + " open new connections to each other.",
                 "The command cannot show the certificate of an unreachable member. To find that"
                         + " certificate's serial number, see docs/operate/certificates.md.",
-                "The last lines show the fingerprints of this member and the CA. When you push a key"
-                        + " to this member, the confirmation prompt also shows the member's fingerprint. Check"
-                        + " that the two values match."
+                "The output ends with the fingerprints of this member and the CA. When you push a key to this"
+                        + " member, the sender asks you to confirm a fingerprint. Check that it matches the member's"
+                        + " fingerprint in this output."
             },
             exitCodeList = {
                 ExitHelp.OK + "shown",
@@ -191,7 +191,7 @@ public final class CertificateCommand extends CommandGroup {
                 "Issue a member's new certificate from the file that `cluster cert request` wrote.",
                 "Run this command on the machine that holds the CA key. `cluster init` wrote that key to"
                         + " the ca/ directory.",
-                "--member must name the member that created the request."
+                "--member must name the member on which you ran `cluster cert request`."
             },
             exitCodeList = {
                 ExitHelp.OK + "the certificate was written",
@@ -218,7 +218,7 @@ public final class CertificateCommand extends CommandGroup {
                 names = "--request",
                 required = true,
                 paramLabel = "FILE",
-                description = "Read the request (member.csr) from this file.")
+                description = "Read the certificate request (member.csr) from this file.")
         private Path request;
 
         @Option(

@@ -42,8 +42,8 @@ import picocli.CommandLine.Parameters;
         description = {
             "Move the chain settings from this member's raftkms.toml into the cluster, without"
                     + " interrupting signing.",
-            "The command does not edit any file. It prints which tables you can delete from"
-                    + " raftkms.toml afterwards."
+            "The command does not edit any file. It lists the sections of raftkms.toml that you can delete"
+                    + " afterwards."
         },
         exitCodeList = {
             ExitHelp.OK + "the cluster defines the chains",

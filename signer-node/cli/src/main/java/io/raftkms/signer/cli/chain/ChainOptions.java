@@ -31,8 +31,8 @@ final class ChainOptions {
             names = "--relay",
             paramLabel = "NAME[:PORT]",
             description = "Reach the node through this relay. PORT is the loopback port of the node's"
-                    + " priv_validator_laddr. If you omit PORT, the chain keeps its current port on this"
-                    + " relay. If the chain has no port there yet, it gets a port that no other chain uses."
+                    + " priv_validator_laddr. By default, PORT is the port that this relay already uses for the"
+                    + " chain. If the chain is new to the relay, raftkms picks a port that no other chain uses."
                     + " Repeat the option for several nodes. To give one node its own RPC port, write"
                     + " val-1:27101,rpc=36657. To turn RPC off for one node, write val-1:27101,rpc=off.")
     private List<String> relays;
@@ -40,8 +40,8 @@ final class ChainOptions {
     @Option(
             names = "--relay-rpc",
             paramLabel = "PORT",
-            description = "Set the loopback port of the node's RPC server. The cluster reads the chain from"
-                    + " that port through the relay. If you set an address with --rpc, the cluster uses"
+            description = "Give the port on which the node serves RPC on localhost. The cluster reaches that port"
+                    + " through the relay, to read the chain. If you set an address with --rpc, the cluster uses"
                     + " that address instead. Default: 26657.")
     private Integer relayRpc;
 
@@ -113,7 +113,8 @@ final class ChainOptions {
     @Option(
             names = "--raw-bytes",
             negatable = true,
-            description = "--raw-bytes is the older form of --network celestia. --no-raw-bytes removes that setting.")
+            description = "Set the chain's network to celestia (--raw-bytes), or remove that setting"
+                    + " (--no-raw-bytes). The newer way to set the network is `--network celestia`.")
     private Boolean rawBytes;
 
     @Option(

@@ -34,9 +34,10 @@ final class ChainPushCommand extends ChangingCommand<KeyPush.Result> {
     @Option(
             names = "--to",
             paramLabel = "FINGERPRINT",
-            description = "Allow the member with this certificate fingerprint to receive keys. With --yes"
-                    + " alone, keys go only to the voters in raftkms.toml and to members that you confirmed"
-                    + " earlier. Repeat for several members.")
+            description = "Allow the member with this certificate fingerprint to receive keys. Repeat for several"
+                    + " members. With --yes alone, keys go only to members that the sender already knows. The sender"
+                    + " knows the voters that were in its raftkms.toml at its first push, but not voters added to"
+                    + " that file later. It also knows each member that you confirmed during one of its pushes.")
     private List<String> to = List.of();
 
     ChainPushCommand(Environment environment) {

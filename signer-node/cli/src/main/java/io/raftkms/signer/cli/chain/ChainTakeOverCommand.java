@@ -64,10 +64,10 @@ import picocli.CommandLine.Parameters;
         description = {
             "Start signing for a chain that you have prepared with `chain add`. The command shows"
                     + " its progress until your validator's vote appears in a block.",
-            "If the cluster can read the chain through RPC, you do not need your old signer's"
-                    + " state file. A relay provides RPC by default. Without a state file, start the"
-                    + " command while the old signer is running. Stop that signer when the command tells"
-                    + " you to. If the command is interrupted, run it again."
+            "If the cluster can read the chain through RPC, you do not need your old signer's state file. A relay"
+                    + " provides RPC by default. To take over without a state file, start the command while the old"
+                    + " signer is still running. Stop that signer when the command tells you to. If the command is"
+                    + " interrupted, run it again."
         },
         exitCodeList = {
             ExitHelp.OK
@@ -97,9 +97,9 @@ final class ChainTakeOverCommand extends ChangingCommand<ChainTakeOverCommand.Re
             names = "--state",
             paramLabel = "FILE",
             arity = "1..*",
-            description = "Import this state file from your old signer: the node itself, tmkms or Horcrux. Copy"
-                    + " the file after you stop that signer. For Horcrux, give both state files of every"
-                    + " cosigner.")
+            description = "Import your old signer's state file. The old signer can be tmkms, Horcrux or the node"
+                    + " itself. Copy the file after you stop that signer. Horcrux keeps two state files on each"
+                    + " cosigner: give the files of all cosigners.")
     private List<Path> stateFiles = List.of();
 
     @Mixin

@@ -19,15 +19,15 @@ public final class KeyOptions {
             names = "--key",
             paramLabel = "FILE",
             description = "Send this key to the members: a priv_validator_key.json or a key file. Use - to read"
-                    + " standard input. If you give a share file or a Horcrux shard, it is not sent: only"
-                    + " this member stores it.")
+                    + " standard input. You can also give a share file or a Horcrux shard. The command stores that"
+                    + " share only on this member, and does not send it.")
     private Path file;
 
     @Option(
             names = "--public-key",
             paramLabel = "KEY",
-            description = "Use a key that a member already holds in a device or as a key share. Give the public"
-                    + " key " + PublicKeyArgument.FORMS + ".")
+            description = "Use an existing key. A member must already have the key in a device, or hold a share of"
+                    + " the key. Give the public key " + PublicKeyArgument.FORMS + ".")
     private String publicKey;
 
     @Option(
@@ -44,9 +44,10 @@ public final class KeyOptions {
     @Option(
             names = "--to",
             paramLabel = "FINGERPRINT",
-            description = "Allow the member with this certificate fingerprint to receive keys. With --yes"
-                    + " alone, keys go only to the voters in raftkms.toml and to members that you confirmed"
-                    + " earlier. Repeat for several members.")
+            description = "Allow the member with this certificate fingerprint to receive keys. Repeat for several"
+                    + " members. With --yes alone, keys go only to members that the sender already knows. The sender"
+                    + " knows the voters that were in its raftkms.toml at its first push, but not voters added to"
+                    + " that file later. It also knows each member that you confirmed during one of its pushes.")
     private List<String> to = List.of();
 
     /** Fingerprints of new members that the operator has confirmed in advance. */

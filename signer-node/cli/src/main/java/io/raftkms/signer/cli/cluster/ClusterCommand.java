@@ -128,13 +128,14 @@ public final class ClusterCommand extends CommandGroup {
     /** {@code raftkms cluster drain}. */
     @Command(
             name = "drain",
-            description = "Drain this member before maintenance on its host. The member gives up leadership and"
-                    + " stops standing for election. It still takes part in signing and in Raft votes. The member"
-                    + " stays drained, even after a restart, until you run `cluster undrain`.")
+            description = "Drain this member before maintenance on its host. The member gives up leadership, and no"
+                    + " longer tries to become the leader. It still takes part in signing and in Raft votes. The"
+                    + " member stays drained, even after a restart, until you run `cluster undrain`.")
     static final class ClusterDrainCommand extends DrainingCommand {
         @Option(
                 names = "--allow-outage",
-                description = "Drain this member even if the cluster cannot sign without this member's key share.")
+                description = "Drain this member even if signing needs its key share. Signing then stops while the"
+                        + " member is down.")
         private boolean allowOutage;
 
         ClusterDrainCommand(Environment environment) {
@@ -164,7 +165,7 @@ public final class ClusterCommand extends CommandGroup {
     }
 
     /** {@code raftkms cluster undrain}. */
-    @Command(name = "undrain", description = "Let a drained member stand for election again.")
+    @Command(name = "undrain", description = "Allow a drained member to become the leader again.")
     static final class ClusterUndrainCommand extends DrainingCommand {
         ClusterUndrainCommand(Environment environment) {
             super(environment, AdminRoute.UNDRAIN);

@@ -328,8 +328,8 @@ final class MembershipCommands {
             name = "add",
             description = {
                 "Add a new member to a running cluster, in two steps.",
-                "Step 1: create the new member's home. Run the command with --ca and --out on the"
-                        + " machine with the CA. MEMBER is " + MemberArgument.FORM
+                "Step 1: create the new member's home. Run the command with --ca and --out on the machine with the"
+                        + " CA. Write MEMBER like the --member value of `cluster init`: " + MemberArgument.FORM
                         + ". The output shows what to copy, and the command for step 2.",
                 "Step 2: start the new member. Then run the command again on any existing member."
                         + " Omit --ca and --out. For MEMBER, copy the value that step 1 printed, in the form "
@@ -385,8 +385,8 @@ final class MembershipCommands {
                 "Replace a member while signing continues. The command first adds the new member."
                         + " When the new member is up to date and can sign with every key, the command removes"
                         + " the old member.",
-                "Step 1: create the new member's home. Run the command with --ca and --out on the"
-                        + " machine with the CA. MEMBER is " + MemberArgument.FORM + ".",
+                "Step 1: create the new member's home. Run the command with --ca and --out on the machine with the"
+                        + " CA. Write MEMBER like the --member value of `cluster init`: " + MemberArgument.FORM + ".",
                 "Step 2: start the new member. Then run the command again, without --ca and --out, on"
                         + " a member that will stay in the cluster. The old member must not be the leader. For"
                         + " MEMBER, copy the value that step 1 printed, in the form "

@@ -7,8 +7,8 @@ import picocli.CommandLine.Option;
 final class NoSpareOption {
     @Option(
             names = "--allow-no-spare",
-            description = "Remove the member even if every remaining key share is then needed to sign. Signing"
-                    + " then stops if any share holder fails, and a lost share cannot be repaired.")
+            description = "Remove the member even if no spare key share remains. Without a spare share, signing"
+                    + " stops if any share holder fails, and a lost share cannot be repaired.")
     private boolean allowed;
 
     /** @param successor null if no member with keys takes its place */

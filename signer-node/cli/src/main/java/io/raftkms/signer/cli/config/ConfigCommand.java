@@ -43,13 +43,14 @@ public final class ConfigCommand extends CommandGroup {
             name = "check",
             description = {
                 "Check a raftkms.toml, tmkms.toml or relay.toml.",
-                "The command shows all errors, each with its line, column and a suggestion. It"
-                        + " then checks whether the configured key and TLS files are missing, unreadable,"
-                        + " accessible to other users, or damaged. For a relay, the output includes the command that"
-                        + " admits the relay's key.",
-                "The command warns about placeholders such as VALIDATOR_IP, and about a path that begins with ~.",
-                "For a noise:// address, the output shows this member's peer id, and the line to add to the"
-                        + " node's config.toml."
+                "The command shows all errors, each with its line, column and a suggestion. It also reports key"
+                        + " files and TLS files that are missing, unreadable, damaged, or accessible to other users."
+                        + " For a relay.toml, it prints the `cluster relay admit` command that allows the relay to"
+                        + " connect.",
+                "The command warns about placeholders such as VALIDATOR_IP. It also warns if a path begins with ~,"
+                        + " because raftkms does not expand that character to a home directory.",
+                "If a validator node has a noise:// address, the output shows this member's peer id, and the line to"
+                        + " add to the node's config.toml."
             },
             exitCodeList = {
                 ExitHelp.OK + "the file can be used",

@@ -41,10 +41,10 @@ import picocli.CommandLine.Mixin;
         description = {
             "Check this machine and a member's files for problems.",
             "Run this command before the first start or while the member is running. It changes nothing.",
-            "Each check prints PASS, WARN or FAIL, with advice. The command measures the disk"
-                    + " (200 small writes) and the round-trip time to the other members, and recommends a"
-                    + " `profile`. The command never connects to a validator node, because that would"
-                    + " interrupt signing for several seconds.",
+            "Each check prints PASS, WARN or FAIL, with advice. The command tests the disk's speed with 200 small"
+                    + " writes. It also measures the round-trip time to the other members, and recommends a value"
+                    + " for the `profile` setting. The command never connects to a validator node, because that"
+                    + " would interrupt signing for several seconds.",
             "If you pass a relay.toml, the command checks the relay's files and links. It also checks"
                     + " that each member accepts the relay."
         },

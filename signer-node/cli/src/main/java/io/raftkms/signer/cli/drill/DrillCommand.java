@@ -83,8 +83,9 @@ public final class DrillCommand extends CommandGroup {
         @Option(
                 names = "--load",
                 paramLabel = "ADDRESS",
-                description = "Simulate a node at this [[validator]] address, and request 20 signatures per second."
-                        + " Use this only if no validator uses the cluster yet. Requires --chain-id.")
+                description = "Simulate a node that requests 20 signatures per second. Give an address from a"
+                        + " [[validator]] table in raftkms.toml. Use this only if no validator uses the cluster yet."
+                        + " Requires --chain-id.")
         String address;
 
         @Option(
@@ -222,9 +223,8 @@ public final class DrillCommand extends CommandGroup {
             name = "failover",
             description = {
                 "Force a failover and measure the effect on validator nodes.",
-                "The drill shows its plan and asks for confirmation. Before each round, every member"
-                        + " must be running and ready. The drill stops if the cluster does not recover from a"
-                        + " round.",
+                "The drill shows its plan and asks for confirmation. Before each failover, every member must be"
+                        + " running and ready. The drill stops if the cluster does not recover from a failover.",
                 "The drill cannot kill a leader on another host. Instead, it prints a command, and"
                         + " waits until you run that command on the leader's host."
             },
@@ -250,7 +250,7 @@ public final class DrillCommand extends CommandGroup {
                         + " After a kill, the service manager must restart the member.")
         private String kindWord = FailoverKind.TRANSFER.toString();
 
-        @Option(names = "--rounds", paramLabel = "N", description = "Run this many rounds (default: 3).")
+        @Option(names = "--rounds", paramLabel = "N", description = "Force this many failovers (default: 3).")
         private int rounds = 3;
 
         DrillFailoverCommand(Environment environment) {

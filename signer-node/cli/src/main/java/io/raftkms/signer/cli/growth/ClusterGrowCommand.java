@@ -84,14 +84,14 @@ public final class ClusterGrowCommand extends BaseCommand {
 
     @Option(
             names = "--prepare",
-            description = "Only create the home directories, so that you can copy them while the old member keeps"
-                    + " signing. Then run the command again without --prepare.")
+            description = "Only create the new home directories. The existing member keeps signing while you copy"
+                    + " them to their hosts. Afterwards, run the command again without --prepare.")
     private boolean prepare;
 
     @Option(
             names = "--never-used-elsewhere",
-            description = "If keys are already sealed, confirm that no other signer has ever used them. Without"
-                    + " this confirmation, the command refuses to move those keys.")
+            description = "Allow the command to move keys that are already sealed. With this option, you confirm"
+                    + " that no other signer has ever used those keys.")
     private boolean neverUsedElsewhere;
 
     @Option(names = "--yes", description = "Seal the keys without asking for confirmation.")

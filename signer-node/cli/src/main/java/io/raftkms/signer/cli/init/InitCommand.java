@@ -76,8 +76,8 @@ public final class InitCommand extends BaseCommand {
     @Option(
             names = "--chain-id",
             paramLabel = "ID",
-            description = "Configure a new home for this chain id. Use this option if your chain is not listed"
-                    + " under --networks.")
+            description = "Configure a new home for this chain id. Use this option if --networks does not offer your"
+                    + " chain.")
     private String chainId;
 
     @Option(names = "--network", paramLabel = "NAME", description = NetworkChoice.HELP)

@@ -50,8 +50,8 @@ public abstract class NewClusterCommand extends BaseCommand {
     @Option(
             names = "--chain-id",
             paramLabel = "ID",
-            description = "Sign for this chain. With `cluster init`, you can omit this option and add"
-                    + " chains later with `chain add`.")
+            description = "Sign for this chain. `cluster init` does not require this option: you can add chains"
+                    + " later with `chain add`.")
     private String chainId;
 
     @Option(names = "--network", paramLabel = "NAME", description = NetworkChoice.HELP)

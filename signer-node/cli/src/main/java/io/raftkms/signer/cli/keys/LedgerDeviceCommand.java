@@ -29,8 +29,8 @@ public final class LedgerDeviceCommand extends CommandGroup {
             name = "init",
             description = {
                 "Set the starting height on a Ledger device.",
-                "Stop the member first. The Ledger displays the height, and you confirm it with the"
-                        + " buttons. After that, the validator app signs nothing below this height."
+                "Stop the member first. The Ledger displays the height, and you confirm it with the buttons. After"
+                        + " that, the validator app on the Ledger signs nothing below this height."
             })
     static final class LedgerInitCommand extends BaseCommand {
         /** Somebody has to walk to the Ledger. */

@@ -27,8 +27,8 @@ import picocli.CommandLine.Parameters;
         name = "set-threshold",
         description = {
             "Correct the threshold of a share imported from Horcrux.",
-            "Stop the member first. The share itself does not change. To change the number of shares"
-                    + " needed to sign, use `cluster shares reshare`."
+            "Stop the member first. The command corrects only the number recorded in the share file, and does not"
+                    + " change the share. To give the key a different threshold, use `cluster shares reshare`."
         })
 final class SetThresholdCommand extends BaseCommand {
     /** A share that raftkms has split is longer, because it includes the seed. */
@@ -38,8 +38,8 @@ final class SetThresholdCommand extends BaseCommand {
             names = "--threshold",
             required = true,
             paramLabel = "T",
-            description = "Give the number of shares that the key needs for a signature. `cluster status` shows"
-                    + " this threshold.")
+            description = "Give the number of shares that the key really needs for a signature. You can find this"
+                    + " number in the warning from `cluster status`.")
     private int threshold;
 
     @Option(

@@ -346,9 +346,9 @@ final class ShareCommands {
                 names = {"-f", "--format"},
                 defaultValue = "json",
                 description = {
-                    "Write the key in this format: ${DEFAULT-VALUE} (priv_validator_key.json, the"
-                            + " default), base64 (softsign key file) or expanded (tmkms only).",
-                    "Shares that come from Horcrux support only the expanded format."
+                    "Write the key in this format: ${DEFAULT-VALUE} (priv_validator_key.json, the default), base64"
+                            + " (softsign key file) or expanded (a format that only tmkms reads).",
+                    "If the shares come from Horcrux, you must choose `expanded`."
                 })
         private Form format;
 

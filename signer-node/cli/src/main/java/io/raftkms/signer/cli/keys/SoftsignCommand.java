@@ -101,8 +101,8 @@ public final class SoftsignCommand extends CommandGroup {
                 "Generate a new key file.",
                 "An Ed25519 key is written as a base64 seed. Other key types are written in the format"
                         + " of priv_validator_key.json. The file has mode 0600.",
-                "The key can sign votes, or it can identify a member to a validator node (secret_key"
-                        + " in [[validator]]). Never use one key for both purposes."
+                "Use the key either to sign votes, or as a member's identity when it connects to a validator node"
+                        + " (secret_key in [[validator]]). Never use one key for both purposes."
             })
     public static final class KeygenCommand extends BaseCommand {
         /** The kinds of key that tmkms can make. */
@@ -162,8 +162,8 @@ public final class SoftsignCommand extends CommandGroup {
             description = {
                 "Import a validator key, a key share or a Horcrux shard.",
                 "If IN is a key, such as a priv_validator_key.json, OUT becomes a softsign key file (mode 0600).",
-                "If IN is a Horcrux shard or a share file, OUT becomes a share file. In this case, OUT"
-                        + " can be an existing empty share file for the same key."
+                "If IN is a Horcrux shard or a share file, OUT becomes a share file. If you already have an empty"
+                        + " share file for this key, you can give that file as OUT."
             })
     public static final class ImportCommand extends BaseCommand {
         /** The forms that IN may have. */
@@ -184,16 +184,16 @@ public final class SoftsignCommand extends CommandGroup {
                     "Read IN in this format (default: ${DEFAULT-VALUE}, a priv_validator_key.json). You"
                             + " do not need this option for a softsign key file, a key in base64, or a key of 128"
                             + " hexadecimal digits.",
-                    "If IN contains a private key of 64 hexadecimal digits, use `hex`. A public key can"
-                            + " also have 64 digits, and raftkms cannot tell the difference. Check that the printed"
-                            + " address is your validator's address."
+                    "If IN contains a private key of 64 hexadecimal digits, use `hex`. Then check that the printed"
+                            + " address is your validator's address, because raftkms would also accept a 64-digit"
+                            + " public key as a private key."
                 })
         private Form format;
 
         @Option(
                 names = "--algorithm",
-                description = "If IN contains only the 32 key bytes (in base64 or hexadecimal), give the key's"
-                        + " algorithm: ${COMPLETION-CANDIDATES} (default: ed25519).")
+                description = "Give the key's algorithm if IN contains only the 32 key bytes, in base64 or"
+                        + " hexadecimal. Choose from: ${COMPLETION-CANDIDATES} (default: ed25519).")
         private KeyType algorithm;
 
         @Option(

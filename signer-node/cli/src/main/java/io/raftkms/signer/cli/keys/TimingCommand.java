@@ -19,9 +19,9 @@ import picocli.CommandLine.Spec;
             "Test threshold signing for timing leaks.",
             "The command measures operations on key shares and nonces. It checks whether their duration"
                     + " depends on the secret value. No key file is used.",
-            "The last line of the output is a control: an operation that leaks on purpose. If"
-                    + " that line says `no difference found`, the machine is too busy for a reliable"
-                    + " result."
+            "To check its own accuracy, the command also measures an operation with a deliberate timing leak. The"
+                    + " result is in the last line of the output. If that line says `no difference found`, the"
+                    + " machine is too busy for a reliable result."
         },
         exitCodeList = {
             "0:only the control operation shows a timing difference",

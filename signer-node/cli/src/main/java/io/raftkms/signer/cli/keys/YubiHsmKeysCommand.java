@@ -263,10 +263,10 @@ final class YubiHsmKeysCommand extends CommandGroup {
         @Option(
                 names = {"-t", "--type"},
                 paramLabel = "TYPE",
-                description = "Give the type of FILE. For a backup from `keys export`, use `wrap`. For a key file,"
-                        + " use `json` or `base64`. If you give --id, or if FILE is named"
-                        + " priv_validator_key.json, the default is a key file. Otherwise, the default is a"
-                        + " backup.")
+                description = "Read FILE as a key file (`json` or `base64`), or as a backup from `keys export`"
+                        + " (`wrap`). You can omit this option. The command expects a key file if you give --id, and"
+                        + " a backup if you do not. A file named priv_validator_key.json counts as a key file by"
+                        + " default.")
         private Form form;
 
         @Option(

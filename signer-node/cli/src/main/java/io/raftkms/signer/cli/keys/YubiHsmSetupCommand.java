@@ -37,9 +37,9 @@ import picocli.CommandLine.Option;
             "The command removes the factory authentication key, which has a publicly known password. It"
                     + " creates an authentication key for the administrator, an authentication key that can only"
                     + " sign, and a wrap key for backups.",
-            "The command stores the two passwords and the wrap key in three files (mode 0600). If"
-                    + " these files already exist, the command reuses them. Use the same files for every"
-                    + " device."
+            "The command writes three files (mode 0600): the administrator's password, the password for signing, and"
+                    + " the wrap key. If these files already exist, the command reuses them. Use the same files for"
+                    + " every device."
         })
 final class YubiHsmSetupCommand extends BaseCommand {
     /** An authentication key has 128 bits for each of its purposes. */
@@ -61,7 +61,8 @@ final class YubiHsmSetupCommand extends BaseCommand {
 
     @Option(
             names = {"-r", "--restore"},
-            description = "Reuse the secrets of another device. All three secret files must exist.")
+            description = "Reuse the two passwords and the wrap key from the setup of another device. All three"
+                    + " files must exist.")
     private boolean restore;
 
     @Option(

@@ -54,11 +54,11 @@ import picocli.CommandLine.Option;
         description = {
             "Replace a cluster that has permanently lost its majority.",
             "The command creates the home directories of a new cluster, and a recovery.json file.",
-            "The command works offline. It reads two kinds of sources: exported bundles, and the"
-                    + " data directories of old members. It changes neither. For each key, the command"
-                    + " finds the highest high-water mark in these sources. It then adds the number of"
-                    + " heights that you give with --margin. The new cluster signs only above the resulting"
-                    + " height, called the floor. Read docs/operate/recovery/README.md first.",
+            "The command works offline. It reads two kinds of sources: exported bundles, and the data directories of"
+                    + " old members. It changes neither. For each key, the command finds the highest mark in these"
+                    + " sources. It then adds the number of heights that you give with --margin. The new cluster"
+                    + " signs only above the resulting height, called the floor. Read"
+                    + " docs/operate/recovery/README.md first.",
             "YOU MUST DESTROY OR FENCE (ISOLATE) EVERY OLD MEMBER. An old member that comes back can"
                     + " double-sign, and this command cannot prevent that."
         },
@@ -119,9 +119,9 @@ public final class ClusterRecoverCommand extends NewClusterCommand {
     @Option(
             names = "--sealed-since",
             paramLabel = "CHAIN-ID|none",
-            description = "Keep this chain's key sealed. Use this option for each key that moved to another"
-                    + " signer after you exported the newest bundle. Pass `none` if no key moved. This"
-                    + " option is required if you recover only from bundles.")
+            description = "Name a chain whose key moved to another signer after you exported the newest bundle. The"
+                    + " key stays sealed in the new cluster. Repeat for each key that moved. Pass `none` if no key"
+                    + " moved. This option is required if you recover only from bundles.")
     private List<String> sealedSince = List.of();
 
     @Option(
@@ -144,15 +144,15 @@ public final class ClusterRecoverCommand extends NewClusterCommand {
     @Option(
             names = "--old-member",
             paramLabel = "NAME=HOST[:RAFT[,PEER]]",
-            description = "Name a member of the old cluster that is not listed in any --from directory. This"
-                    + " option is required if you recover only from bundles.")
+            description = "Name a member of the old cluster. You can omit members that are already recorded in a"
+                    + " --from directory. This option is required if you recover only from bundles.")
     private List<String> oldMembers = List.of();
 
     @Option(
             names = "--fenced",
             paramLabel = "NAME=TEXT",
             description = "Describe how the old member NAME was destroyed or fenced (made permanently unable to"
-                    + " sign). The command prompts for each member that you omit.")
+                    + " sign). If you omit an old member, the command asks you for the description.")
     private List<String> fenced = List.of();
 
     @Option(

@@ -34,9 +34,9 @@ import sun.misc.Signal;
         name = "relay",
         description = {
             "Run a relay on the host of a validator node. SIGTERM or SIGINT stops the relay.",
-            "A relay holds no consensus key. It acts as the node's signer, and gets each signature"
-                    + " from an available member. Create its home with `raftkms relay init`. SIGHUP reloads"
-                    + " its configuration."
+            "A relay holds no consensus key. It acts as the node's signer, and gets each signature from an available"
+                    + " member. Create the relay's home with `raftkms relay init`. SIGHUP reloads the relay's"
+                    + " configuration."
         },
         subcommands = RelayInitCommand.class,
         exitCodeList = {

@@ -86,8 +86,8 @@ final class RelayCommands {
     @Command(
             name = "add",
             description = {
-                "Create the home of a relay with a certificate from the CA. Run this command on"
-                        + " the machine with the CA key.",
+                "Create a relay's home directory, and issue a certificate for the relay. Run this command on the"
+                        + " machine with the CA key.",
                 "With its certificate, the relay can request signatures for its chains. It cannot"
                         + " administer the cluster.",
                 "To create a relay without the CA key, use `raftkms cluster relay invite`."
@@ -260,8 +260,8 @@ final class RelayCommands {
     @Command(
             name = "revoke",
             description = {
-                "Permanently revoke a relay. All members then refuse every certificate with its"
-                        + " name. Run this command on any member.",
+                "Permanently revoke a relay. All members then refuse every certificate with that relay's name. Run"
+                        + " this command on any member.",
                 "Nodes that use a revoked relay get no signatures. To sign for those nodes again, set"
                         + " up a relay with a different name."
             },

@@ -44,8 +44,8 @@ public final class WatchOption {
     @Option(
             names = "--watch-blocks",
             paramLabel = "N",
-            description = "First watch N new blocks, and refuse to continue if the key has signed any of them."
-                    + " Requires --rpc.")
+            description = "Check for another signer first: watch N new blocks, and stop if the key has signed any of"
+                    + " them. Requires --rpc.")
     private Integer blocks;
 
     @Option(

@@ -16,8 +16,9 @@ import picocli.CommandLine.Option;
         description = {
             "Pause signing on all members until you run `raftkms resume`. Use `pause` for an"
                     + " emergency stop. For a planned halt, add --at-height.",
-            "If you pause the same key twice, for example at heights 100 and 200, signing stops"
-                    + " at the lower height."
+            "If you pause a key twice, raftkms applies the pause that stops signing earlier. For example, a pause at"
+                    + " height 100 overrides a pause at height 200. An immediate pause overrides a pause at any"
+                    + " height."
         },
         exitCodeList = {
             ExitHelp.OK + "the keys are paused",

@@ -265,8 +265,8 @@ public final class StateCommand extends CommandGroup {
 
         @Option(
                 names = "--forget-recent",
-                description = "Also forget the key's signatures above the new mark. The key can then sign conflicting"
-                        + " messages at those positions.")
+                description = "Also make the cluster forget what the key has signed above the new mark. The key can"
+                        + " then sign conflicting messages at those positions.")
         private boolean forgetRecent;
 
         StateLowerCommand(Environment environment) {
@@ -427,7 +427,8 @@ public final class StateCommand extends CommandGroup {
         @Mixin
         private ConfigurationOption config;
 
-        @Parameters(paramLabel = "FILE", description = "The recovery.json file, which is next to the new homes.")
+        @Parameters(paramLabel = "FILE", description = "The recovery.json file that `cluster recover` wrote next to"
+                + " the new home directories.")
         private Path file;
 
         @Mixin

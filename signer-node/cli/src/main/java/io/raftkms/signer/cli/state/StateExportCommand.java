@@ -47,7 +47,8 @@ import picocli.CommandLine.Parameters;
         description = {
             "Export the signing state. With --final, the command first seals the key permanently, so the key can no"
                     + " longer sign in this cluster. Another signer can continue from the exported file.",
-            "Without --final, the command can write only a bundle. No signer accepts a bundle as a" + " state file."
+            "Without --final, the command can write only a bundle for disaster recovery. You cannot use a bundle as"
+                    + " another signer's state file."
         },
         exitCodeList = {
             ExitHelp.OK + "the file is written",

@@ -30,9 +30,9 @@ import picocli.CommandLine.Parameters;
         description = {
             "Enroll a chain's key from the state file of its previous signer: CometBFT"
                     + " (priv_validator_state.json), tmkms or Horcrux.",
-            "If the state file contains a valid last signature, the cluster can send that"
-                    + " signature to the node again. Otherwise, the command imports only the height, round"
-                    + " and step."
+            "A state file can contain the old signer's last signature. If that signature is valid, the cluster can"
+                    + " repeat it when the node asks again. A file without a valid signature can provide only the"
+                    + " height, round and step."
         },
         exitCodeList = {
             ExitHelp.OK + "the key is enrolled, or the dry run succeeded",
@@ -69,7 +69,7 @@ final class StateImportCommand extends BaseCommand {
 
     @Option(
             names = "--dry-run",
-            description = "Show what would be done, but change nothing. A dry run works on any member.")
+            description = "Show what would be done, but change nothing. You can do a dry run on any member.")
     private boolean dryRun;
 
     @Mixin
@@ -81,8 +81,9 @@ final class StateImportCommand extends BaseCommand {
     @Parameters(
             paramLabel = "STATE.json",
             arity = "1..*",
-            description = "The old signer's state file, copied after that signer was stopped. For Horcrux, give"
-                    + " both state files of every cosigner: the highest position is imported.")
+            description = "The old signer's state file, copied after that signer was stopped. Horcrux keeps two"
+                    + " state files on each cosigner: give the files of all cosigners. The command imports the"
+                    + " highest position.")
     private List<Path> given;
 
     @Mixin

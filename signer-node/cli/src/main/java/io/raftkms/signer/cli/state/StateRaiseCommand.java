@@ -34,8 +34,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "raise",
         description = {
-            "Raise the high-water mark of an enrolled key. The key then signs nothing new at or below the mark. The"
-                    + " cluster still remembers earlier signatures.",
+            "Raise the high-water mark of an enrolled key. The key then signs nothing new at or below the mark."
+                    + " Raising the mark does not erase the cluster's record of earlier signatures.",
             "If you give --chain-waits without --height, the command detects the height at which the chain is halted."
                     + " It then asks you to confirm that height."
         },

@@ -51,13 +51,13 @@ public final class ClusterStatusCommand extends BaseCommand {
 
     @Option(
             names = "--health",
-            description = "Show only whether the cluster is healthy, and exit with 25 if it is not.")
+            description = "Show only the cluster's health. The exit code is 25 if the cluster is not healthy.")
     private boolean health;
 
     @Option(
             names = "--chain-id",
             paramLabel = "ID",
-            description = "Show only this chain, and exit with 25 if it does not sign.")
+            description = "Show only this chain. The exit code is 25 if the cluster is not signing for the chain.")
     private String chainId;
 
     ClusterStatusCommand(Environment environment) {

@@ -20,8 +20,8 @@ import picocli.CommandLine.Mixin;
 @Command(
         name = "top",
         description = {
-            "Watch the cluster from a running member. The screen is refreshed every second until"
-                    + " you press Ctrl-C.",
+            "Show the live status of the cluster. Run this command on a running member. The screen is refreshed"
+                    + " every second until you press Ctrl-C.",
             "The first line is SIGNING or NOT SIGNING. Chains that do not sign are listed first."
                     + " If the output is not a terminal, the command prints one page and exits."
         },
