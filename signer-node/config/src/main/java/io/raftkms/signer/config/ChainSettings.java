@@ -54,9 +54,9 @@ public record ChainSettings(
             "shared_key",
             ValueTypes.bool(),
             false,
-            "Allow several `[[validator]]` tables of this chain to use the same key. With this"
-                    + " setting, you confirm that you intend to run several nodes for one validator. The"
-                    + " cluster signs the same bytes for all nodes.");
+            "Allow several `[[validator]]` tables of this chain to use the same key. With this setting, you confirm"
+                    + " that you intend to run several nodes for one validator. At each position, the cluster signs"
+                    + " only one vote or proposal, no matter how many nodes ask.");
     static final Key<Network> NETWORK = Key.unset(
             "network",
             ValueTypes.text(200)
@@ -115,12 +115,13 @@ public record ChainSettings(
             "in_cluster",
             ValueTypes.bool(),
             false,
-            "Set to `true` if this chain's definition is stored in the cluster, for example after"
-                    + " `raftkms chain add`. The chain then needs no key under `[providers]`. This setting"
-                    + " lets you add a local `[[validator]]` table for such a chain. You need that table to"
-                    + " use a Unix socket or a separate `secret_key`.");
+            "Set to `true` if this chain's definition is stored in the cluster, for example after `raftkms chain"
+                    + " add`. The chain then needs no key under `[providers]`. With this setting, you can add a"
+                    + " `[[validator]]` table for the chain to this member's file. You need that table if the link"
+                    + " to the node uses a Unix socket or a separate `secret_key`.");
     static final Key<Boolean> SIGN_EXTENSIONS = Key.unused(
-            "sign_extensions", ValueTypes.bool(), "Vote extensions are signed whenever the node requests them.");
+            "sign_extensions", ValueTypes.bool(), "This setting has no effect. Vote extensions are signed whenever"
+                    + " the node requests them.");
     static final Key<Path> STATE_FILE = Key.unset(
             "state_file",
             ValueTypes.pathAsWritten(),
@@ -330,7 +331,7 @@ public record ChainSettings(
 
         static final Table TABLE = new Table(
                 "key_format = { … }",
-                "An inline table in `[[chain]]`. It sets the format of the chain's public keys in the log.",
+                "An inline table in `[[chain]]`. It sets how log messages show the chain's public keys.",
                 List.of(TYPE, ACCOUNT_PREFIX, CONSENSUS_PREFIX));
 
         private KeyFormatTable() {}

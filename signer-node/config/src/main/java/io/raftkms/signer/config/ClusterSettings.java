@@ -108,10 +108,10 @@ public record ClusterSettings(
             "warm_up",
             ValueTypes.bool(),
             true,
-            "Warm up the JVM at startup by signing with a temporary key. The JVM then compiles"
-                    + " the signing code before the first real vote. This uses one CPU core for a few"
-                    + " seconds. Set to `false` if several members share a host. The native program ignores"
-                    + " this setting.");
+            "Warm up the JVM at startup by signing with a temporary key. The JVM then compiles the signing code"
+                    + " before the first real vote. This uses one CPU core for a few seconds. Set to `false` if"
+                    + " several members share a host. The native build of raftkms has no JVM, and ignores this"
+                    + " setting.");
     static final Key<List<Entry<Member>>> MEMBERS = Key.required(
             "member", ValueTypes.tables(ClusterMemberTable.TABLE, ClusterMemberTable::read), "The members.");
 
@@ -358,12 +358,11 @@ public record ClusterSettings(
                 "witness",
                 ValueTypes.bool(),
                 "depends on `nonce`",
-                "Whether this member is a witness. A witness has a Raft vote but no keys or links. If"
-                        + " you have two main sites, a witness at a third site can break the tie. You cannot"
-                        + " change the role after the member's home directory is created. A witness's nonce"
-                        + " begins with `" + MemberId.WITNESS_PREFIX
-                        + "`. You can omit this setting. If you set it, use `true` for a member with such a"
-                        + " nonce, and `false` for any other member.");
+                "Whether this member is a witness. A witness has a Raft vote but no keys or links. If you have two"
+                        + " main sites, a witness at a third site can break the tie. You cannot change the role"
+                        + " after the member's home directory is created. You can omit this setting, because raftkms"
+                        + " recognizes a witness by its `nonce`, which begins with `" + MemberId.WITNESS_PREFIX
+                        + "`. If you set `witness`, the value must agree with the `nonce`.");
         static final Key<String> SITE = Key.unset(
                 "site",
                 ValueTypes.matching("1-32 lower-case letters, digits and hyphens", SITE_FORM),
@@ -373,11 +372,11 @@ public record ClusterSettings(
 
         static final Table TABLE = new Table(
                 "[[cluster.member]]",
-                "Add one table per member, including this member, and use the same tables on all"
-                        + " members. These tables define the membership at the first start. After a membership"
-                        + " change, each member saves the new list in `data/members.json`. At later starts, the"
-                        + " member uses the saved list instead of these tables. If you edit the tables, the"
-                        + " member ignores the saved list.",
+                "Add one table per member, including this member, and use the same tables on all members. These"
+                        + " tables define the membership at the first start. After a membership change, each member"
+                        + " saves the new list in `data/members.json`. At later starts, the member uses the saved"
+                        + " list instead of these tables. However, if you edit the tables after the list was saved,"
+                        + " the member uses the tables again.",
                 List.of(NAME, NONCE, HOST_KEY, RAFT_PORT, PEER_PORT, LISTENER, WITNESS, SITE));
 
         private ClusterMemberTable() {}

@@ -113,9 +113,8 @@ public sealed interface KeySettings {
                 "chain_ids",
                 ValueTypes.listOf(ChainSettings.CHAIN_ID, 0, 1000),
                 List.of(),
-                "Ids of the `[[chain]]` tables that use this key. You do not need to list chains that"
-                        + " you added with `raftkms chain add`. For those chains, raftkms finds the key by its"
-                        + " public key.");
+                "Ids of the `[[chain]]` tables that use this key. You do not need to list chains that you added with"
+                        + " `raftkms chain add`. Their definitions already say which key to use.");
         static final Key<String> NAME = Key.unset(
                 "name",
                 ValueTypes.matching("1-200 characters without spaces", "[^\\s\\x00-\\x1f\\x7f]{1,200}"),
@@ -126,8 +125,8 @@ public sealed interface KeySettings {
                 ValueTypes.matching(PUBLIC_KEY_FORM, "(\\w{1,40}:)?[0-9A-Fa-f]{2,4000}")
                         .then(PUBLIC_KEY_FORM, KeyUse::publicKey, ConsensusPublicKey::hex),
                 "read from the device at startup",
-                "The expected public key. Without this setting, the device must be reachable at the member's first"
-                        + " start.");
+                "The expected public key. Without this setting, the member must read the public key from the device,"
+                        + " so the device must be reachable at the member's first start.");
         static final Key<KeyType> ALGORITHM = algorithm(
                 type -> type == KeyType.ED25519 || type.onSecp256k1(),
                 "The [key type](key-types.md). raftkms cannot detect the type, because a device reports the same"

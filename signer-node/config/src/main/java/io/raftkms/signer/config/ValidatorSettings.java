@@ -62,11 +62,12 @@ public record ValidatorSettings(
     static final Key<Integer> TIMEOUT = Key.unused(
             "timeout",
             ValueTypes.integer(0, 65_535),
-            "raftkms uses built-in timeouts that suit the node's time limits.");
+            "This setting has no effect. raftkms uses built-in timeouts that suit the node's time limits.");
     static final Key<String> PROTOCOL_VERSION = Key.unused(
             "protocol_version",
             ValueTypes.text(32),
-            "The CometBFT version is detected automatically. Some forks need `network` in `[[chain]]`.");
+            "This setting has no effect. The CometBFT version is detected automatically. Some forks need `network`"
+                    + " in `[[chain]]`.");
 
     static final Table TABLE = new Table(
             "[[validator]]",

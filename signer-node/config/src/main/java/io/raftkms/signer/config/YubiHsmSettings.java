@@ -41,7 +41,8 @@ public record YubiHsmSettings(
     static final Key<AdapterType> TYPE = Key.required(
             "type",
             ValueTypes.oneOf(AdapterType.class),
-            "raftkms always connects through yubihsm-connector. With `usb`, it uses a connector on the same host.");
+            "raftkms always connects through yubihsm-connector. The value `usb` selects the connector on the"
+                    + " member's own host.");
     static final Key<URI> ADDR = Key.unset(
             "addr",
             ValueTypes.matching("`tcp://host:port`", "(tcp|https?)://[^/@?#\\s]{1,300}/?")
@@ -49,7 +50,8 @@ public record YubiHsmSettings(
             "`" + CONNECTOR + "`",
             "Address of the yubihsm-connector.");
     static final Key<Integer> TIMEOUT_MS = Key.unused(
-            "timeout_ms", ValueTypes.integer(0, Integer.MAX_VALUE), "raftkms uses a fixed timeout of 1 s for signing.");
+            "timeout_ms", ValueTypes.integer(0, Integer.MAX_VALUE), "This setting has no effect. raftkms uses a"
+                    + " fixed timeout of 1 s for signing.");
     static final Table ADAPTER_TABLE = new Table(
             "adapter = { … }", "An inline table in `[[providers.yubihsm]]`.", List.of(TYPE, ADDR, TIMEOUT_MS));
     static final Key<URI> ADAPTER = Key.required(
@@ -94,7 +96,8 @@ public record YubiHsmSettings(
     static final Key<Object> CONNECTOR_SERVER = Key.unused(
             "connector_server",
             ValueTypes.anything(),
-            "raftkms does not run a connector. Other programs can use yubihsm-connector directly.");
+            "This setting has no effect, because raftkms has no built-in connector. Other programs can reach the"
+                    + " device through yubihsm-connector.");
 
     static final Table TABLE = new Table(
             "[[providers.yubihsm]]",

@@ -51,8 +51,8 @@ public enum MetricFamily {
     GUESSES(
             MetricType.COUNTER,
             "raftkms_guesses_total",
-            "Votes that the leader reserved in advance, by result (right, wrong or late). Late"
-                    + " means that the node requested the vote before a majority had stored the reservation",
+            "Votes that the leader reserved in advance, by result (right, wrong or late). Late means that the guess"
+                    + " was right, but the node had to wait until a majority had stored the guess",
             "chain",
             "result"),
     WRONG_CHAIN(

@@ -56,8 +56,8 @@ final class MetricsPage {
 
                 Alerts about signing have a `chain` label. A problem on one chain never raises a cluster-wide alert.
                 The recording rule `raftkms:chain_in_use` lists the chains that are expected to sign. A chain is
-                listed if its key is configured on a member, is enrolled and is not sealed. The exception is a chain
-                that you are still preparing: its key is paused and has never signed in this cluster.
+                listed if its key is configured on a member, is enrolled and is not sealed. A chain is left out
+                if its key is paused and has never signed in this cluster, because you are still preparing that chain.
                 """);
         for (MetricFamily family : MetricFamily.values()) {
             String heading = SECTIONS.get(family.metricName());

@@ -46,7 +46,7 @@ public enum ReasonCode {
     BEYOND_JUMP_LIMIT(
             "the node asks for a height far above the mark",
             "height is too far above the high-water mark",
-            s -> confirming("the height", false, s)),
+            s -> confirming("the requested height", false, s)),
     MALFORMED(
             "the request is malformed",
             "sign bytes do not decode to this chain and position",
@@ -58,7 +58,7 @@ public enum ReasonCode {
     GUESSED(
             "a previous leader may have signed a different vote at this position",
             "another vote was reserved at this position by a previous leader and may have been signed",
-            s -> "the next vote is not affected; act only if the chain is halted and waiting for this"
+            s -> "the refusal does not affect the next vote; act only if the chain is halted and waiting for this"
                     + " vote; in that case, run this command and then restart the node: "
                     + s.chainCommand("state free")),
 
@@ -87,9 +87,8 @@ public enum ReasonCode {
     RAW_BYTES_TOO_EARLY(
             "the node asks to sign raw bytes for a height far above the mark",
             "the raw bytes of %s belong to a height far above the last signed height, %s",
-            s -> "nothing to do if the node has missed blocks: signing of raw bytes resumes after the"
-                    + " node's next vote; if the node has missed no blocks, check whether the node is"
-                    + " compromised"),
+            s -> "nothing to do if the node has missed blocks: its next vote advances the mark, and signing of raw"
+                    + " bytes resumes; if the node has missed no blocks, check whether the node is compromised"),
     UPGRADE_NOT_FINAL(
             "this chain needs a newer Raft log format than the cluster uses",
             "the votes of %s need log entries of version %s, but this cluster still writes an older version",
@@ -105,9 +104,9 @@ public enum ReasonCode {
     RELAY_REVOKED(
             "the members refuse the relay",
             "%s",
-            s -> "if the relay is revoked, set up a relay with a new name and assign the chain to the"
-                    + " new relay (docs/operate/relays/renew.md); if the relay is not yet admitted or"
-                    + " assigned to the chain, finish the steps in docs/operate/relays/set-up.md"),
+            s -> "if the relay is revoked, set up a relay with a new name and assign the chain to the new relay"
+                    + " (docs/operate/relays/renew.md); if you still need to admit the relay to the cluster or"
+                    + " assign the chain to it, finish the steps in docs/operate/relays/set-up.md"),
     RELAY_LACKS_CHAIN(
             "the relay's certificate does not list the chain",
             "the certificate of relay %s does not list chain %s",
@@ -353,7 +352,7 @@ public enum ReasonCode {
             // A node that restarts during a long halt begins again at round 0. The height is not lost.
             return asked.round() < mark.round()
                     ? "nothing to do: signing resumes at this height when the node reaches round " + mark.round()
-                    : "nothing to do: signing resumes at the node's current height, once the node is past its "
+                    : "nothing to do: signing resumes at this height when the node moves past the step "
                             + mark.step();
         }
         String resumes = "signing resumes at height " + (wholeHeight ? mark.height() + 1 : mark.height());
@@ -379,9 +378,9 @@ public enum ReasonCode {
                 .distinct()
                 .map(chain -> " --chain-id " + chain)
                 .collect(Collectors.joining());
-        return "issue a new certificate, copy renewed/tls to the relay's home directory, and restart"
-                + " the relay; to issue the certificate, run this command in the parent directory of"
-                + " the cluster's ca/ directory: raftkms cluster relay renew " + relay.name()
+        return "issue a new certificate, copy renewed/tls to the relay's home directory, and restart the relay; to"
+                + " issue the certificate, run this command in the directory that contains the cluster's ca/"
+                + " directory: raftkms cluster relay renew " + relay.name()
                 + " --ca ca --out renewed" + chains;
     }
 
