@@ -23,13 +23,13 @@ final class DiskVariants {
         return List.of(
                 new Variant(
                         "mark-not-in-snapshots",
-                        "Snapshots store the mark from the time of enrollment.",
+                        "Snapshots store the key's first mark instead of its current mark.",
                         markOfTheEnrolment(),
                         restart,
                         Set.of(Finding.START_CHECK)),
                 new Variant(
                         "watermark-after-write",
-                        "Snapshots store an old mark, and the watermark is overwritten before it is checked.",
+                        "Snapshots store an old mark. The member overwrites the watermark that would reveal this.",
                         Stream.concat(markOfTheEnrolment().stream(), writtenFirst().stream())
                                 .toList(),
                         restart,
@@ -48,7 +48,7 @@ final class DiskVariants {
                         Set.of(Finding.S4)),
                 new Variant(
                         "hello-trusts-majority",
-                        "A majority can overrule one member's refusal of an outdated peer.",
+                        "A member with outdated data is accepted if only a minority notices the problem.",
                         majority(),
                         new OldDisk.OneRemembers(),
                         Set.of(Finding.S4)));

@@ -41,13 +41,13 @@ final class ReleaseVariants {
                         Set.of("S1", "S2")),
                 new Variant(
                         "decides-before-log",
-                        "The leader waits for the commit, but uses its own earlier decision.",
+                        "The leader decides whether to sign before the entry is committed, not after.",
                         List.of(beforeLog()),
                         atOnce,
                         Set.of("S1")),
                 new Variant(
                         "retry-cache",
-                        "Requests for one position share a call ID, so Ratis repeats the first answer.",
+                        "Raft mistakes a second request at a position for a retry, and repeats its first answer.",
                         cachedByPosition(),
                         atOnce,
                         Set.of("S6")),

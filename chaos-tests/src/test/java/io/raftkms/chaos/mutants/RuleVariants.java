@@ -40,13 +40,13 @@ final class RuleVariants {
                         Set.of("S1")),
                 new Variant(
                         "reuses-proposals",
-                        "A proposal that differs only in its timestamp gets the old signature.",
+                        "A proposal is repeated with a new timestamp, and wrongly gets the old signature.",
                         List.of(proposalsLikeVotes()),
                         again,
                         Set.of("S6")),
                 new Variant(
                         "reserve-before-kept",
-                        "A position above the mark is reserved without a check of earlier reservations.",
+                        "The rule reserves a position above the mark, even if it is already reserved.",
                         reserveFirst(),
                         again,
                         Set.of("S1")),
