@@ -149,3 +149,6 @@ summary_of_cases() { # SUITE MAVEN-EXIT-CODE
 }
 
 xml_number() { sed -n "s:.*<$1>\([0-9]*\)</$1>.*:\1:p" "$2"; }
+
+# Prints the median of the numbers on standard input, in the printf format $1.
+median() { sort -g | awk -v form="$1" '{ all[NR] = $1 } END { printf form "\n", (all[int((NR + 1) / 2)] + all[int(NR / 2) + 1]) / 2 }'; }
