@@ -1,5 +1,6 @@
 package io.raftkms.signer.service;
 
+import io.raftkms.consensus.message.ShellWord;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -41,7 +42,7 @@ public final class StartLine {
                 .flatMap(directory -> unit(directory, configuration).stream())
                 .findFirst()
                 .map(unit -> "systemctl start " + unit)
-                .orElseGet(() -> asItsOwner(configuration) + "raftkms start -c " + shellWord(configuration));
+                .orElseGet(() -> asItsOwner(configuration) + "raftkms start -c " + ShellWord.of(configuration));
     }
 
     /** The name of the unit that runs {@code raftkms start} with this file. */
@@ -74,15 +75,9 @@ public final class StartLine {
         try {
             String owner = Files.getOwner(configuration.getParent()).getName();
             boolean other = !owner.equals("root") && !owner.equals(System.getProperty("user.name"));
-            return other ? "sudo -u " + shellWord(owner) + " " : "";
+            return other ? "sudo -u " + ShellWord.of(owner) + " " : "";
         } catch (IOException | UnsupportedOperationException unknown) {
             return "";
         }
-    }
-
-    /** The text unchanged if a shell takes it as one word, else in single quotes. */
-    public static String shellWord(Object value) {
-        String text = value.toString();
-        return text.matches("[A-Za-z0-9_./:@%+=,-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
     }
 }

@@ -82,7 +82,7 @@ public final class ChainAddCommand extends ChangingCommand<ChainAddCommand.Resul
     /**
      * @param already whether the chain had this definition before the command
      * @param next the command that enrolls the chain's key; null if the key is enrolled
-     * @param recovering whether the key waits for {@code state recover} instead of a take-over
+     * @param recovering whether the key needs the mark of an earlier cluster instead of a takeover
      */
     public record Added(
             ChainDefinition chain,
@@ -141,7 +141,7 @@ public final class ChainAddCommand extends ChangingCommand<ChainAddCommand.Resul
         }
         for (Added one : result.chains()) {
             String state = one.already() ? " is already defined" : dryRun() ? " would be added" : " was added";
-            String until = one.recovering() ? "you finish the recovery." : "you take it over.";
+            String until = one.recovering() ? "you enroll its key." : "you take it over.";
             out.println(one.chain().id()
                     + state
                     + (one.next() == null
@@ -152,7 +152,7 @@ public final class ChainAddCommand extends ChangingCommand<ChainAddCommand.Resul
             if (one.next() != null) {
                 out.println(
                         one.recovering()
-                                ? "  Next, enroll the key from the recovery file. Run this command on the leader:"
+                                ? "  Next, enroll the key with the earlier cluster's mark. On the leader, run:"
                                 : "  Next, take the chain over. If you use --state, stop the old signer first."
                                         + " Otherwise, the command tells you when to stop that signer:");
                 out.println("    " + one.next());
@@ -294,10 +294,10 @@ public final class ChainAddCommand extends ChangingCommand<ChainAddCommand.Resul
             notes.add("Each member dials a loopback address on its own host. If the node runs elsewhere, use a relay.");
         }
         Optional<KeyReport> enrolled = known.enrolled(wanted);
-        Optional<Path> recovery = enrolled.isEmpty() ? known.recoveryFile(wanted) : Optional.empty();
-        if (recovery.isPresent()) {
-            String recover = commandLine("state recover " + Text.shellWord(recovery.get()));
-            return new Added(wanted, already, known.nodeLines(wanted), notes, recover, true);
+        Optional<String> inherited =
+                enrolled.isEmpty() ? InheritedMark.command(known.home(), wanted) : Optional.empty();
+        if (inherited.isPresent()) {
+            return new Added(wanted, already, known.nodeLines(wanted), notes, commandLine(inherited.get()), true);
         }
         boolean sealed =
                 enrolled.filter(one -> one.state().equals(KeyReport.SEALED)).isPresent();

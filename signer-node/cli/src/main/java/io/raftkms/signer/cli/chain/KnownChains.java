@@ -5,7 +5,6 @@ import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.names.SocketAddressText;
 import io.raftkms.signer.cli.connection.MemberConnection;
 import io.raftkms.signer.cli.home.NetworkChoice;
-import io.raftkms.signer.cli.recovery.RecoveryFile;
 import io.raftkms.signer.config.ChainSettings;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.config.ValidatorSettings;
@@ -19,7 +18,6 @@ import io.raftkms.signer.service.api.RelayDefinition;
 import io.raftkms.signer.service.calls.AdminRoute;
 import io.raftkms.signer.service.chain.RpcSources;
 import io.raftkms.signer.service.definitions.DefinedChains;
-import io.raftkms.signer.service.origin.HomeOrigin;
 import io.raftkms.signer.service.relay.RelayNodes;
 import io.raftkms.signer.service.report.ClusterReport;
 import io.raftkms.signer.service.report.LinkFacts;
@@ -27,8 +25,6 @@ import io.raftkms.signer.service.report.MemberFacts;
 import io.raftkms.signer.service.report.MembersReport;
 import io.raftkms.signer.service.report.RelayReport;
 import io.raftkms.signer.signing.link.ValidatorAddress;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -100,22 +96,8 @@ final class KnownChains {
         return status;
     }
 
-    /**
-     * The file for {@code state recover}, if {@code cluster recover} created this home for the chain's key. The manual
-     * copies that file into the home; the command writes it next to the homes.
-     */
-    Optional<Path> recoveryFile(ChainDefinition chain) {
-        Path inHome = file.home().resolve(RecoveryFile.NAME);
-        Path written = file.home().resolveSibling(RecoveryFile.NAME);
-        try {
-            return HomeOrigin.in(file.home())
-                    .filter(origin -> HomeOrigin.RECOVER.equals(origin.madeBy())
-                            && origin.keys().contains(new HomeOrigin.Key(chain.id(), chain.publicKey())))
-                    .map(origin -> !Files.exists(inHome) && Files.exists(written) ? written : inHome);
-        } catch (IOException e) {
-            // If the file is damaged, the member refuses the take-over and names the file.
-            return Optional.empty();
-        }
+    Path home() {
+        return file.home();
     }
 
     HeldShares shares() {

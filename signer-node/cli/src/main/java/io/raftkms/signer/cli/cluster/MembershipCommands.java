@@ -48,8 +48,6 @@ import picocli.CommandLine.Parameters;
 
 /** {@code raftkms cluster add}, {@code replace} and {@code remove}: who belongs to a running cluster. */
 final class MembershipCommands {
-    /** Scripts replace this placeholder in the JSON output. */
-    private static final String ANY_FILE = "HOME/raftkms.toml";
 
     private MembershipCommands() {}
 
@@ -138,7 +136,7 @@ final class MembershipCommands {
                     && !joiner.id().isWitness()
                     && AcceptedDefinitions.read(new DataDirectory(own.dataDirectory())).chains().values().stream()
                             .anyMatch(chain -> !chain.removed());
-            String file = own.isKeyless() ? ANY_FILE : Text.shellWord(own.file());
+            String file = own.isKeyless() ? HomeLayout.ANY_CONFIGURATION : Text.shellWord(own.file());
             return Optional.of("raftkms chain push -c " + file).filter(any -> needed);
         }
 
@@ -215,11 +213,13 @@ final class MembershipCommands {
                     member,
                     missing.keys().stream().map(Path::toString).toList(),
                     listener || argument.witness() ? List.of() : NoiseIdentities.missing(like, home),
-                    secondStep(member, ANY_FILE),
+                    secondStep(member, HomeLayout.ANY_CONFIGURATION),
                     missing.shareFiles().stream()
                             .map(file -> file.path().toString())
                             .toList(),
-                    missing.repair() ? "raftkms cluster shares repair " + argument.name() + " -c " + ANY_FILE : null);
+                    missing.repair()
+                            ? "raftkms cluster shares repair " + argument.name() + " -c " + HomeLayout.ANY_CONFIGURATION
+                            : null);
             result.print(made, out -> print(made, missing, argument, like, out));
         }
 
@@ -288,7 +288,7 @@ final class MembershipCommands {
             out.println("  " + step++
                     + ". Start the new member on its host: raftkms start -c "
                     + Text.shellWord(homeOnHost.resolve(HomeLayout.CONFIGURATION)));
-            String next = made.next().replace(ANY_FILE, fileOnHost(like));
+            String next = made.next().replace(HomeLayout.ANY_CONFIGURATION, fileOnHost(like));
             if (made.repair() == null) {
                 out.println("  " + step + ". On a member of the cluster: " + next);
                 return;
@@ -303,7 +303,7 @@ final class MembershipCommands {
                                     + " advice. Otherwise, on"
                             : "On")
                     + " as many other members as the threshold requires, run: "
-                    + made.repair().replace(ANY_FILE, fileOnHost(like)));
+                    + made.repair().replace(HomeLayout.ANY_CONFIGURATION, fileOnHost(like)));
             if (!add.equals(next)) {
                 out.println("  " + step + ". On a member of the cluster: " + next);
             }

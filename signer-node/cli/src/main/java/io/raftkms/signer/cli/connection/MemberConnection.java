@@ -15,6 +15,7 @@ import io.raftkms.signer.service.api.LedgerReport;
 import io.raftkms.signer.service.api.ReloadReport;
 import io.raftkms.signer.service.calls.AdminRoute;
 import io.raftkms.signer.service.report.ClusterReport;
+import io.raftkms.signer.service.report.ConfigurationPaths;
 import io.raftkms.signer.service.report.MembersReport;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -112,7 +113,7 @@ public final class MemberConnection implements AutoCloseable {
         } catch (CommandException failed) {
             Failure first = failed.failures().get(0);
             if (first.code() != MessageCode.MEMBER_NOT_RUNNING) {
-                throw failed;
+                throw withRealPath(failed);
             }
             throw new CommandException(
                     first.code(),
@@ -121,6 +122,17 @@ public final class MemberConnection implements AutoCloseable {
                             + ". If the member is already running, run the command as a user who has access to the"
                             + " socket.");
         }
+    }
+
+    /** Puts this member's configuration file into the commands that a refusal advises. */
+    private CommandException withRealPath(CommandException failed) {
+        UnaryOperator<String> fill =
+                text -> ConfigurationPaths.fill(text, configuration.file().toString());
+        List<Failure> filled = failed.failures().stream()
+                .map(one -> new Failure(
+                        one.code(), fill.apply(one.detail()), one.toDo().map(fill)))
+                .toList();
+        return filled.equals(failed.failures()) ? failed : new CommandException(filled);
     }
 
     /**

@@ -21,6 +21,9 @@ public record Environment(
         this(clock, random, variables, directory, Optional.empty());
     }
 
+    /** The home of the member that the packaged service runs. */
+    public static final String PACKAGED_HOME = "/var/lib/raftkms";
+
     public Environment {
         variables = Map.copyOf(variables);
     }
@@ -36,6 +39,6 @@ public record Environment(
                 new SecureRandom(),
                 System.getenv(),
                 Path.of("").toAbsolutePath(),
-                Optional.of(Path.of("/var/lib/raftkms")));
+                Optional.of(Path.of(PACKAGED_HOME)));
     }
 }

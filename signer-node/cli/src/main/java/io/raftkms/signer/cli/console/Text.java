@@ -2,9 +2,9 @@ package io.raftkms.signer.cli.console;
 
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.ShellWord;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.config.Suggestion;
-import io.raftkms.signer.service.StartLine;
 import io.raftkms.signer.service.api.LedgerReport;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
@@ -25,7 +25,7 @@ public final class Text {
 
     /** A value as one word of a shell command, for lines that people copy: in quotes if it needs them. */
     public static String shellWord(Object value) {
-        return StartLine.shellWord(value);
+        return ShellWord.of(value);
     }
 
     /** What an operator who wrote an unknown word probably meant, as the end of a message; empty if nothing is like it. */

@@ -12,6 +12,7 @@ import io.raftkms.signer.cli.console.ResultOption;
 import io.raftkms.signer.cli.console.TerminalQuestion;
 import io.raftkms.signer.cli.console.Text;
 import io.raftkms.signer.cli.home.ClusterHomes.MemberPlan;
+import io.raftkms.signer.cli.home.HomeLayout;
 import io.raftkms.signer.cli.init.MemberArgument;
 import io.raftkms.signer.cli.init.MemberPlans;
 import io.raftkms.signer.cli.init.NewClusterReport;
@@ -260,7 +261,8 @@ public final class ClusterGrowCommand extends BaseCommand {
                     homes().json(),
                     growth.keysElsewhere(),
                     sealed.map(HandoverKeys::keys).orElse(null),
-                    sealed.map(GrowReport::lines).orElse(null));
+                    sealed.map(keys -> lines(keys, " -c " + HomeLayout.ANY_CONFIGURATION))
+                            .orElse(null));
         }
 
         void print(PrintWriter out) {
@@ -286,30 +288,32 @@ public final class ClusterGrowCommand extends BaseCommand {
                     + " steps:");
             out.println("  1. Stop the old member on this host, so that it releases the validator node's connection."
                     + " Never start it again: systemctl disable --now raftkms");
-            out.println("  2. Copy the home directories as shown above, and start each new member: raftkms start -c"
-                    + " HOME/raftkms.toml");
-            out.println("  3. Copy " + Text.shellWord(directory.resolve("state")) + " to one of the new members."
-                    + " Never give it to another signer.");
-            out.println("  4. Import the state within one day. On that new member, change to the directory that"
-                    + " contains state/, and run:");
-            lines(sealed.get()).forEach(line -> out.println("       " + line));
+            MemberPlan first = homes().firstWithKeys();
+            String option = homes().configurationOption(first);
+            NewClusterReport.printSteps(out, 2, List.of(homes().startStep()));
+            out.println(
+                    "  3. Copy " + Text.shellWord(directory.resolve("state")) + " into your working directory on the"
+                            + " host of member " + first.id().name() + ". Never give it to another signer.");
+            out.println("  4. Import the state on that host, within one day:");
+            lines(sealed.get(), option).forEach(line -> out.println("       " + line));
             if (sealed.get().chains() != null) {
                 out.println("     The first import also defines the old cluster's chains. You must admit the"
                         + " relays again.");
             }
-            out.println("  5. Check that the cluster is READY: raftkms cluster status -c HOME/raftkms.toml");
+            out.println("  5. Check that the cluster is READY: raftkms cluster status" + option);
             out.println("  6. Shred the old member's home directory and " + Text.shellWord(directory)
                     + " on this host. Keep the new ca directory, every home directory that a new member uses, and"
                     + " every key file that a new raftkms.toml refers to.");
+            homes().printServiceNote(out);
         }
 
         /** The import commands, in the order of the keys in the ledger. */
-        private static List<String> lines(HandoverKeys all) {
+        private static List<String> lines(HandoverKeys all, String configurationOption) {
             List<String> chains = all.keys().stream().map(Handover.Key::chainId).toList();
             return all.keys().stream()
                     .map(key -> {
                         boolean one = Collections.frequency(chains, key.chainId()) == 1;
-                        String arguments = " -c HOME/raftkms.toml --chain-id " + Text.shellWord(key.chainId())
+                        String arguments = configurationOption + " --chain-id " + Text.shellWord(key.chainId())
                                 + (one ? "" : " --public-key " + key.publicKey());
                         return key.file() == null
                                 ? "raftkms state init" + arguments + " --new-chain"

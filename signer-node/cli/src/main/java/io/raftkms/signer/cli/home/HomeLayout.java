@@ -4,6 +4,7 @@ import io.raftkms.consensus.storage.DataDirectory;
 import io.raftkms.consensus.storage.Identity;
 import io.raftkms.protocol.files.IdentityKeyText;
 import io.raftkms.protocol.files.SecretSeed;
+import io.raftkms.signer.cli.console.Environment;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -21,7 +22,10 @@ public final class HomeLayout {
     public static final String CONNECTION_KEY = "secrets/kms-identity.key";
 
     /** The configuration file of the packaged service, for printed commands that run on another host. */
-    public static final String PACKAGED_CONFIGURATION = "/var/lib/raftkms/" + CONFIGURATION;
+    public static final String PACKAGED_CONFIGURATION = Environment.PACKAGED_HOME + "/" + CONFIGURATION;
+
+    /** Stands for a configuration file in the commands of JSON output. Scripts replace this placeholder. */
+    public static final String ANY_CONFIGURATION = "HOME/" + CONFIGURATION;
 
     private HomeLayout() {}
 

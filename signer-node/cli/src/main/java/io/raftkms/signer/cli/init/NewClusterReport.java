@@ -183,21 +183,31 @@ public record NewClusterReport(
             steps.add("If the node already uses a remote signer, such as tmkms, block the members' access to its"
                     + "\npriv_validator_laddr for now. Otherwise a member can take that signer's place too early.");
         }
-        steps.add((isLocal()
-                        ? "Start the members, each in its own terminal:"
-                        : "Copy the homes as shown above, and start each member on its host:")
-                + plan.members().stream()
-                        .map(member -> "\n  raftkms start" + configurationOption(member))
-                        .collect(Collectors.joining()));
-        MemberPlan first = plan.withKeys().get(0);
+        steps.add(startStep());
+        MemberPlan first = firstWithKeys();
         steps.add("On member " + first.id().name() + ", check that the third line of the status starts with HEALTHY:"
                 + "\n  raftkms cluster status" + configurationOption(first)
                 + (scripts ? "\nIf you used install.sh, omit -c and run commands with `sudo -u raftkms`." : ""));
         return steps;
     }
 
+    /** Returns the step that starts the members, with one command for each member. */
+    public String startStep() {
+        return (isLocal()
+                        ? "Start the members, each in its own terminal:"
+                        : "Copy the homes as shown above, and start each member on its host:")
+                + plan.members().stream()
+                        .map(member -> "\n  raftkms start" + configurationOption(member))
+                        .collect(Collectors.joining());
+    }
+
+    /** Returns the member on which the printed steps run their commands. */
+    public MemberPlan firstWithKeys() {
+        return plan.withKeys().get(0);
+    }
+
     private List<String> switchOver() {
-        MemberPlan first = plan.withKeys().get(0);
+        MemberPlan first = firstWithKeys();
         String options = configurationOption(first) + " --chain-id " + Text.shellWord(plan.chainId());
         boolean relayed = plan.relay().isPresent();
         return List.of(
@@ -224,16 +234,25 @@ public record NewClusterReport(
                         + " restart automatically.");
     }
 
-    private static void printSteps(PrintWriter out, int firstNumber, List<String> steps) {
+    /** Prints a numbered list. A step may have several lines. */
+    public static void printSteps(PrintWriter out, int firstNumber, List<String> steps) {
         for (int i = 0; i < steps.size(); i++) {
             out.printf("%3s. %s%n", firstNumber + i, steps.get(i).replace("\n", "\n     "));
         }
     }
 
     /** Returns {@code -c} with the member's configuration, as a path on the member's own host. */
-    private String configurationOption(MemberPlan member) {
+    public String configurationOption(MemberPlan member) {
         Path home = SocketAddressText.isLoopback(member.host()) ? home(member) : Path.of(copiedHome(member));
         return " -c " + Text.shellWord(home.resolve(HomeLayout.CONFIGURATION));
+    }
+
+    /** Prints how the commands differ for members that run as the packaged service. */
+    public void printServiceNote(PrintWriter out) {
+        if (!isLocal()) {
+            out.println("If the members run as the raftkms service, start them with systemctl instead. Run the other"
+                    + " commands with `sudo -u raftkms`, and without -c.");
+        }
     }
 
     private boolean isLocal() {

@@ -6,6 +6,7 @@ import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.CommandException.Failure;
 import io.raftkms.consensus.message.ExitCode;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.names.SocketAddressText;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.tls.PemFiles;
 import io.raftkms.protocol.files.ConsensusAddress;
@@ -13,6 +14,7 @@ import io.raftkms.signer.cli.certificate.CertificateCommand;
 import io.raftkms.signer.cli.console.Environment;
 import io.raftkms.signer.cli.console.ExitHelp;
 import io.raftkms.signer.cli.console.Text;
+import io.raftkms.signer.cli.home.ClusterHomes.MemberPlan;
 import io.raftkms.signer.cli.home.ClusterPlan;
 import io.raftkms.signer.cli.home.NewFiles;
 import io.raftkms.signer.cli.init.MemberArgument;
@@ -558,18 +560,28 @@ public final class ClusterRecoverCommand extends NewClusterCommand {
         out.println();
         out.println("Then:");
         out.println("  1. " + RecoveryRecord.WARNING);
-        out.println("  2. Start the new members: raftkms start -c HOME/raftkms.toml");
-        out.println("  3. On the leader: raftkms state recover -c HOME/raftkms.toml " + Text.shellWord(file));
-        out.println("  4. Check that the keys are paused: raftkms cluster status -c HOME/raftkms.toml");
+        NewClusterReport.printSteps(out, 2, List.of(homes.startStep()));
+        MemberPlan first = homes.firstWithKeys();
+        String option = homes.configurationOption(first);
+        boolean here = SocketAddressText.isLoopback(first.host());
+        out.println("  3. "
+                + (here
+                        ? "Enroll the keys"
+                        : "Copy " + Text.shellWord(file)
+                                + " to the leader's host, and enroll the keys there. If the leader is "
+                                + first.id().name())
+                + ": raftkms state recover" + option + " " + Text.shellWord(here ? file : file.getFileName()));
+        out.println("  4. Check that the keys are paused: raftkms cluster status" + option);
         out.println("  5. Point the validator node at the new members"
                 + (chainWaits ? "." : ", and wait until the chain is above the floor."));
-        out.println("  6. raftkms resume -c HOME/raftkms.toml --chain-id "
+        out.println("  6. raftkms resume" + option + " --chain-id "
                 + (chainId == null ? "ID, for each chain; step 3 prints these lines" : Text.shellWord(chainId)));
         if (chainWaits) {
-            out.println("  7. raftkms state raise -c HOME/raftkms.toml --chain-id " + Text.shellWord(chainId)
+            out.println("  7. raftkms state raise" + option + " --chain-id " + Text.shellWord(chainId)
                     + watch.firstNodeArguments() + " --chain-waits");
             out.println("  8. Restart the validator node.");
         }
+        homes.printServiceNote(out);
         out.println("Keep " + file + ": it records who confirmed that each old member is destroyed or fenced.");
     }
 

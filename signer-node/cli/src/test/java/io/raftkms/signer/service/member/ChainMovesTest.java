@@ -310,7 +310,7 @@ class ChainMovesTest {
         }
         startSuccessors("x", "y", "z");
 
-        importInto("new/y", steps);
+        runImports(steps);
 
         soon().untilAsserted(() -> assertThat(states("new/z"))
                 .containsExactly("aged enrolled", "aged sealed", CHAIN + " sealed", "chain-2 enrolled", "gone sealed"));
@@ -342,18 +342,38 @@ class ChainMovesTest {
         }
         soon().until(() -> states("new/y").equals(List.of(CHAIN + " paused")));
 
-        importInto("new/y", steps);
+        runImports(steps);
 
         soon().untilAsserted(() -> assertThat(states("new/y")).containsExactly(CHAIN + " sealed", "chain-2 enrolled"));
     }
 
+    @Test
+    void aChainThatIsAddedToAGrownClusterNeedsTheHandedOverState() throws Exception {
+        signing();
+        works("a", "chain rename " + CHAIN + " chain-2 --yes --new-chain");
+        works("a", "cluster grow --yes --out new" + members("x", "y", "z"));
+        scene.stop("a");
+        startSuccessors("x", "y", "z");
+        String onX = " -c " + directory.resolve("new/x/raftkms.toml");
+
+        String added = scene.works("chain add chain-2 --key key --validator tcp://127.0.0.1:1 --yes" + onX);
+
+        assertThat(added).doesNotContain("take-over");
+        soon().untilAsserted(() -> assertRefused(
+                scene.run("state init --chain-id chain-2 --new-chain" + onX), "raftkms state import" + onX));
+        scene.works(added.substring(added.indexOf("state import"))
+                        .lines()
+                        .findFirst()
+                        .orElseThrow() + " --old-signer-stopped");
+        soon().untilAsserted(() -> assertThat(states("new/x")).contains("chain-2 enrolled"));
+    }
+
     /** Runs the imports that {@code cluster grow} has printed. */
-    private void importInto(String home, String steps) {
+    private void runImports(String steps) {
         steps.lines()
                 .filter(line -> line.contains("raftkms state import"))
-                .forEach(line -> scene.works(line.replace("raftkms state", "state")
-                        .replace("HOME", home)
-                        .replace(" state/", " new/state/")));
+                .forEach(line ->
+                        scene.works(line.replace("raftkms state", "state").replace(" state/", " new/state/")));
     }
 
     /**

@@ -143,8 +143,9 @@ final class AwsFaults {
                         + " credentials, also check AWS_SESSION_TOKEN";
             case "DisabledException" -> "is disabled; run: aws kms enable-key --key-id " + key;
             case "KMSInvalidStateException" ->
-                "cannot sign in its current state. If the key is pending deletion, use `aws kms"
-                        + " cancel-key-deletion` and then `aws kms enable-key`" + said(refusal);
+                "cannot sign in its current state. If the key is pending deletion, run `aws kms"
+                        + " cancel-key-deletion --key-id " + key + "` and then `aws kms enable-key --key-id " + key
+                        + "`" + said(refusal);
             case "NotFoundException", "InvalidArnException" ->
                 "does not exist; check the `key` and `region`" + " settings" + said(refusal);
             case "InvalidKeyUsageException", "UnsupportedOperationException" ->

@@ -138,8 +138,8 @@ public final class GcpKmsDevice implements KeyDevice {
         } catch (IOException | RuntimeException e) {
             // Without a cause: a parser can quote what it read.
             throw new KeyUnusableException(
-                    "Google Cloud KMS: " + file + " is not a service account key file; create one with: gcloud iam"
-                            + " service-accounts keys create");
+                    "Google Cloud KMS: " + file + " is not a service account key file; download a JSON key for the"
+                            + " service account from Google Cloud");
         } finally {
             Arrays.fill(content, (byte) 0);
         }

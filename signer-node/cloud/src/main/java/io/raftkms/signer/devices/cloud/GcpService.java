@@ -6,6 +6,7 @@ import com.google.auth.RequestMetadataCallback;
 import com.google.auth.oauth2.GoogleCredentials;
 import io.raftkms.consensus.DaemonThreads;
 import io.raftkms.consensus.PlainCause;
+import io.raftkms.consensus.message.ShellWord;
 import io.raftkms.protocol.privval.PrintableText;
 import io.raftkms.signer.io.BoundedCall;
 import io.raftkms.signer.io.Json;
@@ -18,6 +19,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -131,9 +133,17 @@ final class GcpService {
         return fault(cause(status, answer.path("error").path("status").asText("")) + said);
     }
 
-    private static String cause(int status, String code) {
+    /** The resource name alternates between labels and values: projects/P/locations/L/keyRings/R/cryptoKeys/K/…/V. */
+    private String enableCommand() {
+        List<String> parts =
+                Arrays.stream(key.split("/", -1)).map(ShellWord::of).toList();
+        return "gcloud kms keys versions enable " + parts.get(9) + " --key " + parts.get(7) + " --keyring "
+                + parts.get(5) + " --location " + parts.get(3) + " --project " + parts.get(1);
+    }
+
+    private String cause(int status, String code) {
         if (status == BAD_REQUEST && "FAILED_PRECONDITION".equals(code)) {
-            return "is not enabled; run: gcloud kms keys versions enable";
+            return "is not enabled; run: " + enableCommand();
         }
         return switch (status) {
             case UNAUTHENTICATED ->

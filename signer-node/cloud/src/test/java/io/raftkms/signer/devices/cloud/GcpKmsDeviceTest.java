@@ -152,7 +152,8 @@ class GcpKmsDeviceTest {
 
     @ParameterizedTest
     @CsvSource({
-        "400, FAILED_PRECONDITION, gcloud kms keys versions enable",
+        "400, FAILED_PRECONDITION, gcloud kms keys versions enable 1 --key k --keyring r"
+                + " --location europe-west1 --project p",
         "401, UNAUTHENTICATED, check the credentials",
         "403, PERMISSION_DENIED, roles/cloudkms.signerVerifier",
         "404, NOT_FOUND, check the resource name",

@@ -1,5 +1,6 @@
 package io.raftkms.signer.devices.pkcs11;
 
+import io.raftkms.consensus.message.ShellWord;
 import io.raftkms.protocol.files.Passphrase;
 import io.raftkms.signer.devices.DeviceNotes;
 import io.raftkms.signer.devices.pkcs11.Cryptoki.Attribute;
@@ -243,8 +244,8 @@ final class Pkcs11Module {
                 if (token.hasOneTryLeft()) {
                     throw new KeyUnusableException("one more wrong PIN would lock the token, so the PIN in "
                             + pinFile + " was not tried. To reset the retry counter, log in manually with the"
-                            + " correct PIN (pkcs11-tool --module " + library + " --token-label"
-                            + " '" + token.label().replace("'", "'\\''") + "' --login --list-objects)");
+                            + " correct PIN (pkcs11-tool --module " + library + " --token-label "
+                            + ShellWord.of(token.label()) + " --login --list-objects)");
                 }
                 login(functions, session, token, pin, secret, notes);
             }

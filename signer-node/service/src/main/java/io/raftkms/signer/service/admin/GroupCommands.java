@@ -136,7 +136,7 @@ public final class GroupCommands implements RouteGroup {
                         .filter(key -> key.index() == 0)
                         .map(key -> "; it has no share yet. On " + key.threshold()
                                 + " other members run: raftkms cluster shares repair " + successor.name()
-                                + " -c FILE. Then repeat this command")
+                                + ". Then repeat this command")
                         .findFirst()
                         .orElse("");
                 throw new CommandException(

@@ -144,8 +144,7 @@ public final class SiteDrills implements PeerService<DrillStep, DrillReply> {
                     .collect(Collectors.joining(", "));
             throw refused(
                     "no member is in site " + site + "; the known sites are " + sites,
-                    "on each member, set site in the member's own [[cluster.member]] table, and run raftkms reload"
-                            + " -c FILE");
+                    "on each member, set site in the member's own [[cluster.member]] table, and run raftkms reload");
         }
         List<ClusterReport.Member> voters = report.voters();
         List<ClusterReport.Member> left =

@@ -80,10 +80,8 @@ public final class FirstMarks {
                     + " the home directories";
         }
         if (madeFor(key, HomeOrigin.GROW)) {
-            return "raftkms state import" + chain + " state/"
-                    + stateFile(
-                            key.chainId(), ConsensusAddress.of(key.publicKey()).hex())
-                    + ".json, using the state directory that cluster grow wrote next to the home directories";
+            return "raftkms state import" + chain + " " + handedOverFile(key)
+                    + ", using the state directory that cluster grow wrote next to the home directories";
         }
         if (isHandedOver(key)) {
             return "stop this member permanently, because the key was handed to another signer or cluster. To take"
@@ -97,6 +95,12 @@ public final class FirstMarks {
         // The recorded height can be ahead of the chain, and a lower mark is refused.
         return "raftkms state init" + chain + " --height H, " + ABOVE + ". If the chain's height is below "
                 + upTo.getAsLong() + ", use --height " + upTo.getAsLong();
+    }
+
+    /** Path of the key's state file, relative to the directory that {@code cluster grow} wrote. */
+    public static String handedOverFile(KeyId key) {
+        return "state/"
+                + stateFile(key.chainId(), ConsensusAddress.of(key.publicKey()).hex()) + ".json";
     }
 
     /**

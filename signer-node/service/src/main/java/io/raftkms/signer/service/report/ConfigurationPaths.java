@@ -1,6 +1,6 @@
 package io.raftkms.signer.service.report;
 
-import io.raftkms.signer.service.StartLine;
+import io.raftkms.consensus.message.ShellWord;
 import java.util.Optional;
 
 /**
@@ -14,7 +14,7 @@ public final class ConfigurationPaths {
 
     /** @param file null if it is not known; the text stays as it is then */
     public static String fill(String text, String file) {
-        return text == null || file == null ? text : text.replace("-c " + UNKNOWN, "-c " + StartLine.shellWord(file));
+        return text == null || file == null ? text : text.replace("-c " + UNKNOWN, "-c " + ShellWord.of(file));
     }
 
     /** The file of the member that was asked, as one word for a shell. */
@@ -35,7 +35,7 @@ public final class ConfigurationPaths {
                             ? home.substring(0, home.length() - report.self().length()) + member + own.substring(slash)
                             : own;
                 }))
-                .map(StartLine::shellWord)
+                .map(ShellWord::of)
                 .orElse(UNKNOWN);
     }
 

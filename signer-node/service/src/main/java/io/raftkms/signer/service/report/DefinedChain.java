@@ -1,10 +1,10 @@
 package io.raftkms.signer.service.report;
 
 import io.raftkms.consensus.ledger.LedgerState;
+import io.raftkms.consensus.message.ShellWord;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.files.ConsensusAddress;
-import io.raftkms.signer.service.StartLine;
 import io.raftkms.signer.service.api.ChainDefinition;
 import io.raftkms.signer.service.api.KeyReport;
 import java.util.HashMap;
@@ -83,6 +83,6 @@ public record DefinedChain(
 
     /** A command of the group {@code chain}, ready to be pasted. */
     static String command(String name, String chainId, String configuration) {
-        return "raftkms chain " + name + " " + StartLine.shellWord(chainId) + " -c " + configuration;
+        return "raftkms chain " + name + " " + ShellWord.of(chainId) + " -c " + configuration;
     }
 }

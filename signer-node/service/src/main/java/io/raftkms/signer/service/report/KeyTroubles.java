@@ -1,6 +1,6 @@
 package io.raftkms.signer.service.report;
 
-import io.raftkms.signer.service.StartLine;
+import io.raftkms.consensus.message.ShellWord;
 import io.raftkms.signer.service.api.KeyReport;
 import io.raftkms.signer.service.origin.FirstMarks;
 import io.raftkms.signer.signing.threshold.ShareStatus.ShareFacts;
@@ -184,7 +184,7 @@ final class KeyTroubles {
                                 + " that you chose, and run this on each of these members: "
                                 + on(first) + "raftkms cluster shares accept-lowering -c "
                                 + ConfigurationPaths.of(report, first) + " --chain-id "
-                                + StartLine.shellWord(chain.id()) + " --height H")));
+                                + ShellWord.of(chain.id()) + " --height H")));
     }
 
     private String on(String member) {
@@ -192,6 +192,6 @@ final class KeyTroubles {
     }
 
     private String command(String name) {
-        return "raftkms " + name + " -c " + configuration + " --chain-id " + StartLine.shellWord(chain.id());
+        return "raftkms " + name + " -c " + configuration + " --chain-id " + ShellWord.of(chain.id());
     }
 }

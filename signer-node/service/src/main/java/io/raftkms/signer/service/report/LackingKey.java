@@ -3,10 +3,10 @@ package io.raftkms.signer.service.report;
 import io.raftkms.consensus.ledger.LedgerState;
 import io.raftkms.consensus.message.CommandException.Failure;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.ShellWord;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.protocol.ConsensusPublicKey;
-import io.raftkms.signer.service.StartLine;
 import java.util.Collection;
 import java.util.Optional;
 import java.util.Set;
@@ -58,7 +58,7 @@ public final class LackingKey {
             return Failure.of(
                     MessageCode.CONFIGURATION_NO_KEY,
                     "key " + shown + " is enrolled on chain " + chain + ", but this member does not have it",
-                    "on a member that has the key, run: raftkms chain push " + StartLine.shellWord(chain));
+                    "on a member that has the key, run: raftkms chain push " + ShellWord.of(chain));
         }
         String strangers = own.stream()
                 .filter(key -> key.chainId().equals(chain))

@@ -1,7 +1,7 @@
 package io.raftkms.signer.service.report;
 
+import io.raftkms.consensus.message.ShellWord;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
-import io.raftkms.signer.service.StartLine;
 import io.raftkms.signer.service.api.LedgerReport;
 import io.raftkms.signer.service.chain.ChainObservation;
 import io.raftkms.signer.signing.link.UnsignedRequests;
@@ -125,7 +125,7 @@ final class RequestTroubles {
                             + ". Then restart the node. If the guess remains, run this on member " + member
                             + " before you restart the node: "
                             + transfer + "raftkms state free -c " + file + " --chain-id "
-                            + StartLine.shellWord(chain.id());
+                            + ShellWord.of(chain.id());
                 });
     }
 

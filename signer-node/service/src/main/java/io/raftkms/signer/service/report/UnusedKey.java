@@ -1,7 +1,7 @@
 package io.raftkms.signer.service.report;
 
 import io.raftkms.consensus.ledger.LedgerState;
-import io.raftkms.signer.service.StartLine;
+import io.raftkms.consensus.message.ShellWord;
 import io.raftkms.signer.service.api.KeyReport;
 import io.raftkms.signer.service.origin.FirstMarks;
 import java.util.List;
@@ -30,7 +30,7 @@ public record UnusedKey(String chainId, String publicKey, String address) {
 
     /** The command that seals the key and writes its last state to the current directory. */
     public String retirement(String configuration) {
-        return "raftkms state export -c " + configuration + " --chain-id " + StartLine.shellWord(chainId)
+        return "raftkms state export -c " + configuration + " --chain-id " + ShellWord.of(chainId)
                 + " --public-key " + publicKey + " --final --format bundle --out "
                 + FirstMarks.stateFile(chainId, address) + ".json";
     }

@@ -2,6 +2,7 @@ package io.raftkms.signer.signing.threshold;
 
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.ShellWord;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.protocol.threshold.KeyShare;
@@ -74,11 +75,7 @@ final class ThresholdCheck {
                 + ". If the cluster is already signing, see docs/start/horcrux-special-cases.md. Otherwise stop this"
                 + " member, run this command, and start the member again: raftkms softsign set-threshold"
                 + " --threshold " + found.threshold() + " "
-                + shellWord(file.path().toString()));
-    }
-
-    private static String shellWord(String text) {
-        return text.matches("[\\w./-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
+                + ShellWord.of(file.path()));
     }
 
     private Result check(KeyShare own, Partners partners) {

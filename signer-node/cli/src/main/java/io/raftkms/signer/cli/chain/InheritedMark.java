@@ -1,0 +1,42 @@
+package io.raftkms.signer.cli.chain;
+
+import io.raftkms.signer.cli.console.Text;
+import io.raftkms.signer.cli.recovery.RecoveryFile;
+import io.raftkms.signer.service.api.ChainDefinition;
+import io.raftkms.signer.service.origin.FirstMarks;
+import io.raftkms.signer.service.origin.HomeOrigin;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/** Finds the command that enrolls a key from an earlier cluster. {@link FirstMarks} refuses a takeover of such a key. */
+final class InheritedMark {
+    private InheritedMark() {}
+
+    /** Returns the command's arguments, if {@code cluster recover} or {@code cluster grow} created the home for this key. */
+    static Optional<String> command(Path home, ChainDefinition chain) {
+        try {
+            return HomeOrigin.in(home)
+                    .filter(origin -> origin.keys().contains(new HomeOrigin.Key(chain.id(), chain.publicKey())))
+                    .map(origin -> HomeOrigin.RECOVER.equals(origin.madeBy())
+                            ? "state recover " + locate(home, RecoveryFile.NAME)
+                            : importCommand(home, chain));
+        } catch (IOException e) {
+            // If the file is damaged, the member refuses the takeover and names the file.
+            return Optional.empty();
+        }
+    }
+
+    private static String importCommand(Path home, ChainDefinition chain) {
+        return "state import --chain-id " + Text.shellWord(chain.id()) + " "
+                + locate(home, FirstMarks.handedOverFile(chain.key()));
+    }
+
+    /** The manual copies the file into the home. The command that created the homes writes it next to them. */
+    private static String locate(Path home, String file) {
+        Path copied = home.resolve(file);
+        Path written = home.resolveSibling(file);
+        return Text.shellWord(!Files.exists(copied) && Files.exists(written) ? written : copied);
+    }
+}
