@@ -120,8 +120,9 @@ public record ChainSettings(
                     + " `[[validator]]` table for the chain to this member's file. You need that table if the link"
                     + " to the node uses a Unix socket or a separate `secret_key`.");
     static final Key<Boolean> SIGN_EXTENSIONS = Key.unused(
-            "sign_extensions", ValueTypes.bool(), "This setting has no effect. Vote extensions are signed whenever"
-                    + " the node requests them.");
+            "sign_extensions",
+            ValueTypes.bool(),
+            "This setting has no effect. Vote extensions are signed whenever" + " the node requests them.");
     static final Key<Path> STATE_FILE = Key.unset(
             "state_file",
             ValueTypes.pathAsWritten(),

@@ -50,8 +50,9 @@ public record YubiHsmSettings(
             "`" + CONNECTOR + "`",
             "Address of the yubihsm-connector.");
     static final Key<Integer> TIMEOUT_MS = Key.unused(
-            "timeout_ms", ValueTypes.integer(0, Integer.MAX_VALUE), "This setting has no effect. raftkms uses a"
-                    + " fixed timeout of 1 s for signing.");
+            "timeout_ms",
+            ValueTypes.integer(0, Integer.MAX_VALUE),
+            "This setting has no effect. raftkms uses a" + " fixed timeout of 1 s for signing.");
     static final Table ADAPTER_TABLE = new Table(
             "adapter = { … }", "An inline table in `[[providers.yubihsm]]`.", List.of(TYPE, ADDR, TIMEOUT_MS));
     static final Key<URI> ADAPTER = Key.required(

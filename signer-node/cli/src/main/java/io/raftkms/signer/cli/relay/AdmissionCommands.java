@@ -99,8 +99,10 @@ final class AdmissionCommands {
                 description = "Admit the relay key with this fingerprint.")
         private String fingerprint;
 
-        @Option(names = "--replace", description = "If a relay with this name is already admitted, accept the new"
-                + " key instead of the relay's old key.")
+        @Option(
+                names = "--replace",
+                description = "If a relay with this name is already admitted, accept the new"
+                        + " key instead of the relay's old key.")
         private boolean replace;
 
         RelayAdmitCommand(Environment environment) {

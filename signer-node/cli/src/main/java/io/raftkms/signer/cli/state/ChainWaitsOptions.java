@@ -12,8 +12,9 @@ public final class ChainWaitsOptions {
                     + " Restart the validator node afterwards.")
     private boolean chainWaits;
 
-    @Option(names = "--yes", description = "Accept the chain height that the command detects, without asking for"
-            + " confirmation.")
+    @Option(
+            names = "--yes",
+            description = "Accept the chain height that the command detects, without asking for" + " confirmation.")
     private boolean yes;
 
     @Option(

@@ -427,8 +427,10 @@ public final class StateCommand extends CommandGroup {
         @Mixin
         private ConfigurationOption config;
 
-        @Parameters(paramLabel = "FILE", description = "The recovery.json file that `cluster recover` wrote next to"
-                + " the new home directories.")
+        @Parameters(
+                paramLabel = "FILE",
+                description =
+                        "The recovery.json file that `cluster recover` wrote next to" + " the new home directories.")
         private Path file;
 
         @Mixin

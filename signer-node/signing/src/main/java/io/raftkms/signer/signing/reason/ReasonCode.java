@@ -352,8 +352,7 @@ public enum ReasonCode {
             // A node that restarts during a long halt begins again at round 0. The height is not lost.
             return asked.round() < mark.round()
                     ? "nothing to do: signing resumes at this height when the node reaches round " + mark.round()
-                    : "nothing to do: signing resumes at this height when the node moves past the step "
-                            + mark.step();
+                    : "nothing to do: signing resumes at this height when the node moves past the step " + mark.step();
         }
         String resumes = "signing resumes at height " + (wholeHeight ? mark.height() + 1 : mark.height());
         return s.haltedAt().isPresent()
