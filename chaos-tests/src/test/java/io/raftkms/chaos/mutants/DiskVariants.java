@@ -29,7 +29,7 @@ final class DiskVariants {
                         Set.of(Finding.START_CHECK)),
                 new Variant(
                         "watermark-after-write",
-                        "Snapshots store an old mark. The member overwrites the watermark that would reveal this.",
+                        "Snapshots store an old mark. The member also overwrites its watermark, so it cannot notice that the mark is old.",
                         Stream.concat(markOfTheEnrolment().stream(), writtenFirst().stream())
                                 .toList(),
                         restart,
@@ -48,7 +48,7 @@ final class DiskVariants {
                         Set.of(Finding.S4)),
                 new Variant(
                         "hello-trusts-majority",
-                        "A member with outdated data is accepted if only a minority notices the problem.",
+                        "The cluster accepts a member with outdated data, unless a majority notices that the data is outdated.",
                         majority(),
                         new OldDisk.OneRemembers(),
                         Set.of(Finding.S4)));

@@ -47,7 +47,7 @@ final class ReleaseVariants {
                         Set.of("S1")),
                 new Variant(
                         "retry-cache",
-                        "Raft mistakes a second request at a position for a retry, and repeats its first answer.",
+                        "If two requests have the same position, Raft treats the second as a retry and repeats the first answer.",
                         cachedByPosition(),
                         atOnce,
                         Set.of("S6")),

@@ -40,13 +40,13 @@ final class RuleVariants {
                         Set.of("S1")),
                 new Variant(
                         "reuses-proposals",
-                        "A proposal is repeated with a new timestamp, and wrongly gets the old signature.",
+                        "If the node repeats a proposal with a new timestamp, the signer returns the old signature.",
                         List.of(proposalsLikeVotes()),
                         again,
                         Set.of("S6")),
                 new Variant(
                         "reserve-before-kept",
-                        "The rule reserves a position above the mark, even if it is already reserved.",
+                        "If a position above the mark is already reserved, the rule reserves that position again.",
                         reserveFirst(),
                         again,
                         Set.of("S1")),
