@@ -32,10 +32,9 @@ public record AuditSettings(
             "anchor",
             ValueTypes.file(),
             Path.of("data/audit.anchor"),
-            "Path of the anchor file. Every second, the member writes the number and hash of the"
-                    + " audit log's last line to this file. With this file, you can detect a truncated"
-                    + " audit log. Put the file on a different disk or a network share, in a directory that"
-                    + " already exists.");
+            "Path of the anchor file, which lets you detect a truncated audit log. The file identifies the log's"
+                    + " last line by its number and hash, and is updated every second. Put the file on a different"
+                    + " disk or a network share, in a directory that already exists.");
     static final Key<Integer> FILE_MIB = Key.optional(
             "max_file_mib",
             ValueTypes.integer(1, MAX_FILE_MIB),
@@ -50,7 +49,7 @@ public record AuditSettings(
             "max_age_days",
             ValueTypes.integer(0, MAX_DAYS),
             0,
-            "Delete files that have not been written to for this many days. 0 disables the age limit.");
+            "Delete files that have not been written to for this many days. The value 0 disables the age limit.");
 
     static final Table TABLE = new Table(
             "[audit]",

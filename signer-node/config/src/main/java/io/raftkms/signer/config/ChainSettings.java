@@ -92,12 +92,11 @@ public record ChainSettings(
             "rpc",
             ValueTypes.oneOrList(HttpAddress.TYPE, 8),
             "commits are not read",
-            "RPC address of a node of the chain, or a list of up to 8 addresses. The leader reads"
-                    + " every new commit from that node. The leader reports if your votes are missing, if"
-                    + " the chain halts, or if your validator is not in the validator set. It also reports"
-                    + " [signatures from another signer](../concepts/commit-watch.md). If you list several"
-                    + " addresses, the leader polls each address once a second. It reads commits from the"
-                    + " node with the newest block.");
+            "RPC address of a node of the chain, or a list of up to 8 addresses. The leader reads each new commit of"
+                    + " the chain through RPC. The leader reports if your votes are missing, if the chain halts, or"
+                    + " if your validator is not in the validator set. It also reports [signatures from another"
+                    + " signer](../concepts/commit-watch.md). If you list several addresses, the leader polls each"
+                    + " address once a second. It reads commits from the node with the newest block.");
     static final Key<Path> RPC_CA = Key.unset(
             "rpc_ca",
             ValueTypes.path(),
@@ -116,9 +115,9 @@ public record ChainSettings(
             ValueTypes.bool(),
             false,
             "Set to `true` if this chain's definition is stored in the cluster, for example after `raftkms chain"
-                    + " add`. The chain then needs no key under `[providers]`. With this setting, you can add a"
-                    + " `[[validator]]` table for the chain to this member's file. You need that table if the link"
-                    + " to the node uses a Unix socket or a separate `secret_key`.");
+                    + " add`. Use this setting if the link to the node needs a Unix socket or a separate"
+                    + " `secret_key`. Configure that link in a `[[validator]]` table in this member's file. You do"
+                    + " not need to list the chain's key under `[providers]`.");
     static final Key<Boolean> SIGN_EXTENSIONS = Key.unused(
             "sign_extensions",
             ValueTypes.bool(),

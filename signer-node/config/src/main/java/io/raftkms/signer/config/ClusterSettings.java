@@ -90,8 +90,8 @@ public record ClusterSettings(
             ValueTypes.oneOf(LinkMode.class),
             LinkMode.ALL,
             "Which members connect to the validator nodes. Use `leader` for node versions v0.34, v0.37.0 to"
-                    + " v0.37.10, and v0.38.0 to v0.38.5. During a failover, these versions wait 3 s for each dead"
-                    + " connection that a failed member has left behind.");
+                    + " v0.37.10, and v0.38.0 to v0.38.5. On these versions, each dead connection from a failed"
+                    + " member delays the failover by 3 s.");
     static final Key<Boolean> NEVER_LEADER = Key.optional(
             "never_leader",
             ValueTypes.bool(),
@@ -368,15 +368,15 @@ public record ClusterSettings(
                 ValueTypes.matching("1-32 lower-case letters, digits and hyphens", SITE_FORM),
                 "none",
                 "The member's site, usually a data center. `raftkms drill site` tests the loss of all members in one"
-                        + " site. Each member reads its site from its own `raftkms.toml`.");
+                        + " site. To change a member's site, edit `raftkms.toml` on that member.");
 
         static final Table TABLE = new Table(
                 "[[cluster.member]]",
                 "Add one table per member, including this member, and use the same tables on all members. These"
                         + " tables define the membership at the first start. After a membership change, each member"
                         + " saves the new list in `data/members.json`. At later starts, the member uses the saved"
-                        + " list instead of these tables. However, if you edit the tables after the list was saved,"
-                        + " the member uses the tables again.",
+                        + " list instead of these tables. If you later change the members in these tables, the saved"
+                        + " list is ignored.",
                 List.of(NAME, NONCE, HOST_KEY, RAFT_PORT, PEER_PORT, LISTENER, WITNESS, SITE));
 
         private ClusterMemberTable() {}

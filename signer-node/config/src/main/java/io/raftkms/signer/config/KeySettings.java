@@ -650,8 +650,8 @@ public sealed interface KeySettings {
 
         static final Table TABLE = new Table(
                 "[[providers.ledgertm]]",
-                "A key in the validator app of a [Ledger](../operate/keys/ledger.md). This app cannot sign for"
-                        + " current node versions.",
+                "A key in the validator app of a [Ledger](../operate/keys/ledger.md). According to the tmkms"
+                        + " documentation, the app fails with Tendermint v0.34 and later.",
                 List.of(KeyUse.CHAIN_IDS, KeyUse.NAME, KeyUse.ONLY_ED25519, KeyUse.PUBLIC_KEY, DEVICE));
 
         static Optional<KeySettings> read(Section section) {

@@ -40,7 +40,7 @@ public record ValidatorSettings(
             "Address at which this member reaches the node's `priv_validator_laddr`. If the address contains `id@`,"
                     + " the member accepts only a node with that id. With `tcp://`, you normally omit the id,"
                     + " because a standard node chooses a new id at every start. With `noise://` (CometBFT v0.40),"
-                    + " the id is required. Use the node's peer id or its node id (40 hex digits).");
+                    + " the id is required. It can be the node id (40 hex digits) or the libp2p peer id.");
     static final Key<String> CHAIN_ID =
             Key.required("chain_id", ChainSettings.CHAIN_ID, "Id of the `[[chain]]` that the node belongs to.");
     static final Key<Path> SECRET_KEY = Key.optional(

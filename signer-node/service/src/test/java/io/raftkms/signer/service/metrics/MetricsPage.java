@@ -51,13 +51,13 @@ final class MetricsPage {
                 | [raftkms.json](../../deploy/grafana/raftkms.json) | A dashboard to import into Grafana. |
 
                 The alerts treat each Prometheus job as one cluster. Give each cluster its own job, with a name that
-                begins with `raftkms`. To see the alerts and the dashboard in action, run the
-                [trial in Docker](../operate/deploy/docker.md).
+                begins with `raftkms`. To see the alerts and the dashboard in action, run a
+                [test cluster in Docker](../operate/deploy/docker.md).
 
                 Alerts about signing have a `chain` label. A problem on one chain never raises a cluster-wide alert.
                 The recording rule `raftkms:chain_in_use` lists the chains that are expected to sign. A chain is
-                listed if its key is configured on a member, is enrolled and is not sealed. A chain is left out
-                if its key is paused and has never signed in this cluster, because you are still preparing that chain.
+                listed if its key is configured on a member, is enrolled and is not sealed. The rule leaves out
+                chains that you are still preparing: their key is paused and has never signed in this cluster.
                 """);
         for (MetricFamily family : MetricFamily.values()) {
             String heading = SECTIONS.get(family.metricName());

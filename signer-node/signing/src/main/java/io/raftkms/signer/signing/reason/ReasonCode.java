@@ -46,7 +46,7 @@ public enum ReasonCode {
     BEYOND_JUMP_LIMIT(
             "the node asks for a height far above the mark",
             "height is too far above the high-water mark",
-            s -> confirming("the requested height", false, s)),
+            s -> confirming("the jump in height", false, s)),
     MALFORMED(
             "the request is malformed",
             "sign bytes do not decode to this chain and position",
@@ -87,8 +87,9 @@ public enum ReasonCode {
     RAW_BYTES_TOO_EARLY(
             "the node asks to sign raw bytes for a height far above the mark",
             "the raw bytes of %s belong to a height far above the last signed height, %s",
-            s -> "nothing to do if the node has missed blocks: its next vote advances the mark, and signing of raw"
-                    + " bytes resumes; if the node has missed no blocks, check whether the node is compromised"),
+            s -> "nothing to do if the node has missed blocks; its next vote will advance the mark, and raftkms will"
+                    + " then sign raw bytes again; if the node has missed no blocks, check whether the node is"
+                    + " compromised"),
     UPGRADE_NOT_FINAL(
             "this chain needs a newer Raft log format than the cluster uses",
             "the votes of %s need log entries of version %s, but this cluster still writes an older version",
@@ -104,9 +105,9 @@ public enum ReasonCode {
     RELAY_REVOKED(
             "the members refuse the relay",
             "%s",
-            s -> "if the relay is revoked, set up a relay with a new name and assign the chain to the new relay"
-                    + " (docs/operate/relays/renew.md); if you still need to admit the relay to the cluster or"
-                    + " assign the chain to it, finish the steps in docs/operate/relays/set-up.md"),
+            s -> "if the relay is revoked, create a replacement with a different name, and assign the chain to the"
+                    + " replacement (docs/operate/relays/renew.md); if the relay is not admitted yet, or the chain"
+                    + " is not assigned to it, finish the steps in docs/operate/relays/set-up.md"),
     RELAY_LACKS_CHAIN(
             "the relay's certificate does not list the chain",
             "the certificate of relay %s does not list chain %s",
@@ -122,7 +123,8 @@ public enum ReasonCode {
     RELAY_MISCONFIGURED(
             "the relay cannot use part of its configuration or an identity key",
             "%s",
-            s -> "fix the relay.toml of " + s.holder() + " or the identity key file, then reload the relay"),
+            s -> "fix the error in the identity key file or in the relay.toml of " + s.holder()
+                    + ", then reload the relay"),
     KEY_NOT_CONFIGURED(
             "the members do not have the key that the relay asks for",
             "no member that answers has %s on chain %s",
@@ -133,7 +135,7 @@ public enum ReasonCode {
     SEVERAL_KEYS(
             "the relay does not know which key its node uses",
             "chain %s has %s keys",
-            s -> s.inLinkTable("set \"key\" to the address of the node's consensus key")),
+            s -> s.inLinkTable("look up the address of the node's consensus key, and enter it as \"key\"")),
 
     // Requests without an answer. The node asks again.
     NO_LEADER(
@@ -206,8 +208,8 @@ public enum ReasonCode {
     WRONG_NODE(
             "the node or the signer has an unexpected id",
             "%s",
-            s -> s.inLinkTable("if the node has an unexpected id, fix addr; if the node rejects the signer's id, fix"
-                    + " secret_key; make the change")),
+            s -> s.inLinkTable("if the node has an unexpected id, fix the addr setting; if the node rejects the"
+                    + " signer's id, set secret_key to the correct identity key file; make the change")),
     PROTOCOL_VIOLATION(
             "the node violates the protocol",
             "%s",
@@ -219,7 +221,10 @@ public enum ReasonCode {
             s -> "replace the configured key with the enrolled key, then run on that member: " + s.command("reload")),
     STEPPED_DOWN(
             "the member is no longer the leader", "this member is no longer the leader", ReasonCode::anotherTakesOver),
-    OTHER_IS_NEARER("another member is closer to the node", "%s", ReasonCode::anotherTakesOver),
+    OTHER_IS_NEARER(
+            "the member gave up its link because another member is closer to the node",
+            "%s",
+            ReasonCode::anotherTakesOver),
     STOPPED("the link was stopped", "this member is shutting down", ReasonCode::anotherTakesOver),
 
     DEFECT("an internal error occurred in raftkms", "unexpected failure: %s", ReasonCode::reportDefect),
@@ -352,7 +357,8 @@ public enum ReasonCode {
             // A node that restarts during a long halt begins again at round 0. The height is not lost.
             return asked.round() < mark.round()
                     ? "nothing to do: signing resumes at this height when the node reaches round " + mark.round()
-                    : "nothing to do: signing resumes at this height when the node moves past the step " + mark.step();
+                    : "nothing to do: signing resumes at this height when the node moves past the " + mark.step()
+                            + " step";
         }
         String resumes = "signing resumes at height " + (wholeHeight ? mark.height() + 1 : mark.height());
         return s.haltedAt().isPresent()
@@ -377,9 +383,9 @@ public enum ReasonCode {
                 .distinct()
                 .map(chain -> " --chain-id " + chain)
                 .collect(Collectors.joining());
-        return "issue a new certificate, copy renewed/tls to the relay's home directory, and restart the relay; to"
-                + " issue the certificate, run this command in the directory that contains the cluster's ca/"
-                + " directory: raftkms cluster relay renew " + relay.name()
+        return "issue a new certificate, copy the resulting renewed/tls directory to the relay's home, and restart"
+                + " the relay; to issue the certificate, run this command in the directory that contains the"
+                + " cluster's ca/ directory: raftkms cluster relay renew " + relay.name()
                 + " --ca ca --out renewed" + chains;
     }
 

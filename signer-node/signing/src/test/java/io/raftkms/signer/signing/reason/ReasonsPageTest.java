@@ -57,6 +57,7 @@ class ReasonsPageTest {
                 Run `raftkms cluster status` to get advice for your situation, with your own paths and heights.
                 The advice on this page assumes that chain `cosmoshub-4` is producing blocks and has no `rpc` setting.
                 In the examples, the validator node is connected to a member named `a` or a relay named `validator-1`.
+                The mark is at `500/3/precommit`.
 
                 **Never raise the high-water mark to the height that the node requests.** The validator could then no
                 longer sign at that height, and the chain may be waiting for its vote.
