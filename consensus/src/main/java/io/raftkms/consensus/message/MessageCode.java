@@ -95,7 +95,7 @@ public enum MessageCode {
             1011,
             ExitCode.CONFIGURATION,
             "No key for the chain",
-            "This member has no signing key for a chain that needs a key.",
+            "This member needs a signing key for the chain, but has none.",
             "If the chain is configured in raftkms.toml, find the key's table under [providers], and add"
                     + " the chain id to chain_ids. If you added the chain with `raftkms chain add`, see"
                     + " docs/operate/keys/push.md."),
@@ -104,8 +104,7 @@ public enum MessageCode {
             ExitCode.CONFIGURATION,
             "Ambiguous key",
             "The chain has several keys, and the configuration does not say which key the validator node uses.",
-            "Set `key = \"NAME\"` in the [[validator]] table. If the key is stored in a file, its default name is"
-                    + " the file's path."),
+            "Set `key = \"NAME\"` in the [[validator]] table. For a key file, NAME is the file's path by default."),
     CONFIGURATION_KEY_NOT_SHARED(
             1013,
             ExitCode.CONFIGURATION,
@@ -149,8 +148,8 @@ public enum MessageCode {
             1018,
             ExitCode.CONFIGURATION,
             "state_hook not supported",
-            "tmkms runs the state_hook command to get its starting height. raftkms relies only on its"
-                    + " replicated ledger.",
+            "raftkms does not run the state_hook command, which gives tmkms its starting height. raftkms takes the"
+                    + " height only from its replicated ledger.",
             "Remove state_hook. To set a minimum height, run `raftkms state init --height` once."),
     GROUP_INVALID(
             1019,
@@ -191,16 +190,16 @@ public enum MessageCode {
             ExitCode.FILE,
             "Output not written",
             "The command succeeded, but could not write its result to standard output.",
-            "If you redirected the output to a file, check whether the disk is full. If the command only"
-                    + " prints a report, run it again."),
+            "If you redirected the output to a file, check whether the disk is full. If the command is read-only,"
+                    + " run it again."),
     // Keys
     KEY_MISSING(
             1201,
             ExitCode.KEY,
             "Key file missing",
             "A key file named in the configuration does not exist.",
-            "Correct the path, or create the file. Use `raftkms softsign import` for a consensus key,"
-                    + " and `raftkms softsign keygen` for a connection identity (secret_key)."),
+            "Correct the path, or create the file. Use `raftkms softsign import` for a consensus key, and `raftkms"
+                    + " softsign keygen` for an identity key (the secret_key setting)."),
     KEY_PERMISSIONS(
             1202,
             ExitCode.KEY,
@@ -224,10 +223,10 @@ public enum MessageCode {
             1205,
             ExitCode.KEY,
             "Key does not match the enrolled key",
-            "The key in the file differs from the key that is enrolled for the chain. The member keeps running. It"
-                    + " does not try to become leader as long as another member can sign with more keys.",
-            "Replace the file with the enrolled key and run `raftkms reload`. To compare public keys,"
-                    + " use `raftkms softsign show` and `raftkms state show`."),
+            "The key in the file differs from the key that is enrolled for the chain. The member keeps running."
+                    + " While another member has more usable keys, this member does not try to become leader.",
+            "Replace the key file with a file that contains the enrolled key, and run `raftkms reload`. To compare"
+                    + " public keys, use `raftkms softsign show` and `raftkms state show`."),
     KEY_UNUSABLE(
             1206,
             ExitCode.KEY,
@@ -262,14 +261,15 @@ public enum MessageCode {
             "Key device unusable",
             "The device or service that holds the key is unreachable, rejects the request, or holds a"
                     + " different key than the configured one.",
-            "Fix the cause shown in the message. See docs/operate/keys/README.md. The key device must be reachable"
-                    + " at the member's first start, unless you set public_key in the key's table under [providers]."),
+            "Fix the cause shown in the message. See docs/operate/keys/README.md. A member normally needs the device"
+                    + " at its first start. To start without the device, set public_key in the key's table under"
+                    + " [providers]."),
     KEYS_APART(
             1211,
             ExitCode.KEY,
             "Chain's key is not on the leader",
-            "Nothing is signed on this chain, because the leader cannot use the chain's key. The leader would hand"
-                    + " over leadership to a member with more keys, but there is no such member.",
+            "Nothing is signed on this chain, because the leader cannot use the chain's key. Leadership does not"
+                    + " move, because no other member has more keys than the leader.",
             "Put the keys of all chains on every member, then run `raftkms reload` on each member."),
     KEY_OTHER_KIND(
             1212,
@@ -319,7 +319,7 @@ public enum MessageCode {
                     + " The share belongs to an older generation, comes from a separate split of the key,"
                     + " or is a copy of another member's share.",
             "Run `raftkms cluster shares repair NAME`, where NAME is the member with the wrong share. Run the"
-                    + " command on T other members, where T is the key's threshold."),
+                    + " command on as many other members as are needed to sign: two for a 2-of-3 key."),
     SHARES_NOT_RENEWED(
             1223,
             ExitCode.KEY,
@@ -332,8 +332,8 @@ public enum MessageCode {
             "Share of a removed member is still valid",
             "A member was removed, but its key share stays valid until the other members refresh their shares. They"
                     + " refresh automatically when all of them are running and can write their share files. An"
-                    + " automatic refresh also needs a spare share: with a threshold of 2, at least three members"
-                    + " must hold matching shares.",
+                    + " automatic refresh also needs more matching shares than the threshold, for example three"
+                    + " shares for a threshold of 2.",
             "Follow the advice in `raftkms cluster status`. Until the warning is gone, protect the"
                     + " removed member's disk."),
     SHARE_UNSAVED(
@@ -341,26 +341,27 @@ public enum MessageCode {
             ExitCode.KEY,
             "Key share is only in memory",
             "A share file was deleted or replaced while the member was running. If the file was deleted, the member"
-                    + " writes it again from memory. If a different file took its place, the member never overwrites"
-                    + " that file.",
+                    + " writes it again from memory. If the file was replaced, the share stays only in memory,"
+                    + " because the member never overwrites the new file.",
             "Do not restart the member while the status shows this warning. If the share file is missing, make its"
-                    + " directory writable. If a different file took its place by mistake, move that file elsewhere."
-                    + " If you replaced the file on purpose, run `raftkms reload`."),
+                    + " directory writable, so that the member can save the share again. If the file was replaced by"
+                    + " mistake, move the new file elsewhere. If you replaced the file on purpose, run `raftkms"
+                    + " reload`."),
     SHARES_TOO_FEW(
             1224,
             ExitCode.KEY,
             "Too few shares would be left",
             "The change would leave too few key shares. With fewer shares than the threshold, the key cannot sign."
-                    + " With exactly as many shares as the threshold, one more member failure stops signing.",
+                    + " With exactly as many shares as the threshold, signing stops if any holder fails.",
             "First start the members that are down, or give another member a share with `raftkms cluster shares"
-                    + " repair NAME`. Use `--allow-no-spare` only if enough shares would remain to reach the"
-                    + " threshold. Without a spare share, losing one share means losing the key."),
+                    + " repair NAME`. To continue without a spare share, add `--allow-no-spare`, but only if the"
+                    + " remaining shares are enough to sign. If you then lose one share, you lose the key."),
     SHARE_LOWERING(
             1225,
             ExitCode.KEY,
             "Lowered mark not accepted",
-            "The leader has lowered the high-water mark. Until you accept this change, a member with a key share"
-                    + " refuses to sign a second time at the same position.",
+            "The leader has lowered the high-water mark, so that earlier positions can be signed again. Members with"
+                    + " key shares refuse to sign those positions again until you accept the lower mark.",
             "If you lowered the mark yourself, run `raftkms cluster shares accept-lowering` on every member. If you"
                     + " did not lower the mark, the leader is compromised: stop all members."),
     THRESHOLD_WRONG(
@@ -368,7 +369,7 @@ public enum MessageCode {
             ExitCode.KEY,
             "Wrong threshold",
             "The threshold that you specified is not the threshold with which the key was split. A Horcrux shard"
-                    + " file does not record the threshold, so raftkms checks your number against Horcrux's"
+                    + " file does not record the threshold. To check the threshold, raftkms uses Horcrux's"
                     + " config.yaml or the members' shares.",
             "Keep Horcrux running. Look up the threshold in Horcrux's config.yaml, and use that number for raftkms."
                     + " If you already imported the shards, see docs/start/horcrux-special-cases.md."),
@@ -376,11 +377,11 @@ public enum MessageCode {
             1229,
             ExitCode.KEY,
             "Two share files for the same key",
-            "The configuration lists two share files for the same key. A member uses and refreshes only"
-                    + " one share for each key, so the second file would become outdated. The member still starts,"
-                    + " and uses the first file.",
-            "List all chains of the key in one `[[providers.threshold]]` table, move the second file"
-                    + " elsewhere, and reload. Shred the second file when the status shows that the shares match."),
+            "The configuration lists two share files for the same key. The member still starts, but uses only the"
+                    + " first file. The second file is never refreshed, so it becomes outdated.",
+            "Use a single `[[providers.threshold]]` table for all chains that use this key. Move the second share"
+                    + " file elsewhere, and reload. Shred the second file when the status shows that the shares"
+                    + " match."),
     // TLS between members
     TLS_MISSING(
             1301,
@@ -431,9 +432,9 @@ public enum MessageCode {
             "Cluster CA not found",
             "None of the listed members presented a CA certificate with the fingerprint that you"
                     + " specified. Nothing was written.",
-            "If the members are unreachable, allow this host to connect to their peer ports in"
-                    + " the firewall. If the fingerprint does not match, run `raftkms cluster relay invite`"
-                    + " on a member. Then run the printed command on this host."),
+            "If the members are unreachable, make sure that the firewall lets this host reach their peer ports. If"
+                    + " the fingerprint does not match, run `raftkms cluster relay invite` on a member. Then run the"
+                    + " printed command on this host."),
     TLS_REVOKED(
             1701,
             ExitCode.TLS,
@@ -598,15 +599,16 @@ public enum MessageCode {
             "New member cannot sign yet",
             "The new member has joined, but cannot sign with every enrolled key yet. The member that you are"
                     + " replacing stays in the cluster until the new member can sign.",
-            "On the new member, import the keys with `raftkms softsign import` and run `raftkms reload`."
-                    + " Then run the same command again."),
+            "On the new member, import the keys with `raftkms softsign import` and run `raftkms reload`. Then repeat"
+                    + " the command that failed."),
     DRAIN_REFUSED(
             2705,
             ExitCode.REFUSED,
             "Cannot drain this member",
             "No other member can take over as leader. The new leader must be an up-to-date voting member"
                     + " that can sign with every enrolled key. A drained member cannot take over.",
-            "Check the other members with `raftkms cluster status`, and undrain or fix one of them first."),
+            "Check the other members with `raftkms cluster status`. Fix one of them first, or end its drain with"
+                    + " `raftkms cluster undrain`."),
     GROUP_TOO_SMALL(
             2707,
             ExitCode.REFUSED,
@@ -630,23 +632,23 @@ public enum MessageCode {
             2712,
             ExitCode.REFUSED,
             "Command not allowed on a witness",
-            "A witness holds no key and is trusted less than other members. You cannot use a witness to enable"
-                    + " signing, to export a signature or to add a member.",
+            "A witness holds no key and is trusted less than other members. On a witness, you cannot run commands"
+                    + " that allow a key to sign, that export a signature, or that add a member.",
             "Run the command on a member that holds the key."),
     GROWTH_REFUSED(
             2709,
             ExitCode.REFUSED,
             "Cannot grow this cluster",
-            "The cluster, its keys or its configuration do not meet the requirements of `raftkms cluster"
-                    + " grow`. Nothing was sealed.",
+            "The cluster, its keys or its configuration do not meet the requirements of `raftkms cluster grow`. The"
+                    + " command stopped before it sealed any key.",
             "Fix the cause shown in the message, and run the command again."),
     GROWTH_SEALED_BEFORE(
             2710,
             ExitCode.REFUSED,
             "Key was already sealed",
             "The key was sealed before this command ran. Another signer may have used the key since then.",
-            "Remove the key's chain from raftkms.toml, and run the command again. To use the key again"
-                    + " later, import the state file of the signer that used it last. See"
+            "In raftkms.toml, remove the chain that uses the sealed key. Then run the command again. To use the key"
+                    + " again later, import the state file of the signer that used it last. See"
                     + " docs/operate/chains/move-out.md."),
     GROWTH_OTHER_DIRECTORY(
             2711,
@@ -668,8 +670,9 @@ public enum MessageCode {
             1622,
             ExitCode.CONFIGURATION,
             "No cluster configured",
-            "This member runs alone: its configuration has no [cluster] table. You cannot add a member. Issuing a"
-                    + " new member's certificate needs the CA key, and `raftkms init` did not store that key.",
+            "This member runs alone: its configuration has no [cluster] table. You cannot add a member, because"
+                    + " `raftkms init` did not store the CA key. Without the CA key, a new member cannot get a"
+                    + " certificate.",
             "To grow from one member to three, use `raftkms cluster grow`. See docs/operate/members/grow.md."),
     EXPORT_NOT_WRITTEN(
             1605,
@@ -681,8 +684,8 @@ public enum MessageCode {
             1606,
             ExitCode.KEY,
             "Key did not sign the export",
-            "The leader could not recreate the key's last signature. The export must contain this signature, in case"
-                    + " the node asks the next signer for it again.",
+            "The leader could not recreate the key's last signature. The export must contain this signature, because"
+                    + " the node may repeat its last request after you switch signers.",
             "Run `raftkms cluster status`, and fix any problem with the leader's key. If you"
                     + " cannot fix the problem, transfer leadership to another member. Then run the failed"
                     + " command again."),
@@ -747,16 +750,15 @@ public enum MessageCode {
             2003,
             ExitCode.STATE,
             "Watermark file damaged",
-            "data/watermark is truncated, its header is damaged, or both copies of a key's high-water"
-                    + " mark are damaged.",
+            "The file data/watermark stores two copies of each high-water mark. Both copies of a mark are damaged,"
+                    + " the file's header is damaged, or the file is truncated.",
             "Replace the member. Do not repair the file by hand."),
     WATERMARK_REGRESSION(
             2004,
             ExitCode.STATE,
             "Cluster log is older than this member's state",
-            "The cluster's log would undo or repeat entries that this member has already applied. Either"
-                    + " this member's Raft data was reset or swapped, or the other members were restored to an"
-                    + " older state.",
+            "The cluster's log conflicts with the entries that this member has already applied. Either this member's"
+                    + " Raft data was reset or swapped, or the other members were restored to an older state.",
             "Do not start this member again. If only this member's data was changed, replace the member. If the"
                     + " other members were restored from old copies, stop them, because their state is outdated."),
     WATERMARK_AHEAD(
@@ -791,8 +793,8 @@ public enum MessageCode {
             "Member data lost or recreated",
             "Another member remembers that this member used to have a different data directory."
                     + " Either the disk or volume was lost, or a second machine uses the same identity.",
-            "Mount the volume that holds the member's data. If the data is lost or the correct volume is already"
-                    + " mounted, replace the member. Never restart a member with an empty data directory."),
+            "Mount the volume that holds the member's data. If that volume was already mounted, or if the data is"
+                    + " lost, replace the member. Never restart a member with an empty data directory."),
     HELLO_STATE_OLD(
             2605,
             ExitCode.STATE,
@@ -806,16 +808,17 @@ public enum MessageCode {
             2606,
             ExitCode.UNSAFE,
             "Member was started from another copy",
-            "This member has run from two copies of its data directory. The directory holds a counter that increases"
-                    + " at every start. Another member saw the counter repeat a value or go backward.",
+            "This member's data directory was copied, and both the original and the copy have been used. The"
+                    + " directory holds a counter that increases at every start. Another member saw the counter"
+                    + " repeat a value or go backward.",
             "Stop the copy permanently, and keep only the original. If you are not sure which directory"
                     + " is the original, replace the member."),
     HELLO_RUNS_TWICE(
             2607,
             ExitCode.UNSAFE,
             "Member already running",
-            "Another instance of this member is responding at the member's address. The new instance waited 30"
-                    + " seconds for it to stop.",
+            "You started a second instance of this member. After 30 seconds, the first instance was still responding"
+                    + " at the member's address.",
             "Stop one of the two instances. Use a data directory on one machine only, and never start a copy of it."),
     RAFT_LOG_TORN(
             2012,
@@ -883,8 +886,8 @@ public enum MessageCode {
             2202,
             ExitCode.REFUSED,
             "State file refused",
-            "The file does not match the chain and key, or its position is too low for the key's current high-water"
-                    + " mark.",
+            "The file does not match the chain and key, or the key's high-water mark has already reached the"
+                    + " position in the file.",
             "Fix the cause shown in the message. To see the contents of a state file, run `raftkms state"
                     + " import --dry-run`."),
     IMPORT_HEIGHT_ZERO(
@@ -902,9 +905,9 @@ public enum MessageCode {
             2209,
             ExitCode.REFUSED,
             "State file of a different key or chain",
-            "The signature in the file was made with a different key, for a different chain, or at a different"
-                    + " position than the file states. State files of all validators have the same name, so they are"
-                    + " easy to mix up. Nothing was changed.",
+            "The signature in the file does not match this key, this chain, or the position that the file records."
+                    + " State files of all validators have the same name, so they are easy to mix up. Nothing was"
+                    + " changed.",
             "Find the latest state file for this key and chain. If the file is lost, stop every signer"
                     + " that uses the key and wait for three new blocks. Then run `raftkms state init --height H`,"
                     + " where H is the latest block height."),
@@ -926,8 +929,9 @@ public enum MessageCode {
             2207,
             ExitCode.REFUSED,
             "Home directory belongs to a cluster member",
-            "`raftkms init` does not give a cluster member a new identity. A new identity would hide the fact that"
-                    + " the member lost its data. The cluster would also reject that identity.",
+            "You cannot run `raftkms init` on this directory, because the command would give the member a new"
+                    + " identity. A new identity would hide any loss of the member's data. The cluster would also"
+                    + " reject that identity.",
             "If the member lost its data, replace the member with `raftkms cluster replace`. To"
                     + " set up a separate signer, choose a new home directory."),
     ENROLMENT_ELSEWHERE(
@@ -937,19 +941,20 @@ public enum MessageCode {
             "The high-water mark that you gave may be too low, so the key could sign some heights a second time. You"
                     + " can get this error after `raftkms cluster recover`, after `raftkms cluster grow`, or after"
                     + " this member lost its data/ directory. Nothing was enrolled.",
-            "Run the command shown in the message. If the message shows a height from the file signed.json, set"
-                    + " --height to at least that height. The height in signed.json is up to 100 blocks above the"
-                    + " key's last signature. If the command needs a file that is lost, see"
-                    + " docs/operate/recovery/everything-lost.md."),
+            "Run the command shown in the message. The message may show a height from signed.json, the member's"
+                    + " record of how far the key may have signed. Set --height to that height or higher. The"
+                    + " recorded height can be up to 100 blocks above the key's last signature. If the command needs"
+                    + " a file that is lost, see docs/operate/recovery/everything-lost.md."),
     RECOVERY_SOURCE_UNUSABLE(
             2551,
             ExitCode.REFUSED,
             "Recovery source unusable",
             "A source that you passed to `raftkms cluster recover` cannot be used. Each source must be a"
                     + " bundle, or a member's data directory with an intact identity.json.",
-            "Use another copy of the source. If there is no other copy, omit the source and set --margin. The margin"
-                    + " must cover every block from the highest recovered mark to the chain's current height. For a"
-                    + " mark at 900 and a chain at 1000, use at least 100."),
+            "Use another copy of the bundle or data directory. If there is no other copy, recover from your"
+                    + " remaining sources and set --margin. The margin must cover every block from the highest"
+                    + " recovered mark to the chain's current height. For a mark at 900 and a chain at 1000, use at"
+                    + " least 100."),
     RECOVERY_SOURCE_FOREIGN(
             2552,
             ExitCode.FOREIGN,
@@ -991,7 +996,7 @@ public enum MessageCode {
             2557,
             ExitCode.REFUSED,
             "No key in any source",
-            "The sources contain no key, so there is nothing to recover.",
+            "The bundles and data directories that you passed list no enrolled key, so there is nothing to recover.",
             "If you have another data directory or bundle from the lost cluster, recover from"
                     + " that one. Otherwise, see docs/operate/recovery/everything-lost.md."),
     RECOVERY_FILE_REFUSED(
@@ -999,14 +1004,15 @@ public enum MessageCode {
             ExitCode.REFUSED,
             "Recovery file refused",
             "The file was modified, or was not written by `raftkms cluster recover`.",
-            "Copy the file again from the directory that contains the new homes. Do not edit it. If the marks in the"
-                    + " file are too low, finish the recovery, then run `raftkms state raise` before you resume the"
-                    + " keys."),
+            "Copy recovery.json again from the output directory of `raftkms cluster recover`. Do not edit the file."
+                    + " If the marks in the file are too low, finish the recovery, then run `raftkms state raise`"
+                    + " before you resume the keys."),
     RECOVERY_OTHER_CLUSTER(
             2559,
             ExitCode.FOREIGN,
             "Recovery file is for a different cluster",
-            "A recovery file is valid only for the new cluster that was created together with the file.",
+            "Each run of `raftkms cluster recover` creates a new cluster and a recovery file. The file is valid only"
+                    + " for that cluster.",
             "Run the command on a member of the cluster named in the file."),
     RECOVERY_REFUSED(
             2560,
@@ -1014,19 +1020,18 @@ public enum MessageCode {
             "Recovery refused by the ledger",
             "A key is already enrolled in this cluster with values that differ from the recovery file."
                     + " Nothing was changed.",
-            "If the new cluster already signs with the key, no action is needed. If the key was enrolled"
-                    + " with a mark that is too low, run `raftkms state raise`. Never create a second cluster"
-                    + " while this cluster can still run."),
+            "If this cluster already signs with the key, no action is needed. If the key was enrolled with a mark"
+                    + " that is too low, run `raftkms state raise`. Never create a second cluster while this cluster"
+                    + " can still run."),
     RECOVERY_MARGIN_SMALL(
             2561,
             ExitCode.REFUSED,
             "Recovery margin too small",
-            "The margin is the number of blocks that the new cluster skips after the last vote in your recovery"
-                    + " sources. With your margin, the new cluster could probably sign below the chain's current"
-                    + " height. The lost cluster, or a cluster from an earlier recovery, may have signed up to that"
-                    + " height.",
-            "Use at least the margin shown. If the estimated height is wrong, pass the chain's current"
-                    + " height with --chain-height, or the address of a synced node with --rpc."),
+            "The new cluster must skip all blocks up to the chain's current height. The lost cluster, or a cluster"
+                    + " from an earlier recovery, may already have signed them. Your --margin probably skips too few"
+                    + " blocks. The margin is counted from the highest recovered mark.",
+            "Use at least the margin shown. If the message shows a wrong height for the chain, pass the current"
+                    + " height with --chain-height. You can instead pass the address of a synced node with --rpc."),
     RECOVERY_SEALS_UNKNOWN(
             2562,
             ExitCode.REFUSED,
@@ -1047,8 +1052,9 @@ public enum MessageCode {
             2502,
             ExitCode.REFUSED,
             "Cannot lower the mark",
-            "The high-water mark can be lowered only while the key is paused. Lowering also fails if the cluster no"
-                    + " longer remembers every signature above the new mark.",
+            "The high-water mark can be lowered only while the key is paused. The command also fails if the new mark"
+                    + " is too far back. The cluster must know every signature above the new mark, and it remembers"
+                    + " only the last 32.",
             "Follow the instructions in the message."),
     PAUSE_REFUSED(
             2503,
@@ -1067,8 +1073,8 @@ public enum MessageCode {
             2505,
             ExitCode.REFUSED,
             "Key must be sealed for export",
-            "This cluster can still sign with the key. If another signer started from the exported file,"
-                    + " the two signers could double-sign.",
+            "This cluster can still sign with the key. If you gave the exported file to another signer, that signer"
+                    + " and this cluster could double-sign.",
             "To move the key to another signer, add --final, which seals the key in this cluster. For a backup, use"
                     + " `--format bundle`. A bundle is safe to export without sealing, because no signer accepts it"
                     + " as a state file."),
@@ -1097,7 +1103,7 @@ public enum MessageCode {
             "Another signer is using this key",
             "While the command watched the chain, a new block contained a signature by this key. This"
                     + " cluster did not create that signature. Nothing was enrolled.",
-            "Stop the other signer permanently. Then copy its state file, and import that copy."),
+            "Stop the other signer permanently. Then import a fresh copy of its state file."),
     WATCH_NOT_DONE(
             2510,
             ExitCode.REFUSED,
@@ -1147,10 +1153,10 @@ public enum MessageCode {
             "Definition not accepted",
             "The log contains a chain or relay definition that is outdated or cannot be verified. The"
                     + " member keeps its last verified definition.",
-            "Each definition is signed by one member. If you just removed that member, wait until another member"
-                    + " signs the definition. In all other cases, a log entry was forged or replayed: replace the"
-                    + " member that wrote the entry. Then go to a member that shows this warning, and repeat your"
-                    + " last change to the chain or relay."),
+            "If you just removed the member that signed the definition, wait until another member signs it. In all"
+                    + " other cases, the log entry with the definition was forged or replayed. Replace the member"
+                    + " that wrote this entry. Then repeat your last change to the chain or relay. Make the change"
+                    + " on a member that shows this warning."),
     FREE_REFUSED(
             2512,
             ExitCode.REFUSED,
@@ -1193,11 +1199,11 @@ public enum MessageCode {
             2515,
             ExitCode.UNSAFE,
             "Another signer uses an enrolled key",
-            "A commit on the chain contains a valid signature by an enrolled key, but this"
-                    + " cluster did not create the signature. Either the key was copied or the old signer"
-                    + " is still running, so the validator can double-sign. If stop_on_foreign_signature is"
-                    + " set, the key is paused on all members. If `rpc` is set, the cluster raises the"
-                    + " high-water mark each time it finds a newer signature by the other signer.",
+            "A commit on the chain contains a valid signature by an enrolled key, but this cluster did not create"
+                    + " the signature. Either the key was copied or the old signer is still running, so the"
+                    + " validator can double-sign. If stop_on_foreign_signature is set, the key is paused on all"
+                    + " members. If the chain has an `rpc` setting, the cluster raises the high-water mark each time"
+                    + " it finds a newer signature by the other signer.",
             "Pause this cluster with `raftkms pause` on any member. Then find the other signer,"
                     + " and stop it permanently. Before you resume, wait for three new blocks and run"
                     + " `raftkms state raise --height H`, where H is the latest block height."),
@@ -1223,8 +1229,8 @@ public enum MessageCode {
             2519,
             ExitCode.REFUSED,
             "Cannot hand over an unconfirmed mark",
-            "The high-water mark may be too low, for example because this member was restored"
-                    + " from a backup. The next signer would trust the mark, and could double-sign.",
+            "The high-water mark may be too low, for example because this member was restored from a backup. If you"
+                    + " moved the key now, the new signer would trust this mark and could double-sign.",
             "Wait until `raftkms cluster status` shows the chain as signing, or run `raftkms state"
                     + " confirm` with --rpc. Then run the command again. If the chain is halted, you can run"
                     + " `raftkms state export` with --accept-unconfirmed. Use that option only if you are sure"
@@ -1243,8 +1249,8 @@ public enum MessageCode {
             2781,
             ExitCode.REFUSED,
             "Not confirmed as a throw-away key",
-            "The command requests signatures at arbitrary heights. With a real validator key, this can"
-                    + " get the validator slashed or stop it from signing.",
+            "Use this command only with a test key, because it requests signatures at arbitrary heights. A real"
+                    + " validator could be slashed, or become unable to sign.",
             "Use a test key that is not, and never will be, a real validator's key. Confirm this at the prompt, or"
                     + " add --throw-away-key."),
     DRILL_REFUSED(
@@ -1363,9 +1369,8 @@ public enum MessageCode {
             ExitCode.STATE,
             "Damaged data",
             "A file in the data directory is damaged or incomplete.",
-            "If the member was running during the inspection, stop the member. Then copy its data"
-                    + " directory and inspect the copy. If the member was already stopped, replace the"
-                    + " member."),
+            "If you inspected the data of a running member, stop the member. Then copy its data directory and"
+                    + " inspect the copy. If the member was already stopped, replace the member."),
     ENTRY_UNKNOWN(
             2402,
             ExitCode.UNSAFE,

@@ -42,7 +42,7 @@ final class LookUpPage {
 
                 ## Message codes
 
-                A code keeps its meaning in every release. The wording can change, so match only the code in scripts.
+                A code keeps its meaning in every release. In scripts, match only the code: the wording can change.
 
                 If the advice for a code tells you to replace the member, follow [Replace a member](../operate/members/replace.md).
                 If you run a single member or have lost the majority, see [Recovery](../operate/recovery/README.md).
@@ -73,7 +73,7 @@ final class LookUpPage {
         }
         entry.append("\nExit code: " + message.exitCode().code() + ".");
         if (own.stream().anyMatch(FailureState::keepsRunning)) {
-            entry.append(" If the problem occurs in a running member, the member does not exit.");
+            entry.append(" However, a member that is already running does not exit.");
         }
         return entry.append('\n').toString();
     }
