@@ -119,15 +119,15 @@ public final class AuditCommand extends CommandGroup {
         @Option(
                 names = "--head",
                 paramLabel = "SEQ:HASH",
-                description = "Check that the log's line with the number SEQ still has the hash HASH. Give values"
-                        + " that you saved earlier. Can be repeated.")
+                description = "Check that one line of the log is unchanged. SEQ is the line's sequence number, and"
+                        + " HASH is its hash. Give values that you saved earlier. Can be repeated.")
         private List<String> given = List.of();
 
         @Option(
                 names = "--anchor",
                 paramLabel = "FILE",
-                description = "Compare the log with the head saved in this file. A member saves its log's head"
-                        + " every second, by default in data/audit.anchor.")
+                description = "Check the log against this anchor file, which holds the number and hash of the log's"
+                        + " last line. A member saves these values every second, by default in data/audit.anchor.")
         private Path anchor;
 
         @Mixin

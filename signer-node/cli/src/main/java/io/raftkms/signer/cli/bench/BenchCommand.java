@@ -123,7 +123,8 @@ public final class BenchCommand extends NodeCommand {
             names = "--raw-bytes",
             paramLabel = "BYTES",
             description = "Request signatures for Celestia compact blocks of this size instead of votes. --heights"
-                    + " sets the number of blocks. The members need network = \"celestia\".")
+                    + " sets the number of blocks. On the members, the chain must have the setting network ="
+                    + " \"celestia\".")
     private int rawBytes;
 
     @Option(
@@ -134,9 +135,9 @@ public final class BenchCommand extends NodeCommand {
 
     @Option(
             names = "--conflicts",
-            description = "Add requests that the signer must refuse. The command asks for conflicting blocks at the"
-                    + " same position, and for older positions. It also sends simultaneous requests for consecutive"
-                    + " positions.")
+            description = "Add requests that the signer must refuse. First, the command requests votes for different"
+                    + " blocks at one position. Next, it requests several consecutive positions at the same time."
+                    + " Finally, it requests conflicting votes at older positions.")
     private boolean conflicts;
 
     @Option(
@@ -152,18 +153,18 @@ public final class BenchCommand extends NodeCommand {
             names = "--phases-of",
             paramLabel = "FILE",
             split = ",",
-            description = "Show how long each signing phase took inside the members. The members must be running on"
-                    + " this host. Pass their configuration files, separated by commas.")
+            description = "Show how long each signing phase took inside the members. Give the members' configuration"
+                    + " files, separated by commas. The members must be running on this host.")
     private List<Path> phasesOf = List.of();
 
     @Option(
             names = "--round-trip",
             paramLabel = "MS",
             description = "Benchmark three local members with this round-trip time between them, in milliseconds."
-                    + " The run takes two minutes. During the run, the simulated node switches to the closest"
-                    + " member, and that member becomes the leader. If you are root, the command simulates sites"
-                    + " with network namespaces. Otherwise, the command uses proxies. You can combine this option"
-                    + " only with --threshold and --json.")
+                    + " The run takes two minutes. During the run, the simulated node switches to the member that is"
+                    + " closest to it, and that member becomes the leader. To simulate the network delay, the"
+                    + " command uses network namespaces if you are root, and proxies if you are not. You can combine"
+                    + " this option only with --threshold and --json.")
     private Integer roundTrip;
 
     @Option(

@@ -82,10 +82,11 @@ public final class ConformanceCommand extends NodeCommand {
     @Option(
             names = "--parked",
             paramLabel = "SECONDS",
-            description = "Require an idle link to stay open for this many seconds (default: 60).")
+            description = "Check that the signer keeps an idle link open for this many seconds (default: 60).")
     private long parkedSeconds = Limits.standard().parked().toSeconds();
 
-    @Option(names = "--raftkms", description = "Also require the behavior that only raftkms promises.")
+    @Option(names = "--raftkms", description = "Require the signer to also pass the checks that are specific to"
+            + " raftkms.")
     private boolean raftkms;
 
     @Option(names = "--observe", paramLabel = "FILE", description = "Append every request and signature to this file.")

@@ -34,8 +34,8 @@ import picocli.CommandLine.Option;
             "Demonstrate a failover on this machine.",
             "The demo starts three members that sign for a simulated validator node. Halfway"
                     + " through, it kills the leader with SIGKILL.",
-            "The demo reports the latency and the failover pause, and checks that nothing was signed"
-                    + " twice. It uses throw-away keys and free ports."
+            "The demo reports the signing latency, and how long the failover interrupted signing. It checks that"
+                    + " nothing was signed twice. It uses throw-away keys and free ports."
         },
         exitCodeList = {
             ExitHelp.OK + "everything was signed exactly once, despite the failover",

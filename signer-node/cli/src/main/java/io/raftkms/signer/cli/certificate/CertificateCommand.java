@@ -73,11 +73,11 @@ public final class CertificateCommand extends CommandGroup {
                 "Run this command on a running member. That member gets the certificates of the other members"
                         + " through TLS handshakes. A failed handshake between two members means that they cannot"
                         + " open new connections to each other.",
-                "The command cannot show the certificate of an unreachable member. To find that"
-                        + " certificate's serial number, see docs/operate/certificates.md.",
+                "The command cannot show the certificate of an unreachable member. If you need the serial number to"
+                        + " revoke that certificate, see docs/operate/certificates.md.",
                 "The output ends with the fingerprints of this member and the CA. When you push a key to this"
-                        + " member, the sender asks you to confirm a fingerprint. Check that it matches the member's"
-                        + " fingerprint in this output."
+                        + " member, you are asked to confirm the receiver's fingerprint. Check that it matches the"
+                        + " member fingerprint that `cert show` prints here."
             },
             exitCodeList = {
                 ExitHelp.OK + "shown",

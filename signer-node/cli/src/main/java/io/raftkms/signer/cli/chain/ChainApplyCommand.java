@@ -31,7 +31,8 @@ import picocli.CommandLine.Parameters;
         description = {
             "Apply the chain definitions in a file written by `chain export`. The command shows"
                     + " the changes and asks for confirmation.",
-            "The command never removes or restores a chain, and never changes or enrolls a key."
+            "The command never removes a chain, and never brings back a removed chain. It never changes or enrolls a"
+                    + " key."
         },
         exitCodeList = {
             ExitHelp.OK + "the chains are defined as in the file",

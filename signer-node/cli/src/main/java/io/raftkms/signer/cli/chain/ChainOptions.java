@@ -33,8 +33,8 @@ final class ChainOptions {
             description = "Reach the node through this relay. PORT is the loopback port of the node's"
                     + " priv_validator_laddr. By default, PORT is the port that this relay already uses for the"
                     + " chain. If the chain is new to the relay, raftkms picks a port that no other chain uses."
-                    + " Repeat the option for several nodes. To give one node its own RPC port, write"
-                    + " val-1:27101,rpc=36657. To turn RPC off for one node, write val-1:27101,rpc=off.")
+                    + " Repeat the option for several nodes. To give one node its own RPC port, append the port, as"
+                    + " in `--relay val-1:27101,rpc=36657`. To turn RPC off for one node, write `rpc=off` instead.")
     private List<String> relays;
 
     @Option(
@@ -113,8 +113,8 @@ final class ChainOptions {
     @Option(
             names = "--raw-bytes",
             negatable = true,
-            description = "Set the chain's network to celestia (--raw-bytes), or remove that setting"
-                    + " (--no-raw-bytes). The newer way to set the network is `--network celestia`.")
+            description = "Set or remove the chain's setting network = \"celestia\". --raw-bytes is an older name"
+                    + " for `--network celestia`.")
     private Boolean rawBytes;
 
     @Option(

@@ -13,8 +13,8 @@ import picocli.CommandLine.Parameters;
         name = "push",
         description = {
             "Send this member's whole keys to the members that do not have them, such as a new member.",
-            "Key shares are never sent. If a member lacks a key share, the command prepares that member for a repair,"
-                    + " and prints the repair commands."
+            "The command never sends key shares. A member that lacks a share needs a repair instead. The command"
+                    + " prepares that member, and prints the repair commands for you to run."
         },
         exitCodeList = {
             ExitHelp.OK + "every reachable member has the whole keys; unreachable members are listed",
@@ -35,9 +35,10 @@ final class ChainPushCommand extends ChangingCommand<KeyPush.Result> {
             names = "--to",
             paramLabel = "FINGERPRINT",
             description = "Allow the member with this certificate fingerprint to receive keys. Repeat for several"
-                    + " members. With --yes alone, keys go only to members that the sender already knows. The sender"
-                    + " knows the voters that were in its raftkms.toml at its first push, but not voters added to"
-                    + " that file later. It also knows each member that you confirmed during one of its pushes.")
+                    + " members. If you give --yes without --to, this member sends keys only to known receivers. A"
+                    + " receiver is known if you confirmed it in an earlier push from this member. This member's"
+                    + " first push also records the voters in raftkms.toml as known. Adding a voter to that file"
+                    + " later does not make the voter known.")
     private List<String> to = List.of();
 
     ChainPushCommand(Environment environment) {

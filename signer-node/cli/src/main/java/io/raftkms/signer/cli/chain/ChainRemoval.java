@@ -46,9 +46,8 @@ final class ChainRemoval {
     @Option(
             names = "--format",
             paramLabel = "FORMAT",
-            description = "Write the key's final signing state in this format: filepv (CometBFT's"
-                    + " priv_validator_state.json), amino (gno.land's state file) or tmkms. Default:"
-                    + " filepv.")
+            description = "Write the key's final state file in this format: filepv (CometBFT's"
+                    + " priv_validator_state.json), amino (gno.land's state file) or tmkms. Default: filepv.")
     private String format = ExportFormat.FILEPV.toString();
 
     @Option(names = "--yes", description = "Seal the key without asking.")

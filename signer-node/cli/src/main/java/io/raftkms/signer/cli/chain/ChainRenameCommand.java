@@ -62,8 +62,8 @@ final class ChainRenameCommand extends ChangingCommand<ChainRenameCommand.Result
 
     @Option(
             names = "--has-signed",
-            description = "Declare that the key may already have signed under the new chain id. The command then only"
-                    + " prepares the new chain. To start signing, run `chain take-over`.")
+            description = "Declare that the key may already have signed under the new chain id. The command then"
+                    + " prepares the new chain, but the key does not sign there until you run `chain take-over`.")
     private boolean hasSigned;
 
     @Mixin

@@ -76,8 +76,8 @@ final class ChainRotateCommand extends ChangingCommand<ChainRotateCommand.Result
 
     @Option(
             names = "--whole",
-            description = "Give every member the whole new key. By default, the new key is split into shares"
-                    + " only if the current key is split.")
+            description = "Give every member the whole new key. By default, the new key has the same form as the"
+                    + " current key: whole, or split into shares.")
     private boolean whole;
 
     @Option(

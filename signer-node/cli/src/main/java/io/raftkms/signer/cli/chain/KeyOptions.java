@@ -26,8 +26,8 @@ public final class KeyOptions {
     @Option(
             names = "--public-key",
             paramLabel = "KEY",
-            description = "Use an existing key. A member must already have the key in a device, or hold a share of"
-                    + " the key. Give the public key " + PublicKeyArgument.FORMS + ".")
+            description = "Use a key that a member already has, either in a device or as a key share. Give the"
+                    + " public key " + PublicKeyArgument.FORMS + ".")
     private String publicKey;
 
     @Option(
@@ -45,9 +45,10 @@ public final class KeyOptions {
             names = "--to",
             paramLabel = "FINGERPRINT",
             description = "Allow the member with this certificate fingerprint to receive keys. Repeat for several"
-                    + " members. With --yes alone, keys go only to members that the sender already knows. The sender"
-                    + " knows the voters that were in its raftkms.toml at its first push, but not voters added to"
-                    + " that file later. It also knows each member that you confirmed during one of its pushes.")
+                    + " members. If you give --yes without --to, this member sends keys only to known receivers. A"
+                    + " receiver is known if you confirmed it in an earlier push from this member. This member's"
+                    + " first push also records the voters in raftkms.toml as known. Adding a voter to that file"
+                    + " later does not make the voter known.")
     private List<String> to = List.of();
 
     /** Fingerprints of new members that the operator has confirmed in advance. */

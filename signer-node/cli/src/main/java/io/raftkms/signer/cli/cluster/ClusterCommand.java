@@ -134,8 +134,8 @@ public final class ClusterCommand extends CommandGroup {
     static final class ClusterDrainCommand extends DrainingCommand {
         @Option(
                 names = "--allow-outage",
-                description = "Drain this member even if signing needs its key share. Signing then stops while the"
-                        + " member is down.")
+                description = "Drain this member even if the cluster cannot sign without this member's key share."
+                        + " Signing then stops while the member is down.")
         private boolean allowOutage;
 
         ClusterDrainCommand(Environment environment) {

@@ -61,15 +61,16 @@ final class MembershipCommands {
         @Option(
                 names = "--ca",
                 paramLabel = "DIR",
-                description = "For step 1: the CA directory that `cluster init` created. Never store this directory"
-                        + " on a member.")
+                description = "Use this CA directory from `cluster init` to create the new member's home (step 1)."
+                        + " Never store this directory on a member.")
         private Path authority;
 
         @Option(
                 names = "--out",
                 paramLabel = "DIR",
                 description =
-                        "For step 1: the directory for the new member's home. The directory must be new or empty.")
+                        "Create the new member's home in this directory (step 1). The directory must be new or"
+                                + " empty.")
         private Path out;
 
         @Option(
@@ -329,7 +330,8 @@ final class MembershipCommands {
             description = {
                 "Add a new member to a running cluster, in two steps.",
                 "Step 1: create the new member's home. Run the command with --ca and --out on the machine with the"
-                        + " CA. Write MEMBER like the --member value of `cluster init`: " + MemberArgument.FORM
+                        + " CA. The MEMBER argument describes the new member, in the same format as `cluster init"
+                        + " --member`: " + MemberArgument.FORM
                         + ". The output shows what to copy, and the command for step 2.",
                 "Step 2: start the new member. Then run the command again on any existing member."
                         + " Omit --ca and --out. For MEMBER, copy the value that step 1 printed, in the form "
@@ -386,7 +388,8 @@ final class MembershipCommands {
                         + " When the new member is up to date and can sign with every key, the command removes"
                         + " the old member.",
                 "Step 1: create the new member's home. Run the command with --ca and --out on the machine with the"
-                        + " CA. Write MEMBER like the --member value of `cluster init`: " + MemberArgument.FORM + ".",
+                        + " CA. The MEMBER argument describes the new member, in the same format as `cluster init"
+                        + " --member`: " + MemberArgument.FORM + ".",
                 "Step 2: start the new member. Then run the command again, without --ca and --out, on"
                         + " a member that will stay in the cluster. The old member must not be the leader. For"
                         + " MEMBER, copy the value that step 1 printed, in the form "

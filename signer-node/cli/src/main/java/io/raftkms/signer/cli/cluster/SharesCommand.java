@@ -260,9 +260,9 @@ public final class SharesCommand extends CommandGroup {
                 "Confirm to this member that you have lowered the mark with `state lower`. The member"
                         + " can then sign with its key share at heights between the new mark and the old mark."
                         + " Run this command on every member.",
-                "Give the same position that you gave to `state lower`. The member needs your"
-                        + " confirmation because a compromised leader could also lower the mark. Never run this"
-                        + " command unless you lowered the mark yourself."
+                "Give the same position that you gave to `state lower`. Your confirmation tells the member that the"
+                        + " mark was lowered by you, and not by a compromised leader. Never run this command unless"
+                        + " you lowered the mark yourself."
             },
             exitCodeList = {
                 ExitHelp.OK + "this member accepted the lowered mark",

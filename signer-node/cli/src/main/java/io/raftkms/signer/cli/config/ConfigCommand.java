@@ -49,8 +49,8 @@ public final class ConfigCommand extends CommandGroup {
                         + " connect.",
                 "The command warns about placeholders such as VALIDATOR_IP. It also warns if a path begins with ~,"
                         + " because raftkms does not expand that character to a home directory.",
-                "If a validator node has a noise:// address, the output shows this member's peer id, and the line to"
-                        + " add to the node's config.toml."
+                "If a validator node has a noise:// address, the output shows the peer id that identifies this"
+                        + " member to the node. The output also shows the line to add to the node's config.toml."
             },
             exitCodeList = {
                 ExitHelp.OK + "the file can be used",
@@ -206,7 +206,7 @@ public final class ConfigCommand extends CommandGroup {
             description = {
                 "Show the effective configuration as TOML. A comment after each setting shows its"
                         + " line number in the file, or says `default`.",
-                "The output is a valid configuration for the same home. It contains the paths of"
+                "You can use the output as a configuration file in this member's home. It contains the paths of"
                         + " keys, but no secrets."
             },
             exitCodeList = {

@@ -83,9 +83,9 @@ public final class DrillCommand extends CommandGroup {
         @Option(
                 names = "--load",
                 paramLabel = "ADDRESS",
-                description = "Simulate a node that requests 20 signatures per second. Give an address from a"
-                        + " [[validator]] table in raftkms.toml. Use this only if no validator uses the cluster yet."
-                        + " Requires --chain-id.")
+                description = "Simulate a node that requests 20 signatures per second. The simulated node listens on"
+                        + " ADDRESS. Take this address from a [[validator]] table in raftkms.toml. Use this only if"
+                        + " no validator uses the cluster yet. Requires --chain-id.")
         String address;
 
         @Option(
@@ -246,8 +246,9 @@ public final class DrillCommand extends CommandGroup {
         @Option(
                 names = "--kind",
                 paramLabel = "KIND",
-                description = "Choose the kind of failover: transfer, step-down or kill (default: transfer)."
-                        + " After a kill, the service manager must restart the member.")
+                description = "Choose the kind of failover: transfer (hand over leadership), step-down (force an"
+                        + " election) or kill (send SIGKILL to the leader). Default: transfer. After a kill, the"
+                        + " service manager must restart the member.")
         private String kindWord = FailoverKind.TRANSFER.toString();
 
         @Option(names = "--rounds", paramLabel = "N", description = "Force this many failovers (default: 3).")

@@ -71,8 +71,8 @@ public final class ClusterGrowCommand extends BaseCommand {
     @Option(
             names = "--validator",
             paramLabel = "OLD=NEW",
-            description = "Make the new members connect to a validator node at the address NEW. OLD is that"
-                    + " node's address in the old member's configuration.")
+            description = "Change a validator node's address for the new cluster. OLD is the address in the old"
+                    + " member's configuration. NEW is the address that the new members will use.")
     private List<String> validators = List.of();
 
     @Option(
@@ -86,13 +86,14 @@ public final class ClusterGrowCommand extends BaseCommand {
     @Option(
             names = "--prepare",
             description = "Only create the new home directories. The existing member keeps signing while you copy"
-                    + " them to their hosts. Afterwards, run the command again without --prepare.")
+                    + " the directories to the new members' hosts. Afterwards, run the command again without"
+                    + " --prepare.")
     private boolean prepare;
 
     @Option(
             names = "--never-used-elsewhere",
-            description = "Allow the command to move keys that are already sealed. With this option, you confirm"
-                    + " that no other signer has ever used those keys.")
+            description = "Allow keys that are already sealed to move to the new cluster. With this option, you"
+                    + " confirm that no other signer has ever used those keys.")
     private boolean neverUsedElsewhere;
 
     @Option(names = "--yes", description = "Seal the keys without asking for confirmation.")

@@ -17,9 +17,9 @@ public record NetworkChoice(Optional<Network> network, List<String> notes) {
     public static final NetworkChoice NONE = new NetworkChoice(Optional.empty(), List.of());
 
     /** The description of {@code --network}. */
-    public static final String HELP = "Specify the CometBFT fork that the chain's nodes run; see"
-            + " docs/reference/networks.md. If you omit this option for a new chain, raftkms tries"
-            + " to detect the fork from the key or the chain id.";
+    public static final String HELP = "Specify which CometBFT fork the chain uses; see docs/reference/networks.md."
+            + " If you omit this option for a new chain, raftkms tries to detect the fork from the key or the chain"
+            + " id.";
 
     /**
      * @param name the value of {@code --network}; null if the option is left out

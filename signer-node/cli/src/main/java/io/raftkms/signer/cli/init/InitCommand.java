@@ -47,9 +47,9 @@ import picocli.CommandLine.Parameters;
         name = "init",
         description = {
             "Create the home directory of a single member, like `tmkms init`.",
-            "If the directory already contains a tmkms.toml or raftkms.toml, the command keeps"
-                    + " that file. It adds a member identity, a data directory and TLS files. Nothing is"
-                    + " overwritten. For three or more members, use `raftkms cluster init`."
+            "If the directory already contains a tmkms.toml or raftkms.toml, the command keeps that file. The"
+                    + " command adds a member identity, a data directory and TLS files. Nothing is overwritten. For"
+                    + " three or more members, use `raftkms cluster init`."
         },
         exitCodeList = {
             ExitHelp.OK + "the home is complete",
@@ -69,8 +69,8 @@ public final class InitCommand extends BaseCommand {
             names = {"-n", "--networks"},
             split = ",",
             paramLabel = "NETWORKS",
-            description = "Configure a new home for these chains, separated by commas: cosmoshub (default),"
-                    + " irishub, sentinelhub, osmosis, core.")
+            description = "Name the chains to configure in a new home, separated by commas. Choose from: cosmoshub"
+                    + " (default), irishub, sentinelhub, osmosis, core.")
     private List<String> networkNames = List.of();
 
     @Option(

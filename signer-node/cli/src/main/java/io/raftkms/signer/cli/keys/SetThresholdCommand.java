@@ -38,8 +38,8 @@ final class SetThresholdCommand extends BaseCommand {
             names = "--threshold",
             required = true,
             paramLabel = "T",
-            description = "Give the number of shares that the key really needs for a signature. You can find this"
-                    + " number in the warning from `cluster status`.")
+            description = "Give the correct threshold: the number of shares needed for a signature. `cluster status`"
+                    + " shows this number when it warns about a wrong threshold.")
     private int threshold;
 
     @Option(

@@ -101,8 +101,8 @@ public final class SoftsignCommand extends CommandGroup {
                 "Generate a new key file.",
                 "An Ed25519 key is written as a base64 seed. Other key types are written in the format"
                         + " of priv_validator_key.json. The file has mode 0600.",
-                "Use the key either to sign votes, or as a member's identity when it connects to a validator node"
-                        + " (secret_key in [[validator]]). Never use one key for both purposes."
+                "The key can either sign votes, or identify a member to a validator node (secret_key in"
+                        + " [[validator]]). Never use one key for both purposes."
             })
     public static final class KeygenCommand extends BaseCommand {
         /** The kinds of key that tmkms can make. */
@@ -161,9 +161,10 @@ public final class SoftsignCommand extends CommandGroup {
             name = "import",
             description = {
                 "Import a validator key, a key share or a Horcrux shard.",
-                "If IN is a key, such as a priv_validator_key.json, OUT becomes a softsign key file (mode 0600).",
-                "If IN is a Horcrux shard or a share file, OUT becomes a share file. If you already have an empty"
-                        + " share file for this key, you can give that file as OUT."
+                "If the input is a whole key, such as a priv_validator_key.json, the command writes a softsign key"
+                        + " file (mode 0600).",
+                "If the input is a Horcrux shard or a share file, the command writes a share file to OUT. If you"
+                        + " already have an empty share file for this key, you can give that file as OUT."
             })
     public static final class ImportCommand extends BaseCommand {
         /** The forms that IN may have. */
@@ -184,9 +185,9 @@ public final class SoftsignCommand extends CommandGroup {
                     "Read IN in this format (default: ${DEFAULT-VALUE}, a priv_validator_key.json). You"
                             + " do not need this option for a softsign key file, a key in base64, or a key of 128"
                             + " hexadecimal digits.",
-                    "If IN contains a private key of 64 hexadecimal digits, use `hex`. Then check that the printed"
-                            + " address is your validator's address, because raftkms would also accept a 64-digit"
-                            + " public key as a private key."
+                    "If IN contains a private key of 64 hexadecimal digits, use `hex`. With `hex`, check that the"
+                            + " command prints your validator's address. A public key can also have 64 digits, and"
+                            + " raftkms would mistake it for a private key."
                 })
         private Form format;
 
@@ -272,9 +273,9 @@ public final class SoftsignCommand extends CommandGroup {
             description = {
                 "Export a key file as a priv_validator_key.json.",
                 "With the exported file (mode 0600), a validator node can sign without a remote signer.",
-                "Before you start a node with the exported key, seal the key with `raftkms state"
-                        + " export --final`. Replace the node's data/priv_validator_state.json with the"
-                        + " exported state file."
+                "Before you start a node with the exported key, seal the key with `raftkms state export --final`."
+                        + " Replace the node's data/priv_validator_state.json with the file that `state export`"
+                        + " wrote."
             })
     public static final class ExportCommand extends BaseCommand {
         /** The forms that OUT may get. */
@@ -325,9 +326,8 @@ public final class SoftsignCommand extends CommandGroup {
                         "exported " + in + " into " + out
                                 + ". Two signers with the same key can double-sign. Before you start the node, run"
                                 + " raftkms state export --final and replace the node's"
-                                + " data/priv_validator_state.json with the exported state file. The node's"
-                                + " current state file is outdated, and starting with it can cause a double"
-                                + " signature",
+                                + " data/priv_validator_state.json with the exported state file. The node's current"
+                                + " state file is outdated, and starting with it can cause a double signature",
                         out,
                         key.publicKey());
             }
@@ -341,7 +341,7 @@ public final class SoftsignCommand extends CommandGroup {
             description = {
                 "Write an encrypted copy of a key or share file.",
                 "The copy has mode 0600. OpenSSL can read an encrypted Ed25519 key.",
-                "To change a passphrase, pass the encrypted file as IN."
+                "To change a passphrase, give the encrypted file as the input (IN)."
             })
     public static final class EncryptCommand extends BaseCommand {
         private final SecretFile secrets;

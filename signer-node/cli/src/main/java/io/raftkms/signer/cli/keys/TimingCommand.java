@@ -20,8 +20,8 @@ import picocli.CommandLine.Spec;
             "The command measures operations on key shares and nonces. It checks whether their duration"
                     + " depends on the secret value. No key file is used.",
             "To check its own accuracy, the command also measures an operation with a deliberate timing leak. The"
-                    + " result is in the last line of the output. If that line says `no difference found`, the"
-                    + " machine is too busy for a reliable result."
+                    + " last line of the output shows whether the command detected this leak. If that line says `no"
+                    + " difference found`, the leak was missed: the machine is too busy for a reliable test."
         },
         exitCodeList = {
             "0:only the control operation shows a timing difference",

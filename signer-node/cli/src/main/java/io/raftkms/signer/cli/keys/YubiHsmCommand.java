@@ -46,7 +46,7 @@ import picocli.CommandLine.TypeConversionException;
 public final class YubiHsmCommand extends CommandGroup {
     @Command(
             name = "detect",
-            description = {"Show the YubiHSM 2 at the configured connector.", "No password is needed."})
+            description = {"Show the YubiHSM 2 that the configuration points to.", "No password is needed."})
     static final class DetectCommand extends BaseCommand {
         @Mixin
         private ConfigurationOption configuration;

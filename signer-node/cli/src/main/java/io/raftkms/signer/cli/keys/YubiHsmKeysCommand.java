@@ -50,7 +50,7 @@ import picocli.CommandLine.Spec;
         })
 final class YubiHsmKeysCommand extends CommandGroup {
     /** {@code yubihsm keys list}. */
-    @Command(name = "list", description = "List the asymmetric keys in the device and their addresses.")
+    @Command(name = "list", description = "List the device's asymmetric keys, with their addresses.")
     static final class ListCommand extends BaseCommand {
         @Mixin
         private DeviceOptions device;
@@ -164,7 +164,8 @@ final class YubiHsmKeysCommand extends CommandGroup {
                 defaultValue = "1",
                 paramLabel = "ID",
                 converter = ObjectId.class,
-                description = "Encrypt the backup with this wrap key (default: ${DEFAULT-VALUE}).")
+                description = "Give the id of the device's wrap key, which encrypts the backup (default:"
+                        + " ${DEFAULT-VALUE}).")
         private Integer wrapKey;
 
         @Parameters(paramLabel = "ID", converter = ObjectId.class, description = "An unused id for the new key.")
@@ -264,9 +265,8 @@ final class YubiHsmKeysCommand extends CommandGroup {
                 names = {"-t", "--type"},
                 paramLabel = "TYPE",
                 description = "Read FILE as a key file (`json` or `base64`), or as a backup from `keys export`"
-                        + " (`wrap`). You can omit this option. The command expects a key file if you give --id, and"
-                        + " a backup if you do not. A file named priv_validator_key.json counts as a key file by"
-                        + " default.")
+                        + " (`wrap`). The default is a key file if you give --id, or if FILE is named"
+                        + " priv_validator_key.json. In all other cases, the default is a backup.")
         private Form form;
 
         @Option(
@@ -282,7 +282,8 @@ final class YubiHsmKeysCommand extends CommandGroup {
                 defaultValue = "1",
                 paramLabel = "ID",
                 converter = ObjectId.class,
-                description = "Decrypt the backup with this wrap key (default: ${DEFAULT-VALUE}).")
+                description = "Give the id of the device's wrap key, which decrypts the backup (default:"
+                        + " ${DEFAULT-VALUE}).")
         private Integer wrapKey;
 
         @Option(names = "--non-exportable", description = "Prevent any export of the key, including backups.")
@@ -364,7 +365,8 @@ final class YubiHsmKeysCommand extends CommandGroup {
                 defaultValue = "1",
                 paramLabel = "ID",
                 converter = ObjectId.class,
-                description = "Encrypt the backup with this wrap key (default: ${DEFAULT-VALUE}).")
+                description = "Give the id of the device's wrap key, which encrypts the backup (default:"
+                        + " ${DEFAULT-VALUE}).")
         private Integer wrapKey;
 
         @Parameters(paramLabel = "FILE", description = "The file to create; it must not exist.")

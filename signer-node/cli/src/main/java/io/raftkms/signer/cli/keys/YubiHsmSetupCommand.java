@@ -38,8 +38,8 @@ import picocli.CommandLine.Option;
                     + " creates an authentication key for the administrator, an authentication key that can only"
                     + " sign, and a wrap key for backups.",
             "The command writes three files (mode 0600): the administrator's password, the password for signing, and"
-                    + " the wrap key. If these files already exist, the command reuses them. Use the same files for"
-                    + " every device."
+                    + " the wrap key that encrypts backups. If these files already exist, the command reuses them."
+                    + " Use the same files for every device."
         })
 final class YubiHsmSetupCommand extends BaseCommand {
     /** An authentication key has 128 bits for each of its purposes. */
@@ -61,8 +61,8 @@ final class YubiHsmSetupCommand extends BaseCommand {
 
     @Option(
             names = {"-r", "--restore"},
-            description = "Reuse the two passwords and the wrap key from the setup of another device. All three"
-                    + " files must exist.")
+            description = "Reuse the files that this command wrote for another device: two password files and the"
+                    + " wrap key file. All three files must exist.")
     private boolean restore;
 
     @Option(

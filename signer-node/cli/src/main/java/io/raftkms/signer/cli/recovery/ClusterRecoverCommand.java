@@ -146,8 +146,9 @@ public final class ClusterRecoverCommand extends NewClusterCommand {
     @Option(
             names = "--old-member",
             paramLabel = "NAME=HOST[:RAFT[,PEER]]",
-            description = "Name a member of the old cluster. You can omit members that are already recorded in a"
-                    + " --from directory. This option is required if you recover only from bundles.")
+            description = "Name a member of the old cluster. The command also reads member names from the data"
+                    + " directories that you give with --from. You can omit those members. This option is required"
+                    + " if you recover only from bundles.")
     private List<String> oldMembers = List.of();
 
     @Option(
@@ -159,10 +160,10 @@ public final class ClusterRecoverCommand extends NewClusterCommand {
 
     @Option(
             names = "--chain-waits",
-            description = "Confirm that the chain is halted and waiting for this validator. Use this option"
-                    + " only if the validator's last vote is recorded in a bundle, in a data directory, or"
-                    + " on the RPC node. With this option, --margin does not apply to this chain. Requires"
-                    + " --rpc and --chain-id.")
+            description = "Confirm that the chain is halted and waiting for this validator. Use this option only if"
+                    + " a bundle, a data directory or the RPC node has a record of the validator's last vote. With"
+                    + " this option, the command does not add --margin to this chain's mark. Requires --rpc and"
+                    + " --chain-id.")
     private boolean chainWaits;
 
     @Mixin

@@ -11,7 +11,7 @@ import picocli.CommandLine.Command;
 /** {@code raftkms cluster relay …}. */
 @Command(
         name = "relay",
-        description = "Admit, renew and revoke relays, which run on the hosts of validator nodes.",
+        description = "Admit, renew and revoke relays. A relay runs on a validator node's host.",
         synopsisSubcommandLabel = "COMMAND",
         subcommands = {
             RelayInviteCommand.class,

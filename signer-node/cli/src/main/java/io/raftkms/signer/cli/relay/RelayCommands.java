@@ -168,8 +168,8 @@ final class RelayCommands {
             name = "renew",
             description = {
                 "Issue a new key and certificate for a relay. Run this command on the machine with" + " the CA key.",
-                "The old certificate stays valid until it expires. If the relay's old key was stolen, revoke the"
-                        + " relay instead."
+                "The old certificate stays valid until it expires. If the relay's old key was stolen, do not renew"
+                        + " the certificate: revoke the relay."
             },
             exitCodeList = {
                 ExitHelp.OK + "the files are written",
@@ -280,7 +280,7 @@ final class RelayCommands {
 
         @Option(
                 names = "--unheard",
-                description = "Revoke the name even if no member has heard from that relay in the last few minutes.")
+                description = "Revoke the relay even if it has not contacted any member in the last few minutes.")
         private boolean unheard;
 
         RelayRevokeCommand(Environment environment) {

@@ -6,10 +6,10 @@ import picocli.CommandLine.Option;
 public final class ChainWaitsOptions {
     @Option(
             names = "--chain-waits",
-            description = "Confirm that the chain is halted and waiting for this validator. You also confirm"
-                    + " that the key has not signed at the height where the chain halted. The key can then"
-                    + " sign at that height, without waiting for the chain to confirm the high-water mark."
-                    + " Restart the validator node afterwards.")
+            description = "Confirm that the chain is halted and waiting for this validator. You also confirm that"
+                    + " the key has not signed at the height where the chain halted. The key can then sign at that"
+                    + " height, even though the chain has not confirmed the high-water mark. Restart the validator"
+                    + " node afterwards.")
     private boolean chainWaits;
 
     @Option(
@@ -19,7 +19,7 @@ public final class ChainWaitsOptions {
 
     @Option(
             names = "--ignore-rpc",
-            description = "With --chain-waits: skip the RPC check that the chain is really waiting for this"
+            description = "With --chain-waits: do not ask the RPC node whether the chain is really waiting for this"
                     + " validator. Use this option only if the RPC node is stuck, or does not serve"
                     + " /consensus_state.")
     private boolean ignoreRpc;

@@ -16,9 +16,8 @@ import picocli.CommandLine.Option;
         description = {
             "Pause signing on all members until you run `raftkms resume`. Use `pause` for an"
                     + " emergency stop. For a planned halt, add --at-height.",
-            "If you pause a key twice, raftkms applies the pause that stops signing earlier. For example, a pause at"
-                    + " height 100 overrides a pause at height 200. An immediate pause overrides a pause at any"
-                    + " height."
+            "If you pause a key twice, the stricter pause applies. For example, a pause at height 100 overrides a"
+                    + " pause at height 200. An immediate pause overrides a pause at any height."
         },
         exitCodeList = {
             ExitHelp.OK + "the keys are paused",

@@ -156,8 +156,8 @@ public final class StateCommand extends CommandGroup {
                     names = "--height",
                     required = true,
                     paramLabel = "H",
-                    description = "Never sign at or below this height, in any round. With --round and"
-                            + " --step, never sign at or below that position.")
+                    description = "Never sign at or below this height, in any round. With --round and --step, the"
+                            + " limit is one exact position within this height.")
             private long height;
 
             @Option(
@@ -242,9 +242,9 @@ public final class StateCommand extends CommandGroup {
     @Command(
             name = "lower",
             description = {
-                "Lower the high-water mark of a paused key. Use this command if the chain was"
-                        + " restarted at a lower height. The command asks for confirmation and for a reason,"
-                        + " which is kept in the log.",
+                "Lower the high-water mark of a paused key. Use this command if the chain was restarted at a lower"
+                        + " height. The command asks you to confirm and to type a reason. The reason is kept in the"
+                        + " Raft log.",
                 "The cluster remembers the key's signatures above the new mark, and refuses requests that conflict with"
                         + " those signatures. To forget the signatures, add --forget-recent."
             },
@@ -403,9 +403,9 @@ public final class StateCommand extends CommandGroup {
             description = {
                 "After `raftkms cluster recover`, enroll the lost cluster's keys in the new cluster."
                         + " Run this command on the new leader.",
-                "Every key starts paused. After you resume a key, it signs only above its high-water"
-                        + " mark from recovery.json. A sealed key stays sealed. If the command was interrupted,"
-                        + " run it again."
+                "Every key starts paused. After you resume a key, it signs only above the high-water mark that"
+                        + " `cluster recover` saved in recovery.json. A sealed key stays sealed. If the command was"
+                        + " interrupted, run it again."
             },
             exitCodeList = {
                 ExitHelp.OK + "all keys in the file are enrolled",

@@ -22,11 +22,11 @@ import picocli.CommandLine.Mixin;
 @Command(
         name = "free",
         description = {
-            "Cancel a guessed vote that a failed member left behind. The key can then sign a different vote at the"
-                    + " same position. You need this command only if the chain is halted and waiting for your"
+            "Cancel a guessed vote that a member reserved before it failed. The key can then sign a different vote"
+                    + " at the same position. You need this command only if the chain is halted and waiting for your"
                     + " validator. If the chain keeps running, your validator only misses that one vote.",
-            "A failed member usually cancels its guessed vote when it restarts. If the guess"
-                    + " remains, make that member the leader, and run this command there. Then restart the"
+            "A failed member usually cancels its guessed vote when it restarts. If the guess remains, transfer"
+                    + " leadership to the restarted member, and run this command on that member. Then restart the"
                     + " validator node, so that it repeats its request."
         },
         exitCodeList = {

@@ -31,8 +31,8 @@ import picocli.CommandLine.Parameters;
             "Enroll a chain's key from the state file of its previous signer: CometBFT"
                     + " (priv_validator_state.json), tmkms or Horcrux.",
             "A state file can contain the old signer's last signature. If that signature is valid, the cluster can"
-                    + " repeat it when the node asks again. A file without a valid signature can provide only the"
-                    + " height, round and step."
+                    + " resend it when the node repeats the request. If the file has no valid signature, the command"
+                    + " can import only the height, round and step."
         },
         exitCodeList = {
             ExitHelp.OK + "the key is enrolled, or the dry run succeeded",
@@ -63,8 +63,9 @@ final class StateImportCommand extends BaseCommand {
 
     @Option(
             names = "--never-used-elsewhere",
-            description = "Let a sealed key sign in this cluster again. Give the state file that this cluster"
-                    + " exported. With this option, you confirm that no other signer ever had the key.")
+            description = "Let a sealed key sign in this cluster again. The state file that you import must be the"
+                    + " file that this cluster exported. With this option, you confirm that no other signer ever had"
+                    + " the key.")
     private boolean neverUsedElsewhere;
 
     @Option(

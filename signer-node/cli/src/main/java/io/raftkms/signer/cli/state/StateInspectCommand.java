@@ -29,9 +29,9 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "inspect",
         description = {
-            "Show the contents of a member's data directory: its identity, record of startups,"
-                    + " high-water marks, latest snapshot and Raft vote. This command changes nothing. It"
-                    + " works offline, and also on a copy of the directory.",
+            "Show the contents of a member's data directory: the member's identity, startup history, high-water"
+                    + " marks, latest snapshot and Raft vote. This command changes nothing. It works offline, and"
+                    + " also on a copy of the directory.",
             "If the member is running, a file can look damaged while the member is writing it."
         },
         exitCodeList = {

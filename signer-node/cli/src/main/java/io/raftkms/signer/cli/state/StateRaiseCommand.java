@@ -55,8 +55,8 @@ final class StateRaiseCommand extends MemberCommand<MarkReport> {
     @Option(
             names = "--height",
             paramLabel = "H",
-            description = "Set the high-water mark to the end of this height. For a position within the height, add"
-                    + " --round and --step.")
+            description = "Raise the high-water mark so that it covers every round of this height. For a position"
+                    + " within the height, add --round and --step.")
     private Long height;
 
     @Option(names = "--round", paramLabel = "R", description = "Give the round of the new mark. Requires --step.")
