@@ -85,8 +85,9 @@ public final class ConformanceCommand extends NodeCommand {
             description = "Check that the signer keeps an idle link open for this many seconds (default: 60).")
     private long parkedSeconds = Limits.standard().parked().toSeconds();
 
-    @Option(names = "--raftkms", description = "Require the signer to also pass the checks that are specific to"
-            + " raftkms.")
+    @Option(
+            names = "--raftkms",
+            description = "Require the signer to also pass the checks that are specific to" + " raftkms.")
     private boolean raftkms;
 
     @Option(names = "--observe", paramLabel = "FILE", description = "Append every request and signature to this file.")

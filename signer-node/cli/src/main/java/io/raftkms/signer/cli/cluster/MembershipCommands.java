@@ -68,9 +68,8 @@ final class MembershipCommands {
         @Option(
                 names = "--out",
                 paramLabel = "DIR",
-                description =
-                        "Create the new member's home in this directory (step 1). The directory must be new or"
-                                + " empty.")
+                description = "Create the new member's home in this directory (step 1). The directory must be new or"
+                        + " empty.")
         private Path out;
 
         @Option(

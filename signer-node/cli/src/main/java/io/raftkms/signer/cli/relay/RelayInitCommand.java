@@ -88,8 +88,9 @@ final class RelayInitCommand extends BaseCommand {
                     + " otherwise raftkms-relay in the current directory.")
     private Path out;
 
-    @Option(names = "--dry-run", description = "Check the CA fingerprint and the output directory, but write"
-            + " nothing.")
+    @Option(
+            names = "--dry-run",
+            description = "Check the CA fingerprint and the output directory, but write" + " nothing.")
     private boolean dryRun;
 
     @Mixin
