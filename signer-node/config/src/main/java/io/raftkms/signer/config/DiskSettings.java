@@ -28,9 +28,9 @@ public record DiskSettings(long warnFree, long floorFree) {
             "floor_free_mb",
             ValueTypes.integer(0, MOST),
             128,
-            "If the free space falls below this many MiB, the member hands over leadership and stops standing for"
-                    + " election. The same happens if the member cannot create files. The member keeps its Raft vote"
-                    + " and keeps replicating the log.");
+            "If the free space falls below this many MiB, the member hands over leadership. It then leads only if no"
+                    + " other member can. The same happens if the member cannot create files. The member keeps its"
+                    + " Raft vote and keeps replicating the log.");
 
     static final Table TABLE = new Table(
             "[disk]",
