@@ -237,11 +237,12 @@ public enum MessageCode {
     KEY_REUSED(
             1207,
             ExitCode.KEY,
-            "Consensus key used as connection identity",
+            "Consensus key used as identity key",
             "The setting secret_key points to a consensus key. This setting is meant for a"
                     + " separate key, which identifies the member to a validator node. A consensus key must"
                     + " sign only votes and proposals. `raftkms start` prints a warning and continues.",
-            "Create a separate identity with `raftkms softsign keygen`, and set it as secret_key in [[validator]]."),
+            "Create a separate identity key with `raftkms softsign keygen`, and set it as secret_key in"
+                    + " [[validator]]."),
     KEY_PASSPHRASE_MISSING(
             1208,
             ExitCode.KEY,
@@ -275,8 +276,8 @@ public enum MessageCode {
             1212,
             ExitCode.KEY,
             "Wrong kind of key file",
-            "The file contains a different kind of key than expected. A key file can contain a whole"
-                    + " key, a key share, a Horcrux shard or a connection identity.",
+            "The file contains a different kind of key than expected. A key file can contain a whole key, a key"
+                    + " share, a Horcrux shard or an identity key.",
             "Configure a whole key under [[providers.softsign]], and a key share under"
                     + " [[providers.threshold]]. To convert a file, use `raftkms softsign split`, `import` or"
                     + " `combine`. See docs/operate/shares/create.md."),
@@ -308,7 +309,7 @@ public enum MessageCode {
             ExitCode.KEY,
             "Whole key mixed with key shares",
             "One member holds the whole key, while other members hold shares of it. As soon as enough members hold"
-                    + " shares, raftkms signs with the shares and ignores the whole key.",
+                    + " matching shares, raftkms signs with the shares and ignores the whole key.",
             "Give a key share to the member that holds the whole key. Then delete the file with the"
                     + " whole key. See docs/operate/shares/create.md."),
     SHARE_UNFIT(
@@ -583,9 +584,9 @@ public enum MessageCode {
     GROUP_QUORUM(
             2702,
             ExitCode.REFUSED,
-            "Too few voting members up to date",
-            "After the change, too few voting members would be up to date. Signing would stop"
-                    + " immediately or at the next failure.",
+            "Too few voters up to date",
+            "After the change, too few voters would be up to date. Signing would stop immediately or at the next"
+                    + " failure.",
             "Start the listed members, and wait until `raftkms cluster status` shows 0 in their" + " `BEHIND` column."),
     GROUP_LEADER_STAYS(
             2703,
@@ -605,17 +606,17 @@ public enum MessageCode {
             2705,
             ExitCode.REFUSED,
             "Cannot drain this member",
-            "No other member can take over as leader. The new leader must be an up-to-date voting member"
-                    + " that can sign with every enrolled key. A drained member cannot take over.",
+            "No other member can take over as leader. The new leader must be an up-to-date voter that can sign with"
+                    + " every enrolled key. A drained member cannot take over.",
             "Check the other members with `raftkms cluster status`. Fix one of them first, or end its drain with"
                     + " `raftkms cluster undrain`."),
     GROUP_TOO_SMALL(
             2707,
             ExitCode.REFUSED,
-            "Too few voting members",
-            "The change was refused, because the cluster would have fewer than three voting members. With only one"
-                    + " or two voting members, a single failure stops signing. You also get this error if every"
-                    + " remaining voting member would be a witness.",
+            "Too few voters",
+            "The change was refused, because the cluster would have fewer than three voters. With only one or two"
+                    + " voters, a single failure stops signing. You also get this error if every remaining voter"
+                    + " would be a witness.",
             "To grow from one member to three, use `raftkms cluster grow`. To replace one of three members, use"
                     + " `raftkms cluster replace`. If you want only one member, create a new one-member cluster."
                     + " Seal the keys in the old cluster with `raftkms state export --final`, then move the keys to"
@@ -886,8 +887,10 @@ public enum MessageCode {
             2202,
             ExitCode.REFUSED,
             "State file refused",
-            "The file does not match the chain and key, or the key's high-water mark has already reached the"
-                    + " position in the file.",
+            "The file may be outdated: for example, the key's high-water mark has already reached the position in"
+                    + " the file. The file is also refused if its sign bytes are invalid, or conflict with what this"
+                    + " cluster reserved at the same position. A sealed key, a key that is not enrolled, or an"
+                    + " upgrade that is not finalized can also cause this error.",
             "Fix the cause shown in the message. To see the contents of a state file, run `raftkms state"
                     + " import --dry-run`."),
     IMPORT_HEIGHT_ZERO(
@@ -942,7 +945,7 @@ public enum MessageCode {
                     + " can get this error after `raftkms cluster recover`, after `raftkms cluster grow`, or after"
                     + " this member lost its data/ directory. Nothing was enrolled.",
             "Run the command shown in the message. The message may show a height from signed.json, the member's"
-                    + " record of how far the key may have signed. Set --height to that height or higher. The"
+                    + " record of how far the key may have signed. Never set --height below that height. The"
                     + " recorded height can be up to 100 blocks above the key's last signature. If the command needs"
                     + " a file that is lost, see docs/operate/recovery/everything-lost.md."),
     RECOVERY_SOURCE_UNUSABLE(
@@ -983,8 +986,9 @@ public enum MessageCode {
             ExitCode.REFUSED,
             "Old member not accounted for",
             "You must state how each member of the lost cluster was destroyed or fenced (permanently isolated).",
-            "Add `--fenced NAME=TEXT` for each listed member, where TEXT says how you destroyed or isolated the"
-                    + " member. You can also run the command in a terminal and answer the prompts."),
+            "Add `--fenced NAME=TEXT` for each listed member, where TEXT says how you destroyed the member or made"
+                    + " it permanently unable to sign. You can also run the command in a terminal and answer the"
+                    + " prompts."),
     RECOVERY_FLOOR_OVERFLOW(
             2556,
             ExitCode.REFUSED,
@@ -1041,7 +1045,8 @@ public enum MessageCode {
             "Check which keys you have moved out of the cluster since you exported the newest bundle. Both `raftkms"
                     + " state export --final` and `raftkms cluster grow` move keys out. For each moved key, add"
                     + " `--sealed-since CHAIN-ID`. If no key was moved, add `--sealed-since none`. If you are not"
-                    + " sure, add --rpc and --watch-blocks to check whether a key is still signing blocks."),
+                    + " sure, add --chain-id, --rpc and --watch-blocks to check whether the key is still signing on"
+                    + " that chain."),
     RAISE_REFUSED(
             2501,
             ExitCode.REFUSED,
@@ -1162,7 +1167,7 @@ public enum MessageCode {
             ExitCode.REFUSED,
             "Guessed vote cannot be freed",
             "A member exited after it reserved a vote in advance (a guess). Canceling the guess needs proof that the"
-                    + " vote was never signed. Only the member that made the guess has this proof.",
+                    + " vote was never signed. Only the member that made the guess can prove this.",
             "Follow the instructions in the message. If `raftkms state free` cannot cancel the"
                     + " guess, the validator misses this one vote and signs the next vote."),
     CONFIRMATION_REFUSED(

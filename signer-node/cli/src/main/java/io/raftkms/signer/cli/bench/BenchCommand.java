@@ -135,9 +135,10 @@ public final class BenchCommand extends NodeCommand {
 
     @Option(
             names = "--conflicts",
-            description = "Add requests that the signer must refuse. First, the command requests votes for different"
-                    + " blocks at one position. Next, it requests several consecutive positions at the same time."
-                    + " Finally, it requests conflicting votes at older positions.")
+            description = "Add conflicting requests, to check that the signer never signs two different messages at"
+                    + " one position. First, the command requests votes for different blocks at one position. Next,"
+                    + " it requests several consecutive positions at the same time. Finally, it requests conflicting"
+                    + " votes at older positions.")
     private boolean conflicts;
 
     @Option(
@@ -161,10 +162,11 @@ public final class BenchCommand extends NodeCommand {
             names = "--round-trip",
             paramLabel = "MS",
             description = "Benchmark three local members with this round-trip time between them, in milliseconds."
-                    + " The run takes two minutes. During the run, the simulated node switches to the member that is"
-                    + " closest to it, and that member becomes the leader. To simulate the network delay, the"
-                    + " command uses network namespaces if you are root, and proxies if you are not. You can combine"
-                    + " this option only with --threshold and --json.")
+                    + " The run takes two minutes. It starts with two members that are far from the simulated node."
+                    + " The third member starts later, in the node's site. The results show whether the node's link"
+                    + " and leadership move to this nearby member. To simulate the network delay, the command uses"
+                    + " network namespaces if you are root, and proxies if you are not. You can combine this option"
+                    + " only with --threshold and --json.")
     private Integer roundTrip;
 
     @Option(

@@ -280,7 +280,9 @@ final class RelayCommands {
 
         @Option(
                 names = "--unheard",
-                description = "Revoke the relay even if it has not contacted any member in the last few minutes.")
+                description = "Revoke the relay even if the cluster does not recognize its name. To catch typing"
+                        + " mistakes, the command normally accepts only a relay that you admitted with `cluster"
+                        + " relay admit`, or that contacted a member in the last few minutes.")
         private boolean unheard;
 
         RelayRevokeCommand(Environment environment) {

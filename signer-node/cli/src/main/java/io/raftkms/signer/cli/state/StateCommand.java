@@ -156,8 +156,8 @@ public final class StateCommand extends CommandGroup {
                     names = "--height",
                     required = true,
                     paramLabel = "H",
-                    description = "Never sign at or below this height, in any round. With --round and --step, the"
-                            + " limit is one exact position within this height.")
+                    description = "Never sign at or below this height, in any round. If you add --round and --step,"
+                            + " the key can still sign later positions within this height.")
             private long height;
 
             @Option(
