@@ -48,7 +48,7 @@ final class DiskVariants {
                         Set.of(Finding.S4)),
                 new Variant(
                         "hello-trusts-majority",
-                        "The cluster accepts a member with outdated data, unless a majority notices that the data is outdated.",
+                        "A member with outdated data may start if a majority accepts it, even if one member rejects it.",
                         majority(),
                         new OldDisk.OneRemembers(),
                         Set.of(Finding.S4)));

@@ -41,7 +41,7 @@ final class ReleaseVariants {
                         Set.of("S1", "S2")),
                 new Variant(
                         "decides-before-log",
-                        "The leader decides whether to sign before the entry is committed, not after.",
+                        "The leader waits for the commit, but ignores the ledger's decision and uses its own earlier one.",
                         List.of(beforeLog()),
                         atOnce,
                         Set.of("S1")),

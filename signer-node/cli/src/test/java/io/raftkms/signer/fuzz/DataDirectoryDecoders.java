@@ -14,32 +14,32 @@ final class DataDirectoryDecoders {
         return List.of(
                 Decoder.of(
                         "identityFile",
-                        "identity.json; the checksum recomputed",
+                        "identity.json, with a valid checksum",
                         StoreDoor::identity,
                         store + "Identity",
                         store + "CheckedJson"),
-                Decoder.of("runFile", "run.json; the checksum recomputed", StoreDoor::run, store + "RunRecord"),
-                Decoder.of("peersFile", "peers.json; the checksum recomputed", StoreDoor::peers, store + "PeersFile"),
+                Decoder.of("runFile", "run.json, with a valid checksum", StoreDoor::run, store + "RunRecord"),
+                Decoder.of("peersFile", "peers.json, with a valid checksum", StoreDoor::peers, store + "PeersFile"),
                 Decoder.of(
                         "membersFile",
-                        "members.json; the checksum recomputed",
+                        "members.json, with a valid checksum",
                         StoreDoor::members,
                         store + "MembersFile"),
                 Decoder.of(
                         "watermark",
-                        "the watermark; its checksums recomputed",
+                        "the watermark, with valid checksums",
                         StoreDoor::watermark,
                         store + "WatermarkFile",
                         store + "Watermark"),
                 Decoder.of(
                         "guesses",
-                        "the record of signed guesses; its checksums recomputed",
+                        "the record of signed guesses, with valid checksums",
                         StoreDoor::guesses,
                         store + "SignedGuesses"),
                 Decoder.of("voteFile", "Ratis' vote file", StoreDoor::vote, store + "VoteDirectoryFsync"),
                 Decoder.of(
                                 "dataFile",
-                                "any of these, the log, the group file and the audit, as inspection and recovery read them",
+                                "the files in `data/` that the inspection and recovery commands read",
                                 DataFile::read,
                                 store + "StateInspection",
                                 store + "LogInspection",
@@ -49,12 +49,12 @@ final class DataDirectoryDecoders {
                         .readTimes(DataFile.READERS),
                 Decoder.of(
                         "auditLine",
-                        "the audit; the hash recomputed",
+                        "a line of the audit log, with a valid hash",
                         AuditDoor::line,
                         "signer.service.audit.AuditLine"),
                 Decoder.of(
                         "anchor",
-                        "the audit's anchor",
+                        "the audit log's anchor file",
                         bytes -> ScratchFile.with(
                                 "anchor",
                                 bytes,

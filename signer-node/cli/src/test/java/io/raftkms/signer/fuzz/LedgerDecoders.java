@@ -22,7 +22,7 @@ final class LedgerDecoders {
         return List.of(
                 Decoder.of(
                         "signBytes",
-                        "sign bytes in log, snapshot, imported files, raw requests",
+                        "sign bytes in the Raft log, snapshots, imported files and raw-byte requests",
                         LedgerDecoders::signBytes,
                         "protocol.signbytes.CanonicalMessage"),
                 Decoder.of(
@@ -32,7 +32,7 @@ final class LedgerDecoders {
                         "consensus.ledger.CommandCodec"),
                 Decoder.of(
                         "snapshot",
-                        "snapshots; the checksum recomputed",
+                        "snapshots, with a valid checksum",
                         LedgerDecoders::snapshot,
                         "consensus.ledger.SnapshotCodec",
                         "consensus.ratis.LedgerSnapshots"),

@@ -54,7 +54,7 @@ final class OperatorDecoders {
                         "signer.config.ConfigurationFile"),
                 Decoder.of(
                         "adminBody",
-                        "the admin socket, in either direction",
+                        "requests and replies on the admin socket",
                         OperatorDecoders::adminBody,
                         "signer.service.api.AdminJson"),
                 Decoder.of(
@@ -66,7 +66,7 @@ final class OperatorDecoders {
                         "signer.cli.recovery.RecoverySource"),
                 Decoder.of(
                         "bundleStatement",
-                        "bundles, behind their signature",
+                        "the content of a bundle, after the signature check",
                         BundleDoor::statement,
                         "signer.service.export.Bundle"),
                 Decoder.of(

@@ -48,7 +48,7 @@ final class PeerDecoders {
                         "signer.service.api.AdminJson"),
                 Decoder.of(
                         "shareCall",
-                        "calls of other members about a threshold key",
+                        "another member, in a call about a threshold key",
                         new ShareInputs(ScratchFile.DIRECTORY.resolve("share-calls"))::call,
                         "signer.signing.threshold.ThresholdKeys",
                         "protocol.signbytes.SignBytes"),
@@ -64,7 +64,7 @@ final class PeerDecoders {
                         "signer.service.report.ToRelay"),
                 Decoder.of(
                         "revivedException",
-                        peer + ", exceptions of Ratis",
+                        peer + ", in a Java exception that Ratis sends",
                         PeerDecoders::revived,
                         "consensus.ratis.SerialFilter"));
     }

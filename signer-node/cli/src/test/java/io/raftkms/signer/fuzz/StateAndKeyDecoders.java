@@ -32,20 +32,20 @@ final class StateAndKeyDecoders {
                 file("tmkmsState", "state files of tmkms", TmkmsStateFile::parse, "StateFile"),
                 Decoder.of(
                         "horcruxState",
-                        "state files of Horcrux, and of any kind",
+                        "state files of Horcrux, and state files of unknown format",
                         StateAndKeyDecoders::horcruxState,
                         "protocol.files.StateFile",
                         "protocol.files.JsonFields"),
                 file("filepvKey", "priv_validator_key.json", PrivValidatorKeyFile::parse, "PrivValidatorKeyFile"),
                 Decoder.of(
                         "seedText",
-                        "key files of this signer and of tmkms",
+                        "key files of raftkms and tmkms",
                         StateAndKeyDecoders::seed,
                         "protocol.files.KeyFiles",
                         "protocol.files.KeyText"),
                 Decoder.of(
                         "encryptedKey",
-                        "encrypted key files, without opening them; passphrase files",
+                        "passphrase files and encrypted key files (the test does not decrypt them)",
                         StateAndKeyDecoders::encryptedKey,
                         "protocol.files.EncryptedKeyFile",
                         "protocol.files.Passphrase"),

@@ -24,11 +24,11 @@ final class ValidatorNodeDecoders {
 
     static List<Decoder> all() {
         String socket = "the socket to a validator node";
-        String inside = "a validator node, behind the secret connection";
+        String inside = "a validator node's requests, after decryption";
         return List.of(
                 Decoder.of(
                         "handshake",
-                        socket + ", in the clear",
+                        socket + ": the unencrypted start of the handshake",
                         HandshakeDoor::fromSocket,
                         "protocol.secretconnection.SecretConnection",
                         "protocol.secretconnection.HandshakeMessages",
@@ -36,12 +36,12 @@ final class ValidatorNodeDecoders {
                         "protocol.secretconnection.MerlinTranscript"),
                 Decoder.of(
                         "handshakeSealed",
-                        socket + ", sealed with the right keys",
+                        socket + ": a correctly encrypted handshake message",
                         HandshakeDoor::sealed,
                         "protocol.secretconnection.HandshakeMessages"),
                 Decoder.of(
                         "sealedFrames",
-                        socket + ", frames of any content",
+                        socket + ": encrypted frames with arbitrary content",
                         HandshakeDoor::frames,
                         "protocol.secretconnection.Frames"),
                 Decoder.of(
@@ -52,7 +52,7 @@ final class ValidatorNodeDecoders {
                         "protocol.noise.XxHandshake"),
                 Decoder.of(
                         "noiseIdentity",
-                        socket + " on `noise://`, sealed with the right keys",
+                        socket + " on `noise://`: a correctly encrypted identity message",
                         NoiseDoor::identity,
                         "protocol.noise.NoiseConnection",
                         "protocol.noise.PeerId"),
@@ -78,7 +78,7 @@ final class ValidatorNodeDecoders {
                         "protocol.network.Polygon"),
                 Decoder.of(
                         "reply",
-                        "a signer, read by the simulated validator node",
+                        "a signer's replies to the simulated validator node",
                         ValidatorNodeDecoders::reply,
                         "protocol.privval.ReplyCodec"),
                 Decoder.of(
