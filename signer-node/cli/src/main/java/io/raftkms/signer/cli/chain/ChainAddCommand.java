@@ -302,7 +302,7 @@ public final class ChainAddCommand extends ChangingCommand<ChainAddCommand.Resul
         boolean sealed =
                 enrolled.filter(one -> one.state().equals(KeyReport.SEALED)).isPresent();
         if (sealed) {
-            notes.add("Its key stays sealed. Run the take-over on the leader.");
+            notes.add("Its key stays sealed. Run the takeover on the leader.");
         }
         String state = chain.stateFiles().stream()
                 .map(file -> " " + Text.shellWord(file))

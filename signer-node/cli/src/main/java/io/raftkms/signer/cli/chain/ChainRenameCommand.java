@@ -218,7 +218,7 @@ final class ChainRenameCommand extends ChangingCommand<ChainRenameCommand.Result
             out.println((result.dryRun() ? "would enroll the key on " : "the key is enrolled on ") + newId
                     + ": nothing is signed at or below " + Text.mark(result.mark()));
         } else if (result.dryRun()) {
-            out.println("would prepare " + newId + " for a take-over");
+            out.println("would prepare " + newId + " for a takeover");
         } else {
             out.println(newId + " is prepared, and signs nothing yet. Next: " + result.next());
         }

@@ -77,7 +77,7 @@ import picocli.CommandLine.Parameters;
             ExitHelp.BAD_CONFIGURATION_OR_CHAIN,
             ExitHelp.FILE + "the state file is missing or unreadable",
             ExitHelp.WRONG_PLACE + "the member is not running, or the key is sealed and another member is the leader",
-            ExitHelp.REFUSED + "the take-over is refused or not confirmed, or no vote was seen in time",
+            ExitHelp.REFUSED + "the takeover is refused or not confirmed, or no vote was seen in time",
             ExitHelp.NO_LEADER_IN_TIME
         })
 final class ChainTakeOverCommand extends ChangingCommand<ChainTakeOverCommand.Result> {
@@ -261,7 +261,7 @@ final class ChainTakeOverCommand extends ChangingCommand<ChainTakeOverCommand.Re
     }
 
     /**
-     * A chain that has gone on with this key's votes no longer waits, and the take-over is done. The mark is read after the
+     * A chain that has gone on with this key's votes no longer waits, and the takeover is done. The mark is read after the
      * refusal, because a node that has just started votes while the command runs.
      */
     static LedgerReport.Mark unlessSignedAbove(
@@ -358,7 +358,7 @@ final class ChainTakeOverCommand extends ChangingCommand<ChainTakeOverCommand.Re
             throw refused(
                     id + " is read through its relay, so the relay could confirm the mark instead of"
                             + " the node in --rpc",
-                    "To trust only that node, set it as the chain's RPC address, and then repeat the take-over without"
+                    "To trust only that node, set it as the chain's RPC address, and then repeat the takeover without"
                             + " --rpc. To set the address, run: " + commandLine("chain set " + id)
                             + " --rpc URL");
         }

@@ -19,8 +19,8 @@ final class InheritedMark {
         try {
             return HomeOrigin.in(home)
                     .filter(origin -> origin.keys().contains(new HomeOrigin.Key(chain.id(), chain.publicKey())))
-                    .map(origin -> HomeOrigin.RECOVER.equals(origin.madeBy())
-                            ? "state recover " + locate(home, RecoveryFile.NAME)
+                    .flatMap(origin -> HomeOrigin.RECOVER.equals(origin.madeBy())
+                            ? Optional.of("state recover " + Text.shellWord(locate(home, RecoveryFile.NAME)))
                             : importCommand(home, chain));
         } catch (IOException e) {
             // If the file is damaged, the member refuses the takeover and names the file.
@@ -28,15 +28,17 @@ final class InheritedMark {
         }
     }
 
-    private static String importCommand(Path home, ChainDefinition chain) {
-        return "state import --chain-id " + Text.shellWord(chain.id()) + " "
-                + locate(home, FirstMarks.handedOverFile(chain.key()));
+    /** A key that was sealed before the growth has no state file, and does need a takeover. */
+    private static Optional<String> importCommand(Path home, ChainDefinition chain) {
+        return Optional.of(locate(home, FirstMarks.handedOverFile(chain.key())))
+                .filter(Files::exists)
+                .map(file -> "state import --chain-id " + Text.shellWord(chain.id()) + " " + Text.shellWord(file));
     }
 
     /** The manual copies the file into the home. The command that created the homes writes it next to them. */
-    private static String locate(Path home, String file) {
+    private static Path locate(Path home, String file) {
         Path copied = home.resolve(file);
         Path written = home.resolveSibling(file);
-        return Text.shellWord(!Files.exists(copied) && Files.exists(written) ? written : copied);
+        return !Files.exists(copied) && Files.exists(written) ? written : copied;
     }
 }

@@ -113,7 +113,7 @@ public final class MemberConnection implements AutoCloseable {
         } catch (CommandException failed) {
             Failure first = failed.failures().get(0);
             if (first.code() != MessageCode.MEMBER_NOT_RUNNING) {
-                throw withRealPath(failed);
+                throw withRealPath(failed, configuration.file());
             }
             throw new CommandException(
                     first.code(),
@@ -124,10 +124,9 @@ public final class MemberConnection implements AutoCloseable {
         }
     }
 
-    /** Puts this member's configuration file into the commands that a refusal advises. */
-    private CommandException withRealPath(CommandException failed) {
-        UnaryOperator<String> fill =
-                text -> ConfigurationPaths.fill(text, configuration.file().toString());
+    /** Puts the asked member's configuration file into the commands that a refusal advises. */
+    private static CommandException withRealPath(CommandException failed, Path file) {
+        UnaryOperator<String> fill = text -> ConfigurationPaths.fill(text, file.toString());
         List<Failure> filled = failed.failures().stream()
                 .map(one -> new Failure(
                         one.code(), fill.apply(one.detail()), one.toDo().map(fill)))
@@ -200,7 +199,7 @@ public final class MemberConnection implements AutoCloseable {
             return Optional.of(answer);
         } catch (CommandException failed) {
             if (failed.failures().get(0).code() != MessageCode.MEMBER_NOT_RUNNING) {
-                throw failed;
+                throw withRealPath(failed, file);
             }
             return Optional.empty();
         }

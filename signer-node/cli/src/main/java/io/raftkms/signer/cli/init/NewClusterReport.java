@@ -247,14 +247,6 @@ public record NewClusterReport(
         return " -c " + Text.shellWord(home.resolve(HomeLayout.CONFIGURATION));
     }
 
-    /** Prints how the commands differ for members that run as the packaged service. */
-    public void printServiceNote(PrintWriter out) {
-        if (!isLocal()) {
-            out.println("If the members run as the raftkms service, start them with systemctl instead. Run the other"
-                    + " commands with `sudo -u raftkms`, and without -c.");
-        }
-    }
-
     private boolean isLocal() {
         return plan.members().stream().allMatch(member -> SocketAddressText.isLoopback(member.host()));
     }

@@ -582,7 +582,8 @@ public final class ClusterRecoverCommand extends NewClusterCommand {
                     + watch.firstNodeArguments() + " --chain-waits");
             out.println("  8. Restart the validator node.");
         }
-        homes.printServiceNote(out);
+        out.println("To run the members as services, use the commands in docs/operate/recovery/lost-majority.md"
+                + " instead.");
         out.println("Keep " + file + ": it records who confirmed that each old member is destroyed or fenced.");
     }
 

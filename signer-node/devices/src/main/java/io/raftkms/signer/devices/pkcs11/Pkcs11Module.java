@@ -244,7 +244,7 @@ final class Pkcs11Module {
                 if (token.hasOneTryLeft()) {
                     throw new KeyUnusableException("one more wrong PIN would lock the token, so the PIN in "
                             + pinFile + " was not tried. To reset the retry counter, log in manually with the"
-                            + " correct PIN (pkcs11-tool --module " + library + " --token-label "
+                            + " correct PIN (pkcs11-tool --module " + ShellWord.of(library) + " --token-label "
                             + ShellWord.of(token.label()) + " --login --list-objects)");
                 }
                 login(functions, session, token, pin, secret, notes);
