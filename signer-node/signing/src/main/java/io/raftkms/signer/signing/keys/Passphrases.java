@@ -61,7 +61,7 @@ public final class Passphrases implements KeyOpener, ShareUnlocker {
             return open(file, key, typed(file));
         }
         try {
-            return openWithStored(file, key, stored.get());
+            return openWithStored(file, key, read(stored.get()));
         } catch (KeyFaultException e) {
             if (e.fault() != MessageCode.KEY_PASSPHRASE_WRONG) {
                 throw e;
@@ -70,12 +70,13 @@ public final class Passphrases implements KeyOpener, ShareUnlocker {
         }
     }
 
-    private SecretSeed openWithStored(Path file, EncryptedKeyFile key, Path passphraseFile) throws KeyFaultException {
+    /** @param passphrase from a file; destroyed by this method */
+    private SecretSeed openWithStored(Path file, EncryptedKeyFile key, Passphrase passphrase) throws KeyFaultException {
         if (key.lockSalt().isEmpty()) {
-            return open(file, key, read(passphraseFile));
+            return open(file, key, passphrase);
         }
         try {
-            return key.open(lock(passphraseFile, key.lockSalt().get()));
+            return key.open(cachedLock(passphrase, key.lockSalt().get()));
         } catch (FileFormatException e) {
             throw KeyFaultException.of(file, e);
         }
@@ -84,8 +85,8 @@ public final class Passphrases implements KeyOpener, ShareUnlocker {
     /** OpenSSL treats a carriage return in the file as part of the passphrase, and so did older versions of raftkms. */
     private Optional<SecretSeed> openAsOpenSsl(Path file, EncryptedKeyFile key, Path passphraseFile) {
         try {
-            return Optional.of(
-                    open(file, key, secrets.readEveryByte(passphraseFile, FileKind.PASSPHRASE, Passphrase::ofFile)));
+            return Optional.of(openWithStored(
+                    file, key, secrets.readEveryByte(passphraseFile, FileKind.PASSPHRASE, Passphrase::ofFile)));
         } catch (KeyFaultException e) {
             return Optional.empty();
         }
@@ -115,7 +116,12 @@ public final class Passphrases implements KeyOpener, ShareUnlocker {
 
     /** Derives the lock from a passphrase file and a salt. Only the first call for each passphrase and salt is slow. */
     public ShareLock lock(Path passphraseFile, ByteString salt) throws KeyFaultException {
-        try (Passphrase passphrase = read(passphraseFile)) {
+        return cachedLock(read(passphraseFile), salt);
+    }
+
+    /** @param passphrase from a file; destroyed by this method */
+    private ShareLock cachedLock(Passphrase passphrase, ByteString salt) {
+        try (passphrase) {
             MessageDigest digest = Sha256.digest();
             digest.update(Sha256.of(salt.toByteArray()));
             byte[] secret = passphrase.copy();

@@ -3,11 +3,13 @@ package io.raftkms.signer.signing.keys;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import com.sun.management.ThreadMXBean;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.protocol.files.Passphrase;
 import io.raftkms.protocol.files.SecretSeed;
 import io.raftkms.protocol.files.SoftsignFormat;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -117,6 +119,24 @@ class PassphrasesTest {
         assertThat(e.fault()).isEqualTo(MessageCode.KEY_PASSPHRASE_WRONG);
         assertThat(e).hasMessageContaining("consensus.key").hasNoCause();
         assertThat(e.toString()).doesNotContain("tell nobody");
+    }
+
+    /** A push tries the passphrase on every stored key, and must report a wrong one before the sender gives up. */
+    @Test
+    void wrongPassphraseIsDerivedOnlyOnceForOneSalt() throws Exception {
+        Optional<Path> wrong = Optional.of(passphrase(dir.resolve("passphrase"), "another\r\n", "rw-------"));
+        SoftsignKeyFile files = files("");
+        ThreadMXBean threads = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
+        long scryptBytes = 16L << 20;
+
+        long before = threads.getCurrentThreadAllocatedBytes();
+        refused(() -> read(files, wrong));
+        long between = threads.getCurrentThreadAllocatedBytes();
+        KeyFaultException again = refused(() -> read(files, wrong));
+
+        assertThat(threads.getCurrentThreadAllocatedBytes() - between).isLessThan(scryptBytes);
+        assertThat(between - before).isGreaterThan(scryptBytes);
+        assertThat(again.fault()).isEqualTo(MessageCode.KEY_PASSPHRASE_WRONG);
     }
 
     @Test
