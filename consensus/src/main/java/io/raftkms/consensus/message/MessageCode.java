@@ -573,8 +573,8 @@ public enum MessageCode {
             "Member unreachable",
             "A member that is needed for the change is unreachable, or did not catch up with the leader."
                     + " This can be the new member or an existing member. No member was added.",
-            "Start the unreachable member, and check that the members can reach each other's addresses and ports."
-                    + " Then run the same command again."),
+            "Start the unreachable member, and wait a few seconds. Check that the members can reach each other's"
+                    + " addresses and ports. Then run the same command again."),
     GROUP_CHANGE_FAILED(
             2701,
             ExitCode.REFUSED,

@@ -58,7 +58,7 @@ final class ChainPushCommand extends ChangingCommand<KeyPush.Result> {
     protected void print(KeyPush.Result result, PrintWriter out) {
         if (result.repairs().isEmpty()
                 && result.members().stream().allMatch(one -> one.keys().isEmpty())) {
-            out.println("There is no key to send.");
+            out.println("No reachable member needs a key from this member.");
         }
         result.print(out);
     }

@@ -195,7 +195,7 @@ final class TakeOverProgress {
         if (connected) {
             once("node connected");
         } else if (nodeIsDue) {
-            once("no node is connected yet");
+            once("no node is connected yet; check the node's settings, and start it");
             nodeSetup.forEach(this::once);
         }
         if (now.unconfirmed() == null) {

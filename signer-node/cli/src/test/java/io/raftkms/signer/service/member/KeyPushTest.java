@@ -123,7 +123,7 @@ class KeyPushTest {
         assertThat(run("chain push").err()).contains("RK-1231", "--yes was not given");
         assertThat(file("c", key, ".key")).doesNotExist();
         assertThat(run("chain push --yes").out()).isEqualTo("c has stored 1 key file, not encrypted.\n");
-        assertThat(run("chain push").out()).isEqualTo("There is no key to send.\n");
+        assertThat(run("chain push").out()).isEqualTo("No reachable member needs a key from this member.\n");
         assertThat(run("chain push chain-3").err()).contains("defines no chain chain-3");
         awaitUsable("chain-2", ALL);
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file("c", key, ".key"))))
@@ -269,7 +269,7 @@ class KeyPushTest {
             awaitUsable(chain, List.of("a", helper, "d"));
         }
         StatusScene.soon().untilAsserted(() -> assertThat(run(replace).out()).contains("d has replaced " + old));
-        assertThat(run("chain push").out()).isEqualTo("There is no key to send.\n");
+        assertThat(run("chain push").out()).isEqualTo("No reachable member needs a key from this member.\n");
     }
 
     /** Creates and starts member d without any key, and returns its argument for {@code cluster replace}. */

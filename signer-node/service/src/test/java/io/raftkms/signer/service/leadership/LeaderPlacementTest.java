@@ -83,7 +83,7 @@ class LeaderPlacementTest {
 
         assertThat(member.transfers).isEmpty();
         assertThat(placement.whyThisMemberLeads())
-                .isEqualTo("its own links received 3 of the last minute's 4 requests");
+                .isEqualTo("its own links received 3 of the last minute's 4 requests, and other members received the rest");
     }
 
     @Test
