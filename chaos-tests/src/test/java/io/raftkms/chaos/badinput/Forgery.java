@@ -71,9 +71,9 @@ final class Forgery {
             int end = body + length;
             int name = indexOf(bytes, named, body, end);
             if (name >= 0) {
-                // The entry's first field is its version: tag 8, value 1.
+                // The entry's first field is its version: tag 8, and a value below LATER.
                 int version = name;
-                while (bytes[version] != 8 || bytes[version + 1] != 1) {
+                while (bytes[version] != 8 || bytes[version + 1] < 1 || bytes[version + 1] >= LATER) {
                     version--;
                 }
                 bytes[version + 1] = LATER;

@@ -187,6 +187,11 @@ class DiskFaultsLifecycle {
         disk.diskWorks();
         long logged = Files.size(voter.log());
         voter.start();
+        // A signature alone does not prove the start: its reservation may have been committed before the exit.
+        Awaitility.await(voter.name() + " has started")
+                .atMost(LIMIT)
+                .ignoreExceptions()
+                .until(() -> voter.status().ready());
         load.awaitSignatureAfter(now());
         return since(voter.log(), logged);
     }
@@ -250,7 +255,11 @@ class DiskFaultsLifecycle {
         Member victim = cluster.members().get(1);
         victim.stop();
 
-        victim.start(List.of("env", "_JAVA_OPTIONS=-Xms6m -Xmx10m"));
+        // The native program takes heap sizes only as arguments, and the last ones apply.
+        victim.start(
+                VALIDATOR.program().compiled().isPresent()
+                        ? List.of("sh", "-c", "exec \"$@\" -Xms2m -Xmn1m -Xmx3m", "sh")
+                        : List.of("env", "_JAVA_OPTIONS=-Xms6m -Xmx10m"));
 
         assertThat(victim.process().awaitExit(LIMIT)).isEqualTo(MEMORY_EXIT);
         load.awaitSignatureAfter(now());

@@ -129,7 +129,7 @@ class UpgradeLifecycle {
                 newcomer.argument());
     }
 
-    /** Repeats transfer and command, because leadership may move between them. */
+    /** Repeats transfer and command if leadership moved between them, because the new leader answers then. */
     private static void assertRefused(Member leader, String... texts) {
         Program.Outcome refused = Awaitility.await("finalize-upgrade on " + leader.name())
                 .atMost(LIMIT)
@@ -138,7 +138,9 @@ class UpgradeLifecycle {
                             cluster.transferTo(leader);
                             return leader.attempt("cluster", "finalize-upgrade");
                         },
-                        outcome -> outcome.exitCode() != ELSEWHERE && outcome.exitCode() != NOT_NOW);
+                        outcome -> outcome.exitCode() != ELSEWHERE
+                                && outcome.exitCode() != NOT_NOW
+                                && cluster.awaitLeader().name().equals(leader.name()));
         assertThat(refused.exitCode()).as(refused.output() + refused.errors()).isEqualTo(REFUSED);
         assertThat(refused.errors()).contains("RK-2511").contains(texts);
     }
