@@ -280,9 +280,9 @@ final class RelayCommands {
 
         @Option(
                 names = "--unheard",
-                description = "Revoke the relay even if the cluster does not recognize its name. To catch typing"
-                        + " mistakes, the command normally accepts only a relay that you admitted with `cluster"
-                        + " relay admit`, or that contacted a member in the last few minutes.")
+                description = "Revoke the relay even if the cluster does not recognize its name. Without this"
+                        + " option, an unknown name is treated as a typing mistake. A name is known if the relay is"
+                        + " admitted, or has connected in the last few minutes.")
         private boolean unheard;
 
         RelayRevokeCommand(Environment environment) {

@@ -93,8 +93,8 @@ public final class UpgradeCommands implements RouteGroup {
         if (obstacles.size() < member.group().members().size()) {
             throw new CommandException(
                     MessageCode.UPGRADE_REFUSED,
-                    "the leader supports only versions up to " + now
-                            + ", but other members are newer: upgrade this member too");
+                    "the leader supports only versions up to " + now + ", but other members are newer: upgrade member "
+                            + member.self().name() + " too");
         }
     }
 

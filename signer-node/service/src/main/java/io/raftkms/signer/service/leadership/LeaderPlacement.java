@@ -84,7 +84,8 @@ public final class LeaderPlacement {
         }
         String share = counted.count() + " of the last minute's " + counted.all() + " requests";
         if (counted.busiest().equals(member.self())) {
-            return "its own links received " + share + (counted.count() < counted.all() ? ", and other members received the rest" : "");
+            return "its own links received " + share
+                    + (counted.count() < counted.all() ? ", and other members received the rest" : "");
         }
         return counted.hasThreeQuarters()
                 ? "it was elected; leadership will move to " + counted.busiest().name() + ", whose links received "

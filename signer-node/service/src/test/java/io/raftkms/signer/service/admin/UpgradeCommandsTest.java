@@ -81,7 +81,7 @@ class UpgradeCommandsTest {
 
         assertThatThrownBy(commands(OLD).finalizeUpgrade(new UpgradeRequest())::join)
                 .satisfies(failed -> assertRefused(failed))
-                .hasMessageContaining("upgrade this member");
+                .hasMessageContaining("upgrade member " + member.self().name());
     }
 
     @Test

@@ -83,7 +83,8 @@ class LeaderPlacementTest {
 
         assertThat(member.transfers).isEmpty();
         assertThat(placement.whyThisMemberLeads())
-                .isEqualTo("its own links received 3 of the last minute's 4 requests, and other members received the rest");
+                .isEqualTo(
+                        "its own links received 3 of the last minute's 4 requests, and other members received the rest");
     }
 
     @Test
