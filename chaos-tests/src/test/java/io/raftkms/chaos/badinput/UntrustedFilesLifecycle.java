@@ -138,7 +138,10 @@ class UntrustedFilesLifecycle {
                 killed("bit flipped in the run record", m -> flip(m.data("run.json"), 40), RUN_RECORD),
                 killed("half a list of peers", m -> halve(m.data("peers.json")), PEERS),
                 killed("no watermark", m -> Files.delete(m.data("watermark")), NO_WATERMARK),
-                killed("half a watermark", m -> cut(m.data("watermark"), 300), WATERMARK.and("300 bytes")),
+                killed(
+                        "half a watermark",
+                        m -> cut(m.data("watermark"), 300),
+                        WATERMARK.and("whole number of records")),
                 killed("watermark with a flipped header", m -> flip(m.data("watermark"), 20), WATERMARK.and("header")),
                 killed("watermark with both slots gone", Damage::bothSlots, WATERMARK.and("unreadable")),
                 killed("no Raft data", m -> Workplace.remove(m.data("raft")), NO_RAFT_DATA),

@@ -75,7 +75,7 @@ class ComingAndGoingLifecycle {
         cluster.onLeader(removed -> removed.exitCode() == 0, "cluster", "remove", "audit");
 
         assertThat(listener.process().awaitExit(LIMIT)).as("exit code").isEqualTo(REMOVED);
-        assertThat(listener.process().logTail(40)).contains("RK-2706", "audit#");
+        assertThat(listener.process().logTail(40)).contains("RK-2706", "The cluster has removed ", "audit#");
         cluster.forget(listener);
         cluster.awaitReady(LIMIT);
     }

@@ -84,7 +84,7 @@ class GrowthLifecycle {
     @Test
     void whatCouldLetTwoSignersSignIsRefused() throws Exception {
         Member old = SingleMember.start(validator, "one");
-        assertRefused(old, "RK-2507 … no terminal… --yes was not given", grown);
+        assertRefused(old, "RK-2507 … no terminal, and --yes was not given", grown);
         old.command("pause");
         assertRefused(old, "RK-2709 … is paused, but would not stay paused in the new cluster", grown, "--yes");
         assertThat(grown).doesNotExist();

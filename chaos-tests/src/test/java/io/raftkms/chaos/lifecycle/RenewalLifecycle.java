@@ -91,7 +91,7 @@ class RenewalLifecycle {
                         "--out",
                         certificate.toString());
         assertThat(member.command("cluster", "cert", "install", certificate.toString()))
-                .contains("TLS: certificate");
+                .contains("in use: TLS: certificate");
     }
 
     /** The serial number of the certificate that a running member shows. */
