@@ -1,0 +1,86 @@
+package io.raftkms.chaos.chain;
+
+import io.raftkms.chaos.judge.Canonical.Position;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Every valid signature of every signer in one history. Thread-safe.
+ *
+ * <p>Two signatures of one key at one position of a chain conflict if they are for different blocks. If they have the same
+ * signer, a different time is a conflict too, as in the judge's rule S1.
+ */
+public final class SignatureBook {
+    /** The name of every remote signer. */
+    public static final String CLUSTER = "cluster";
+
+    /**
+     * Two signatures that conflict.
+     *
+     * @param step {@code proposal}, {@code prevote} or {@code precommit}
+     * @param firstSigner {@link #CLUSTER}, or the name of a {@link FileSigner}
+     * @param acrossReset whether the chain was reset between the two
+     */
+    public record Conflict(
+            String chainId,
+            long height,
+            int round,
+            String step,
+            String firstSigner,
+            String secondSigner,
+            boolean acrossReset) {}
+
+    private record Place(String chainId, String publicKey, Position at) {}
+
+    private record Entry(String signer, int life, Message message) {
+        boolean conflictsWith(Entry other) {
+            return signer.equals(other.signer)
+                    ? !message.equals(other.message)
+                    : !message.block().equals(other.message.block());
+        }
+    }
+
+    private final Map<Place, List<Entry>> entries = new HashMap<>();
+    private final Set<Conflict> conflicts = new LinkedHashSet<>();
+    private long count;
+
+    /** Records a verified signature; {@code life} is the number of resets that its chain has had. */
+    synchronized void add(String signer, int life, SignedMessage signed) {
+        count++;
+        Message message = signed.message();
+        Position at = message.at();
+        Entry entry = new Entry(signer, life, message);
+        List<Entry> earlier = entries.computeIfAbsent(
+                new Place(message.chainId(), signed.publicKey(), at), place -> new ArrayList<>(1));
+        if (earlier.contains(entry)) {
+            return;
+        }
+        for (Entry first : earlier) {
+            if (first.conflictsWith(entry)) {
+                conflicts.add(new Conflict(
+                        message.chainId(),
+                        at.height(),
+                        (int) at.round(),
+                        message.stepName(),
+                        first.signer(),
+                        signer,
+                        first.life() != life));
+            }
+        }
+        earlier.add(entry);
+    }
+
+    /** The number of signatures, including repeated ones. */
+    public synchronized long count() {
+        return count;
+    }
+
+    /** The conflicts, oldest first. */
+    public synchronized List<Conflict> conflicts() {
+        return List.copyOf(conflicts);
+    }
+}
