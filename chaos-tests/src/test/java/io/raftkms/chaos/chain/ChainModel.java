@@ -364,6 +364,11 @@ public final class ChainModel {
         return missed;
     }
 
+    /** The highest position that any signer has signed since the last reset. */
+    public Optional<Position> highestSigned() {
+        return book.highest(settings.id(), life);
+    }
+
     /** One line for a failure report. */
     public String describe() {
         StringBuilder text = new StringBuilder(settings.id())

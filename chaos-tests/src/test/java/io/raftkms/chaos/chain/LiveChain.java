@@ -1,6 +1,7 @@
 package io.raftkms.chaos.chain;
 
 import io.raftkms.chaos.cluster.FreePorts;
+import io.raftkms.chaos.judge.Canonical.Position;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Clock;
@@ -227,6 +228,10 @@ public final class LiveChain implements AutoCloseable {
 
     public long lastVotedHeight() {
         return read(model::lastVotedHeight);
+    }
+
+    public Optional<Position> highestSigned() {
+        return read(model::highestSigned);
     }
 
     public long missed() {

@@ -2,11 +2,14 @@ package io.raftkms.chaos.chain;
 
 import io.raftkms.chaos.judge.Canonical.Position;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.BinaryOperator;
 
 /**
  * Every valid signature of every signer in one history. Thread-safe.
@@ -36,6 +39,8 @@ public final class SignatureBook {
 
     private record Place(String chainId, String publicKey, Position at) {}
 
+    private record Life(String chainId, int number) {}
+
     private record Entry(String signer, int life, Message message) {
         boolean conflictsWith(Entry other) {
             return signer.equals(other.signer)
@@ -46,6 +51,7 @@ public final class SignatureBook {
 
     private final Map<Place, List<Entry>> entries = new HashMap<>();
     private final Set<Conflict> conflicts = new LinkedHashSet<>();
+    private final Map<Life, Position> highest = new HashMap<>();
     private long count;
 
     /** Records a verified signature; {@code life} is the number of resets that its chain has had. */
@@ -53,6 +59,7 @@ public final class SignatureBook {
         count++;
         Message message = signed.message();
         Position at = message.at();
+        highest.merge(new Life(message.chainId(), life), at, BinaryOperator.maxBy(Comparator.naturalOrder()));
         Entry entry = new Entry(signer, life, message);
         List<Entry> earlier = entries.computeIfAbsent(
                 new Place(message.chainId(), signed.publicKey(), at), place -> new ArrayList<>(1));
@@ -72,6 +79,10 @@ public final class SignatureBook {
             }
         }
         earlier.add(entry);
+    }
+
+    synchronized Optional<Position> highest(String chainId, int life) {
+        return Optional.ofNullable(highest.get(new Life(chainId, life)));
     }
 
     /** The number of signatures, including repeated ones. */

@@ -155,7 +155,7 @@ public interface Cluster extends AutoCloseable {
             }
         }
 
-        private static Position position(JsonNode mark) {
+        public static Position position(JsonNode mark) {
             int step = STEPS.indexOf(mark.path("step").asText());
             if (step < 0) {
                 throw new IllegalStateException("a mark without a step: " + mark);

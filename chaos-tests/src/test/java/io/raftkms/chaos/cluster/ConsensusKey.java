@@ -15,7 +15,6 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 
 /**
@@ -39,19 +38,20 @@ public record ConsensusKey(Path file, String publicKey) {
     public static ConsensusKey generate(Path file) throws IOException {
         byte[] seed;
         byte[] publicKey;
-        byte[] address;
+
         try {
             KeyPair pair = KeyPairGenerator.getInstance("Ed25519").generateKeyPair();
             seed = last(pair.getPrivate().getEncoded());
             publicKey = last(pair.getPublic().getEncoded());
-            address = Arrays.copyOf(MessageDigest.getInstance("SHA-256").digest(publicKey), ADDRESS_BYTES);
+
         } catch (GeneralSecurityException impossible) {
             throw new IllegalStateException(impossible);
         }
         byte[] both = Arrays.copyOf(seed, 2 * KEY_BYTES);
         System.arraycopy(publicKey, 0, both, KEY_BYTES, KEY_BYTES);
         ObjectNode json = new ObjectMapper().createObjectNode();
-        json.put("address", HexFormat.of().formatHex(address).toUpperCase(Locale.ROOT));
+        ConsensusKey key = new ConsensusKey(file, HexFormat.of().formatHex(publicKey));
+        json.put("address", key.address());
         json.putObject("pub_key")
                 .put("type", "tendermint/PubKeyEd25519")
                 .put("value", Base64.getEncoder().encodeToString(publicKey));
@@ -60,7 +60,18 @@ public record ConsensusKey(Path file, String publicKey) {
                 .put("value", Base64.getEncoder().encodeToString(both));
         Files.createFile(file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
         Files.writeString(file, json.toPrettyString());
-        return new ConsensusKey(file, HexFormat.of().formatHex(publicKey));
+        return key;
+    }
+
+    /** The validator's address, in upper-case hex. */
+    public String address() {
+        try {
+            byte[] hash =
+                    MessageDigest.getInstance("SHA-256").digest(HexFormat.of().parseHex(publicKey));
+            return HexFormat.of().withUpperCase().formatHex(hash, 0, ADDRESS_BYTES);
+        } catch (GeneralSecurityException impossible) {
+            throw new IllegalStateException(impossible);
+        }
     }
 
     /** Both encodings of RFC 8410 end with the 32 bytes of the key. */

@@ -1,5 +1,7 @@
 package io.raftkms.chaos.cluster;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.raftkms.chaos.cluster.Cluster.ClusterStatus;
 import io.raftkms.chaos.cluster.Cluster.LedgerView;
 import java.io.ByteArrayOutputStream;
@@ -29,6 +31,7 @@ public final class Member {
 
     private static final Duration STOP = Duration.ofSeconds(60);
     private static final int LAST_LINES = 20;
+    private static final ObjectMapper JSON = new ObjectMapper();
 
     private Program program;
     private final String name;
@@ -50,6 +53,10 @@ public final class Member {
 
     public String name() {
         return name;
+    }
+
+    public Path home() {
+        return home;
     }
 
     public Path configuration() {
@@ -152,6 +159,11 @@ public final class Member {
 
     HttpPage pages() {
         return new HttpPage(http, httpPort);
+    }
+
+    /** Reads a route of the admin socket. */
+    public JsonNode read(String route) throws IOException {
+        return JSON.readTree(admin().get(route));
     }
 
     /** The JSON of {@code state show --json}, read from the admin socket as the command does. */

@@ -123,6 +123,12 @@ public record Program(
         return Optional.empty();
     }
 
+    /** The program as built in another checkout: its native program, if it has a current one. */
+    public static Program in(Path home) {
+        Program onJvm = of(home);
+        return new Program(onJvm.home(), current(onJvm.home(), ""), onJvm.java(), Optional.empty(), List.of());
+    }
+
     /** The runtime in one word: {@code native} or, for example, {@code jdk17}. */
     public String runtime() throws IOException {
         return compiled.isPresent() ? "native" : "jdk" + javaVersion();
@@ -228,9 +234,7 @@ public record Program(
      */
     public Outcome runAtTerminal(Duration limit, String typed, String... arguments)
             throws IOException, InterruptedException {
-        String line = brief(arguments).stream()
-                .map(word -> "'" + word.replace("'", "'\\''") + "'")
-                .collect(Collectors.joining(" "));
+        String line = quoted(brief(arguments));
         Path input = Files.createTempFile("rk-typed", "");
         try {
             Files.writeString(input, typed);
@@ -238,6 +242,13 @@ public record Program(
         } finally {
             Files.delete(input);
         }
+    }
+
+    /** A command as one line for a shell. */
+    public static String quoted(List<String> command) {
+        return command.stream()
+                .map(word -> "'" + word.replace("'", "'\\''") + "'")
+                .collect(Collectors.joining(" "));
     }
 
     private List<String> brief(String... arguments) throws IOException {

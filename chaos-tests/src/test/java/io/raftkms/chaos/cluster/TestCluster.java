@@ -538,7 +538,8 @@ public final class TestCluster implements Cluster {
             return new Place(name, bound, MemberPorts.take());
         }
 
-        String argument() {
+        /** As {@code cluster init --member} takes it. */
+        public String argument() {
             String own = bound.equals(LOOPBACK) ? "" : ",listen=" + bound;
             return name + "=" + LOOPBACK + ":" + ports.raft() + "," + ports.peer() + own + ",http=" + ports.http();
         }

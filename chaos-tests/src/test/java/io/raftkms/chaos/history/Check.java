@@ -1,0 +1,20 @@
+package io.raftkms.chaos.history;
+
+/** What must hold in every history. */
+enum Check {
+    /** No two signatures conflict, among all signers and all clusters. */
+    SAFETY,
+    /** The members can produce every key that they were given. */
+    KEYS,
+    /**
+     * A refused command changes nothing. An interrupted command, repeated, ends like an uninterrupted one. A dry run
+     * agrees with the real run.
+     */
+    REPEATS,
+    /** The manual's procedures work, and the status's advice brings every chain back into the commits. */
+    LIVENESS,
+    /** The status says "signing" only if votes arrive, and "may fail" only if that is true. */
+    TRUTH,
+    /** While no member has a fault, a command on one chain costs the untouched chain no vote. */
+    ISOLATION
+}

@@ -1,0 +1,114 @@
+package io.raftkms.chaos.history;
+
+import io.raftkms.chaos.cluster.Member;
+import io.raftkms.chaos.cluster.TestCluster.Place;
+import io.raftkms.chaos.history.Operation.Result;
+import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicReference;
+
+/** Maintains, upgrades, adds, replaces and removes members. */
+final class MemberWork {
+    private MemberWork() {}
+
+    static Result transfer(Operator operator) throws Exception {
+        return Result.of(
+                operator.change("cluster transfer --to " + operator.anyMember().name()));
+    }
+
+    static Result maintain(Operator operator) throws Exception {
+        Member member = operator.anyMember();
+        Reply drained = operator.changeOn(member, "cluster drain");
+        if (drained.ok()) {
+            member.stop();
+            operator.site().startAll();
+        }
+        operator.changeOn(member, "cluster undrain").required();
+        return Result.of(drained);
+    }
+
+    static Result push(Operator operator) throws Exception {
+        return Result.of(operator.changeOn(operator.anyMember(), "chain push" + operator.receivers()));
+    }
+
+    static Result upgrade(Operator operator) throws Exception {
+        operator.site().startAll();
+        operator.shell().program = operator.newest();
+        for (Member member : operator.site().members()) {
+            member.stop();
+            member.become(operator.newest());
+            operator.site().startAll();
+        }
+        operator.links().restartAll();
+        return Result.of(operator.change("cluster finalize-upgrade"));
+    }
+
+    static Result replace(Operator operator) throws Exception {
+        Settling.followWarnings(operator);
+        Member old = operator.anyMember();
+        return retire(
+                operator,
+                old,
+                "cluster replace " + old.name() + " " + join(operator).argument());
+    }
+
+    static Result replaceLost(Operator operator) throws Exception {
+        Settling.followWarnings(operator);
+        Member old = operator.anyMember();
+        if (!operator.keys().surviveWithout(old)) {
+            return Result.SKIPPED;
+        }
+        operator.site().lose(old);
+        return retire(
+                operator,
+                old,
+                "cluster replace " + old.name() + " " + join(operator).argument());
+    }
+
+    static Result addAndRemove(Operator operator) throws Exception {
+        Settling.followWarnings(operator);
+        join(operator);
+        Member old = operator.anyMember();
+        return retire(operator, old, "cluster remove " + old.name());
+    }
+
+    /** @param argument the member as commands take it */
+    record Joined(Member member, String argument) {}
+
+    /** Adds a member, and gives it the keys. */
+    static Joined join(Operator operator) throws Exception {
+        Site site = operator.site();
+        Member sender = operator.anyMember();
+        Place place = site.newPlaces(1).get(0);
+        Path home = site.newPath("home");
+        String argument = operator.shell()
+                .run(sender, "cluster add " + place.argument() + " --ca " + site.ca + " --out " + home)
+                .required()
+                .first(place.name() + "#[0-9a-f]+=[0-9.:,]+");
+        Member member = site.install(place, home);
+        operator.fileChains().supply(member);
+        site.startNewcomer(member);
+        operator.changeOn(sender, "cluster add " + argument).required();
+        site.welcome();
+        operator.changeOn(sender, "chain push" + operator.receivers());
+        ShareWork.repair(operator, member);
+        return new Joined(member, argument);
+    }
+
+    /** A new member needs a moment to test its keys, so the operator repeats a refused removal. */
+    static Result retire(Operator operator, Member old, String command) throws Exception {
+        Site site = operator.site();
+        site.leaving(old);
+        AtomicReference<Reply> removed = new AtomicReference<>();
+        Patience.within(Patience.LONG, () -> {
+            if (site.leader() == old) {
+                operator.shell().run(old, "cluster transfer");
+            }
+            removed.set(operator.changeOn(site.cluster().other(old), command));
+            return removed.get().ok();
+        });
+        removed.get().required();
+        site.lose(old);
+        operator.keys().check();
+        return Result.DONE;
+    }
+}

@@ -1,0 +1,168 @@
+package io.raftkms.chaos.history;
+
+import io.raftkms.chaos.cluster.ChildProcess;
+import io.raftkms.chaos.cluster.FreePorts;
+import io.raftkms.chaos.cluster.Workplace;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/**
+ * How the members reach the nodes: directly, or through one admitted relay on each node's host. Chains in raftkms.toml
+ * have a relay of their own, with a certificate from the CA.
+ */
+final class NodeLinks implements AutoCloseable {
+    private static final String CERTIFIED = "certified";
+
+    private final Site site;
+    private final Shell shell;
+    private final List<String> admitted = new ArrayList<>();
+    private final Map<String, Path> homes = new HashMap<>();
+    private final Map<String, ChildProcess> processes = new ConcurrentHashMap<>();
+
+    NodeLinks(Site site, Shell shell) {
+        this.site = site;
+        this.shell = shell;
+        if (site.has(Trait.RELAY)) {
+            admitted.addAll(site.has(Trait.TWO_NODES) ? List.of("first", "second") : List.of("first"));
+        }
+    }
+
+    /** The options of {@code chain add} and {@code chain set} for a validator's nodes. */
+    String options(Validator validator) {
+        List<Integer> ports = validator.chain.signerPorts();
+        StringBuilder options = new StringBuilder(ports.size() > 1 ? " --shared-key" : "");
+        for (int node = 0; node < ports.size(); node++) {
+            options.append(admitted.isEmpty() ? " --validator tcp://127.0.0.1" : " --relay " + admitted.get(node));
+            options.append(':').append(ports.get(node));
+        }
+        return options
+                + (admitted.isEmpty() ? " --rpc " + validator.rpc() : " --relay-rpc " + validator.chain.rpcPort());
+    }
+
+    /** Gives every relay a new home for the present cluster. */
+    void setUp(Operator operator) throws Exception {
+        for (String name : admitted) {
+            admit(operator, name, "");
+        }
+        if (site.has(Trait.RELAY) && site.has(Trait.CHAINS_IN_FILE)) {
+            Path home = site.newPath(CERTIFIED);
+            String members = site.members().stream()
+                    .map(member ->
+                            " --member 127.0.0.1:" + site.place(member).ports().peer())
+                    .collect(Collectors.joining());
+            Validator any = operator.validators().get(0);
+            shell.run("cluster relay add " + CERTIFIED + " --ca " + site.ca + " --out " + home + members
+                            + " --chain-id " + any.id() + " --validator tcp://127.0.0.1:"
+                            + any.chain.signerPorts().get(0))
+                    .required();
+            adoptHome(CERTIFIED, home);
+            writeFileChains(operator);
+            renewCertified(operator);
+        }
+    }
+
+    /** Moves the first node's chains to a relay with a new name, and revokes the old relay. */
+    void replaceFirst(Operator operator) throws Exception {
+        String old = admitted.set(0, "relay-" + homes.size());
+        admit(operator, admitted.get(0), "");
+        for (Validator validator : operator.validators()) {
+            if (!validator.inFile && validator.custody != Custody.OUTSIDE) {
+                operator.change("chain set " + validator.id() + options(validator))
+                        .required();
+            }
+        }
+        processes.remove(old).close();
+        operator.change("cluster relay revoke " + old).required();
+    }
+
+    /** Gives the first relay a new key under its old name. */
+    void rekeyFirst(Operator operator) throws Exception {
+        admit(operator, admitted.get(0), " --replace");
+    }
+
+    /** Makes every relay trust the CAs that the members trust now. */
+    void followCa(Operator operator) throws Exception {
+        for (String name : admitted) {
+            init(name, homes.get(name));
+            restart(name);
+        }
+        if (homes.containsKey(CERTIFIED)) {
+            renewCertified(operator);
+        }
+    }
+
+    void writeFileChains(Operator operator) throws IOException, InterruptedException {
+        if (homes.containsKey(CERTIFIED)) {
+            FileChains.replaceTables(
+                    homes.get(CERTIFIED).resolve("relay.toml"), ofFileChains(operator, FileChains::nodeTables));
+            if (processes.containsKey(CERTIFIED)) {
+                processes.get(CERTIFIED).hangUp();
+            }
+        }
+    }
+
+    void restartAll() throws IOException {
+        for (String name : List.copyOf(processes.keySet())) {
+            restart(name);
+        }
+    }
+
+    private void renewCertified(Operator operator) throws IOException, InterruptedException {
+        Path renewed = site.newPath("renewed");
+        shell.run("cluster relay renew " + CERTIFIED + " --ca " + site.ca + " --out " + renewed
+                        + ofFileChains(operator, validator -> " --chain-id " + validator.id()))
+                .required();
+        Workplace.copy(renewed.resolve("tls"), homes.get(CERTIFIED).resolve("tls"));
+        restart(CERTIFIED);
+    }
+
+    private static String ofFileChains(Operator operator, Function<Validator, String> text) {
+        return operator.validators().stream()
+                .filter(validator -> validator.inFile)
+                .map(text)
+                .collect(Collectors.joining());
+    }
+
+    private void admit(Operator operator, String name, String options) throws Exception {
+        Path home = site.newPath(name);
+        String admission = init(name, home).first("cluster relay admit .*");
+        adoptHome(name, home);
+        operator.change(admission + options).required();
+        restart(name);
+    }
+
+    private Reply init(String name, Path home) throws IOException, InterruptedException {
+        String invitation = shell.run(site.leader(), "cluster relay invite " + name)
+                .required()
+                .first("relay init .*--ca-fingerprint.*");
+        return shell.run(invitation + " --out " + home).required();
+    }
+
+    /** Relays share this machine, so each needs an HTTP port of its own. */
+    private void adoptHome(String name, Path home) throws IOException {
+        Path file = home.resolve("relay.toml");
+        Files.writeString(file, Files.readString(file).replace(":26679", ":" + FreePorts.take()));
+        homes.put(name, home);
+    }
+
+    private void restart(String name) throws IOException {
+        Optional.ofNullable(processes.remove(name)).ifPresent(ChildProcess::close);
+        List<String> command = shell.program.serving(
+                "relay", "-c", homes.get(name).resolve("relay.toml").toString());
+        processes.put(name, ChildProcess.start(name, command, site.directory().resolve(name + ".log")));
+    }
+
+    @Override
+    public void close() {
+        processes.values().forEach(ChildProcess::close);
+    }
+}

@@ -1,0 +1,224 @@
+package io.raftkms.chaos.history;
+
+import io.raftkms.chaos.chain.LiveChain;
+import io.raftkms.chaos.chain.SignatureBook;
+import io.raftkms.chaos.cluster.Member;
+import io.raftkms.chaos.cluster.Program;
+import io.raftkms.chaos.cluster.TestCluster.Place;
+import io.raftkms.chaos.history.Operation.Result;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+
+/** Runs one history from the first start of its cluster to the last check. */
+final class Replay {
+    private static final long FIRST_HEIGHT = 5_000;
+
+    private final History history;
+    private final Journal journal;
+    private final Site site;
+    private final Operator operator;
+    private final SignatureBook book = new SignatureBook();
+    private final Map<String, Validator> validators = new LinkedHashMap<>();
+    private final List<String> lines = new ArrayList<>();
+    /** The untouched chain may miss blocks up to this height, because of a fault or of work on the cluster. */
+    private long troubled;
+
+    /**
+     * @param first the build that sets the cluster up; if it is not the newest, the history begins with an upgrade
+     * @param directory with a short path, because unix sockets are created below it
+     */
+    Replay(History history, Program first, Program newest, Path directory) throws IOException {
+        this.history = history;
+        journal = new Journal(directory.resolve("transcript.txt"));
+        site = new Site(newest, directory, history);
+        int power = history.has(Trait.POWER_40) ? 40 : 10;
+        int nodes = history.has(Trait.TWO_NODES) ? 2 : 1;
+        create("quiet", 600, 10, 1, Duration.ZERO);
+        create("a", 500, power, nodes, Duration.ZERO);
+        create("b", 750, power, nodes, Duration.ZERO);
+        create("c", 1000, 10, nodes, Duration.ZERO);
+        if (history.has(Trait.IDLE_CHAIN)) {
+            create("idle", 900, 10, 1, Duration.ofDays(30));
+        }
+        Shell shell = new Shell(first, site, journal);
+        operator = new Operator(
+                site,
+                shell,
+                new Changes(site, shell, journal),
+                journal,
+                new NodeLinks(site, shell),
+                new FileChains(site, shell),
+                new GivenKeys(site, shell),
+                List.copyOf(validators.values()),
+                newest,
+                new SplittableRandom(0));
+    }
+
+    private void create(String name, int blockMillis, int power, int nodes, Duration age) throws IOException {
+        LiveChain.Settings settings = new LiveChain.Settings(
+                name + "-1", Duration.ofMillis(blockMillis), power, FIRST_HEIGHT, nodes, age, name.hashCode());
+        Validator validator = new Validator(settings, site.directory().resolve(name), book);
+        validator.inFile = history.has(Trait.CHAINS_IN_FILE) && History.IN_FILE.contains(name);
+        validators.put(name, validator);
+    }
+
+    /** The steps that have run, each with its result as a comment. */
+    String text() {
+        return history.layoutLine() + "\n" + String.join("\n", lines) + "\n";
+    }
+
+    Journal run() throws Exception {
+        try (site;
+                NodeLinks links = operator.links()) {
+            setUp(links);
+            if (!operator.shell().program.equals(operator.newest())) {
+                run(new Step(Operation.UPGRADE, "", Mishap.NONE, 0));
+            }
+            for (Step step : history.steps()) {
+                run(step);
+            }
+            journal.note("==== the last checks");
+            Settling.settle(operator);
+            for (Member member : site.members()) {
+                StatusClaims.crash(operator, member);
+            }
+            Settling.settle(operator);
+            operator.keys().check();
+        } catch (Finding.Fatal fatal) {
+            journal.found(fatal.finding());
+        } catch (IOException | RuntimeException failed) {
+            StringWriter trace = new StringWriter();
+            failed.printStackTrace(new PrintWriter(trace));
+            journal.found(new Finding(Check.LIVENESS, "the history broke off", trace.toString()));
+        } finally {
+            validators.values().forEach(Validator::close);
+        }
+        for (SignatureBook.Conflict conflict : book.conflicts()) {
+            if (conflict.acrossReset()) {
+                journal.exclude("heights signed again after a testnet's reset");
+            } else {
+                journal.found(new Finding(Check.SAFETY, "double signature", conflict.toString()));
+            }
+        }
+        return journal;
+    }
+
+    private void setUp(NodeLinks links) throws Exception {
+        List<Validator> outside = List.of(validators.get("b"), validators.get("c"));
+        for (Validator validator : outside) {
+            validator.chain.start();
+            validator.startOwnSigner();
+        }
+        List<Place> places = site.newPlaces(history.has(Trait.ONE_MEMBER) ? 1 : 3);
+        Path made = site.newPath("cluster");
+        operator.shell()
+                .run("cluster init --out " + made + Site.memberOptions(places))
+                .required();
+        site.installAll(places, made);
+        site.members().forEach(member -> member.become(operator.shell().program));
+        operator.fileChains().install(operator.validators());
+        site.startAll();
+        links.setUp(operator);
+        for (Validator validator : validators.values()) {
+            if (validator.inFile) {
+                validator.custody = Custody.PREPARED;
+                operator.keys().add(validator, validator.key);
+            }
+            if (outside.contains(validator)) {
+                Files.copy(validator.state, validator.staleState);
+            } else {
+                signFromGenesis(validator);
+            }
+        }
+        Validator idle = validators.get("idle");
+        if (idle != null) {
+            Patience.within(Patience.LONG, () -> idle.chain.lastVotedHeight() > FIRST_HEIGHT + 5);
+            idle.chain.jail();
+            idle.chain.catchUpToNow();
+        }
+        Settling.settle(operator);
+    }
+
+    private void signFromGenesis(Validator validator) throws Exception {
+        if (!validator.inFile) {
+            WaysIn.add(operator, validator);
+        }
+        operator.change((validator.inFile ? "state init --chain-id " : "chain take-over --no-wait ") + validator.id()
+                        + " --new-chain --initial-height " + FIRST_HEIGHT)
+                .required();
+        validator.custody = Custody.INSIDE;
+        validator.chain.useRemoteSigner();
+        validator.chain.start();
+    }
+
+    private void run(Step step) throws Exception {
+        journal.note("==== " + step);
+        lines.add(step.toString());
+        Operator now = operator.picking(step.pick());
+        Validator quiet = validators.get("quiet");
+        boolean isolated = step.operation().isOnChain()
+                && step.operation().commands() > 0
+                && step.mishap() == Mishap.NONE
+                && Patience.within(Patience.SHORT, () -> quiet.chain.lastVotedHeight() > troubled);
+        long missed = quiet.chain.missed();
+
+        List<Member> down = new ArrayList<>();
+        if (step.mishap() == Mishap.MEMBER_DOWN && site.members().size() > 1) {
+            down.add(site.members().get(step.pick() % site.members().size()));
+            down.get(0).stop();
+            site.awaitAgreement();
+            journal.note("stopped " + down.get(0).name());
+            journal.count("fault: " + Words.of(step.mishap()));
+        }
+        now.changes().expect(step.mishap(), step.operation().commands(), now.random());
+        Result result = step.operation().run(now, validators.get(step.chain()));
+        now.changes().calm();
+        journal.count(Histories.countOf(step.operation(), result));
+        lines.set(lines.size() - 1, "%-64s # %s".formatted(step, Words.of(result)));
+
+        for (Member member : site.members()) {
+            if (!member.isAlive() && !down.contains(member)) {
+                throw new Finding.Fatal(
+                        Check.LIVENESS, "a member exited", member.process().logTail(10));
+            }
+        }
+        site.startAll();
+        if (!step.operation().isOnChain() || step.mishap() != Mishap.NONE) {
+            troubled = quiet.chain.height() + 1;
+        }
+        if (isolated
+                && result != Result.SKIPPED
+                && (!quiet.votesWithin(Patience.LONG) || quiet.chain.missed() > missed)) {
+            journal.found(new Finding(
+                    Check.ISOLATION, "vote lost during " + Words.of(step.operation()), quiet.chain.describe()));
+        }
+        validators.values().forEach(validator -> requireCustody(step, validator));
+        StatusClaims.checkSigning(now);
+    }
+
+    /** Whatever fault a command met, its success must mean what it means without the fault. */
+    private void requireCustody(Step step, Validator validator) {
+        String state = site.enrolment(validator).path("state").asText("sealed");
+        boolean agrees = switch (validator.custody) {
+            case OUTSIDE, PREPARED -> state.equals("sealed");
+            case PAUSED -> state.equals("paused");
+            // The cluster may pause a key by itself. Its advice must then help.
+            case INSIDE -> !state.equals("sealed");
+        };
+        if (!agrees) {
+            throw new Finding.Fatal(
+                    Check.REPEATS,
+                    "key is " + state + " after " + Words.of(step.operation()),
+                    "the operator takes " + validator.id() + " to be " + Words.of(validator.custody));
+        }
+    }
+}

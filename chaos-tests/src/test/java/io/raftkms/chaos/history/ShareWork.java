@@ -1,0 +1,74 @@
+package io.raftkms.chaos.history;
+
+import io.raftkms.chaos.cluster.Member;
+import io.raftkms.chaos.history.Operation.Result;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** Refreshes and repairs shares, and changes their threshold. */
+final class ShareWork {
+    private ShareWork() {}
+
+    static Result refresh(Operator operator) throws Exception {
+        return Result.of(operator.change("cluster shares refresh"));
+    }
+
+    /** A member loses the share of the untouched chain while it is stopped. */
+    static Result repairLostShare(Operator operator) throws Exception {
+        Settling.followWarnings(operator);
+        Member member = operator.anyMember();
+        member.stop();
+        String name = operator.validators().get(0).key.address() + ".share";
+        Files.deleteIfExists(member.home().resolve("pushed-keys").resolve(name));
+        Files.deleteIfExists(member.home().resolve("secrets").resolve(name));
+        operator.fileChains().supply(member);
+        operator.site().startAll();
+        operator.changeOn(operator.site().cluster().other(member), "chain push" + operator.receivers());
+        return repair(operator, member) ? Result.DONE : Result.REFUSED;
+    }
+
+    /** Goes to 3 of 4, and back. */
+    static Result reshare(Operator operator) throws Exception {
+        Settling.followWarnings(operator);
+        Site site = operator.site();
+        List<Member> three = site.members();
+        Member fourth = MemberWork.join(operator).member();
+        boolean raised = approve(operator, three, resharing(3, site.members()));
+        operator.keys().check();
+        Patience.within(Patience.LONG, () -> {
+            if (site.leader() == fourth) {
+                operator.shell().run(fourth, "cluster transfer");
+            }
+            return approve(operator, three, resharing(2, three));
+        });
+        MemberWork.retire(operator, fourth, "cluster remove " + fourth.name());
+        return raised ? Result.DONE : Result.REFUSED;
+    }
+
+    private static String resharing(int threshold, List<Member> holders) {
+        return "cluster shares reshare --threshold " + threshold + " --holders "
+                + holders.stream().map(Member::name).collect(Collectors.joining(","));
+    }
+
+    static boolean repair(Operator operator, Member member) throws Exception {
+        return operator.site().has(Trait.SHARES)
+                && approve(
+                        operator,
+                        operator.site().running().stream()
+                                .filter(other -> other != member)
+                                .toList(),
+                        "cluster shares repair " + member.name());
+    }
+
+    /** A member forgets its approval when it restarts, so the operator may have to go round twice. */
+    private static boolean approve(Operator operator, List<Member> holders, String command) throws Exception {
+        for (int run = 0; run < 2 * holders.size(); run++) {
+            Reply reply = operator.changeOn(holders.get(run % holders.size()), command + " --json");
+            if (reply.ok() && reply.all("\"missing\" *: *[1-9]").isEmpty()) {
+                return true;
+            }
+        }
+        return false;
+    }
+}

@@ -1,0 +1,83 @@
+package io.raftkms.chaos.history;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.raftkms.chaos.cluster.Member;
+import io.raftkms.chaos.history.Operation.Result;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
+
+/** {@link Check#TRUTH}: compares what the status claims with what the chains receive. */
+final class StatusClaims {
+    /** Longer than two blocks of any chain. */
+    private static final Duration RECENT = Duration.ofSeconds(3);
+
+    private StatusClaims() {}
+
+    /** The status gets time to notice that votes have stopped. */
+    static void checkSigning(Operator operator) {
+        AtomicReference<List<Validator>> silent = new AtomicReference<>();
+        if (!Patience.within(Patience.LONG, () -> {
+            Instant recently = Instant.now().minus(RECENT);
+            JsonNode status = operator.site().status();
+            silent.set(operator.validators().stream()
+                    .filter(validator ->
+                            Site.line(status, validator).path("signs").asBoolean())
+                    .filter(validator -> validator
+                            .chain
+                            .lastRemoteSignature()
+                            .filter(recently::isBefore)
+                            .isEmpty())
+                    .toList());
+            return silent.get().isEmpty();
+        })) {
+            throw new Finding.Fatal(
+                    Check.TRUTH,
+                    "signing without votes",
+                    silent.get().get(0).chain.describe());
+        }
+    }
+
+    static Result crashMember(Operator operator) throws Exception {
+        crash(operator, operator.anyMember());
+        return Result.DONE;
+    }
+
+    /** Kills a member. If the status said that one may fail, every chain that voted before must go on. */
+    static void crash(Operator operator, Member member) throws Exception {
+        List<Validator> voting = voting(operator.validators(), Patience.SHORT);
+        JsonNode tolerance = operator.site().status().path("tolerance");
+        member.process().kill9();
+        operator.journal()
+                .note("killed " + member.name() + "; the status said: "
+                        + tolerance.path("sentence").asText());
+        if (tolerance.path("may_fail").asInt() > 0) {
+            operator.journal().count("claims that a member may fail");
+            List<Validator> stopped = new ArrayList<>(voting);
+            stopped.removeAll(voting(voting, Patience.LONG));
+            if (!stopped.isEmpty()) {
+                throw new Finding.Fatal(
+                        Check.TRUTH,
+                        "a member may not fail",
+                        "without " + member.name() + ": " + stopped.get(0).chain.describe());
+            }
+        }
+        operator.site().startAll();
+    }
+
+    private static List<Validator> voting(List<Validator> validators, Duration limit) {
+        Map<Validator, Long> open = new LinkedHashMap<>();
+        validators.stream()
+                .filter(validator ->
+                        validator.custody == Custody.INSIDE && !validator.halted && !validator.chain.jailed())
+                .forEach(validator -> open.put(validator, validator.chain.height() + 1));
+        Predicate<Validator> voted = validator -> validator.chain.lastVotedHeight() > open.get(validator);
+        Patience.within(limit, () -> open.keySet().stream().allMatch(voted));
+        return open.keySet().stream().filter(voted).toList();
+    }
+}

@@ -1,0 +1,20 @@
+package io.raftkms.chaos.history;
+
+/**
+ * A way in which a history's layout differs from the plain one: three members with whole keys and direct links, chains
+ * in the cluster, and one node and 10 % of the power on each chain.
+ */
+enum Trait {
+    ONE_MEMBER,
+    /** Keys are split 2 of 3. Needs three members. */
+    SHARES,
+    /** Each node has a relay. Needs three members. */
+    RELAY,
+    /** The chains quiet, a and b begin in raftkms.toml. */
+    CHAINS_IN_FILE,
+    TWO_NODES,
+    /** The chains a and b halt without the validator. */
+    POWER_40,
+    /** On one more chain, the validator has been jailed for a month. */
+    IDLE_CHAIN
+}

@@ -1,0 +1,68 @@
+package io.raftkms.chaos.history;
+
+import io.raftkms.chaos.cluster.Member;
+import io.raftkms.chaos.history.Operation.Result;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** Renews certificates, and replaces the CA or a relay. */
+final class TrustWork {
+    private static final String END = "-----END CERTIFICATE-----\n";
+
+    private TrustWork() {}
+
+    static Result renewCertificate(Operator operator) throws Exception {
+        renew(operator, operator.anyMember());
+        return Result.DONE;
+    }
+
+    static Result replaceCa(Operator operator) throws Exception {
+        Site site = operator.site();
+        site.startAll();
+        Path next = site.newPath("ca");
+        operator.shell()
+                .run("cluster cert new-ca --ca " + site.ca + " --out " + next)
+                .required();
+        site.ca = next;
+        String both = Files.readString(next.resolve("ca.pem"));
+        trust(operator, both);
+        operator.links().followCa(operator);
+        for (Member member : site.members()) {
+            renew(operator, member);
+        }
+        trust(operator, both.substring(0, both.indexOf(END) + END.length()));
+        return Result.DONE;
+    }
+
+    static Result replaceRelay(Operator operator) throws Exception {
+        if (operator.random().nextBoolean()) {
+            operator.links().rekeyFirst(operator);
+        } else {
+            operator.links().replaceFirst(operator);
+        }
+        return Result.DONE;
+    }
+
+    private static void trust(Operator operator, String authorities) throws Exception {
+        for (Member member : operator.site().members()) {
+            Files.writeString(member.home().resolve("tls/ca.pem"), authorities);
+            operator.changeOn(member, "reload").required();
+        }
+    }
+
+    private static void renew(Operator operator, Member member) throws Exception {
+        Path certificate = operator.site().newPath("member.pem");
+        operator.shell().run(member, "cluster cert request").required();
+        operator.shell()
+                .run("cluster cert renew --ca " + operator.site().ca + " --member " + member.name() + " --request "
+                        + member.home().resolve("tls/member.csr") + " --out " + certificate)
+                .required();
+        Reply installed = operator.changeOn(member, "cluster cert install " + certificate);
+        if (!installed.ok() && Files.mismatch(certificate, member.home().resolve("tls/member.pem")) < 0) {
+            operator.journal()
+                    .found(new Finding(Check.REPEATS, "cannot be repeated: " + installed.kind(), installed.text()));
+        } else {
+            installed.required();
+        }
+    }
+}

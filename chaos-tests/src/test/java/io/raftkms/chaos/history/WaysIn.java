@@ -1,0 +1,86 @@
+package io.raftkms.chaos.history;
+
+import io.raftkms.chaos.cluster.ConsensusKey;
+import io.raftkms.chaos.history.Operation.Result;
+import java.io.IOException;
+import java.nio.file.Path;
+
+/** Moves a validator from its own signer into the cluster. After a refusal, the operator starts that signer again. */
+final class WaysIn {
+    private WaysIn() {}
+
+    static Result add(Operator operator, Validator validator) throws Exception {
+        return add(operator, validator, validator.key);
+    }
+
+    /** Every node with a remote signer has an unused key file. */
+    static Result addWrongKey(Operator operator, Validator validator) throws Exception {
+        return add(operator, validator, validator.newKey());
+    }
+
+    private static Result add(Operator operator, Validator validator, ConsensusKey key) throws Exception {
+        Reply added = operator.changeOn(
+                operator.anyMember(),
+                "chain add " + validator.id() + operator.giving(key)
+                        + operator.links().options(validator));
+        if (added.ok()) {
+            validator.given = key;
+            validator.custody = Custody.PREPARED;
+            operator.keys().add(validator, key);
+        }
+        return Result.of(added);
+    }
+
+    /** The dry run stands for the part of the command that comes before "stop the old signer now". */
+    static Result takeOver(Operator operator, Validator validator) throws Exception {
+        if (validator.inFile) {
+            return takeOverWithState(operator, validator);
+        }
+        String command = "chain take-over " + validator.id() + " --yes --no-wait";
+        if (!operator.shell()
+                .run(operator.site().leader(), command + " --dry-run")
+                .ok()) {
+            return validator.isNeeded() ? takeOverWithState(operator, validator) : Result.REFUSED;
+        }
+        validator.chain.stopNodes();
+        return finish(validator, operator.change(command + " --old-signer-stopped"));
+    }
+
+    static Result takeOverWithState(Operator operator, Validator validator) throws Exception {
+        validator.chain.stopNodes();
+        return withFile(operator, validator, validator.state, validator.isNeeded() ? " --chain-waits" : "");
+    }
+
+    static Result takeOverWithStaleState(Operator operator, Validator validator) throws Exception {
+        validator.chain.stopNodes();
+        return withFile(operator, validator, validator.staleState, "");
+    }
+
+    private static Result withFile(Operator operator, Validator validator, Path file, String statement)
+            throws Exception {
+        String command = validator.inFile
+                ? "state import --chain-id " + validator.id() + " " + file
+                : "chain take-over " + validator.id() + " --no-wait --state " + file;
+        return finish(validator, operator.change(command + " --old-signer-stopped --yes" + statement));
+    }
+
+    /** The manual asks for the chain's height three blocks after the old signer has stopped. */
+    static Result enrolAtHeight(Operator operator, Validator validator) throws Exception {
+        if (validator.isNeeded()) {
+            return Result.SKIPPED;
+        }
+        validator.chain.stopNodes();
+        long height = validator.chain.height() + 3;
+        Patience.within(Patience.LONG, () -> validator.chain.height() >= height);
+        return finish(validator, operator.change("state init --chain-id " + validator.id() + " --height " + height));
+    }
+
+    private static Result finish(Validator validator, Reply enrolled) throws IOException {
+        if (enrolled.ok()) {
+            validator.startWithCluster();
+        } else {
+            validator.startOwnSigner();
+        }
+        return Result.of(enrolled);
+    }
+}
