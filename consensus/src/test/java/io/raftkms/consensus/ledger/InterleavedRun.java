@@ -2,67 +2,65 @@ package io.raftkms.consensus.ledger;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.protobuf.ByteString;
-import io.raftkms.consensus.rule.Ask;
 import io.raftkms.consensus.rule.Asks;
 import io.raftkms.consensus.rule.Decision;
-import io.raftkms.consensus.rule.Enrolment;
+import io.raftkms.consensus.rule.Guess;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
-import io.raftkms.consensus.rule.Pause;
 import io.raftkms.consensus.rule.Reservation;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
-import io.raftkms.protocol.signbytes.Step;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Random;
+import java.util.Set;
+import java.util.function.Function;
 
 /**
- * One random history of three members and three validator nodes of one key. Raft is modelled by its guarantees: there
- * is one log, and each member applies a prefix of it at its own pace. A command may be committed although its submitter
- * has stopped. Members restart from their snapshot or install one of another member, and a decision may be signed long
- * after all of that.
+ * One history of {@link RandomCommands} on three members. Raft is modelled by its guarantees: there is one log, and
+ * each member applies a prefix of it at its own pace. A command may be committed although its submitter has stopped, or
+ * has not seen an upgrade yet. Members restart from their snapshot or install one of another member, and a decision or
+ * a guess may be signed long after all of that.
  */
 final class InterleavedRun {
-    private static final String CHAIN = "chain-a";
-    private static final KeyId KEY = TestKeys.key(CHAIN, 1);
     private static final int MEMBERS = 3;
-    private static final char[] BLOCKS = {'A', 'A', 'B', Ask.NIL};
+    private static final byte[] EMPTY_SNAPSHOT = SnapshotCodec.encode(LedgerState.EMPTY, 1, 0);
 
-    /** A decision that is not signed yet. It stays valid whatever happens to the member. */
-    private record Waiting(Ask asked, Decision decision, int committedAt) {}
+    /** A signature that is allowed but not made yet. It stays valid whatever happens to the member. */
+    private record Waiting(KeyId key, Reservation signed, int committedAt, boolean guessed) {}
 
     private static final class Member {
         private LedgerState state = LedgerState.EMPTY;
         private int applied;
-        private byte[] snapshot = SnapshotCodec.encode(LedgerState.EMPTY, 1, 0);
+        private byte[] snapshot = EMPTY_SNAPSHOT;
     }
 
     private final Random random;
-    private final Map<Ask, Reservation> requests;
+    private final RandomCommands commands;
     private final boolean telling;
-    private final List<Entry> log = new ArrayList<>();
-    private final List<LedgerState> states = new ArrayList<>();
-    private final List<Answer> answers = new ArrayList<>();
-    private final List<Ask> askedAt = new ArrayList<>();
+    private final CheckedLog log;
     private final List<Member> members = List.of(new Member(), new Member(), new Member());
     private final List<Waiting> waiting = new ArrayList<>();
     private final ReleaseJudge judge = new ReleaseJudge();
     private final StringBuilder story = new StringBuilder();
-    private long height = 1;
+    private final Set<Guess> signedGuesses = new HashSet<>();
+    private final Set<Guess> returnedGuesses = new HashSet<>();
 
-    /**
-     * @param requests cache of encoded requests, for speed
-     * @param telling whether to record every step as text
-     */
-    InterleavedRun(Random random, Map<Ask, Reservation> requests, boolean telling) {
+    /** @param telling whether to record every step as text */
+    InterleavedRun(Random random, EncodedAsks asks, boolean telling) {
         this.random = random;
-        this.requests = requests;
+        this.commands = new RandomCommands(random, asks);
+        this.log = new CheckedLog(asks);
         this.telling = telling;
-        append(new Command.Enrol(KEY, new Enrolment.NewChain(1)), null);
+    }
+
+    void start() {
+        commands.start().forEach(this::append);
+        for (Member member : members) {
+            member.state = log.state();
+            member.applied = log.size();
+        }
     }
 
     void steps(int count) {
@@ -78,7 +76,9 @@ final class InterleavedRun {
     void settle() {
         Member member = members.get(random.nextInt(MEMBERS));
         applyUpTo(member, log.size());
-        assertThat(member.state.hash()).isEqualTo(states.get(states.size() - 1).hash());
+        if (member.state != log.state()) {
+            assertThat(member.state.hash()).isEqualTo(log.state().hash());
+        }
         while (!waiting.isEmpty()) {
             release();
         }
@@ -88,84 +88,94 @@ final class InterleavedRun {
         return judge.releases();
     }
 
+    CheckedLog log() {
+        return log;
+    }
+
     String story() {
-        return story.toString();
+        return CheckedLog.withoutBytes(story.toString()) + log;
     }
 
     private void step(int dice) {
         Member member = members.get(random.nextInt(MEMBERS));
-        if (dice < 45) {
-            ask(member);
-        } else if (dice < 62) {
+        if (dice < 42) {
+            submit(member, commands::traffic);
+        } else if (dice < 57) {
             applyUpTo(member, member.applied + 1 + random.nextInt(6));
-        } else if (dice < 78) {
+        } else if (dice < 71) {
             release();
-        } else if (dice < 83) {
+        } else if (dice < 75) {
             member.snapshot = SnapshotCodec.encode(member.state, 1, member.applied);
-        } else if (dice < 88) {
+        } else if (dice < 79) {
             restart(member, member.snapshot);
-        } else if (dice < 91) {
+        } else if (dice < 82) {
             install(member, members.get(random.nextInt(MEMBERS)));
-        } else if (dice < 96) {
-            height++;
+        } else if (dice < 90) {
+            signGuesses(member);
         } else {
-            operate();
+            submit(member, commands::operation);
+        }
+    }
+
+    /** Submits commands that were chosen from the newest state or, sometimes, from the member's outdated state. */
+    private void submit(Member member, Function<LedgerState, List<Command>> source) {
+        LedgerState seen = random.nextInt(4) == 0 ? member.state : log.state();
+        for (Command command : source.apply(seen)) {
+            if (command.firstVersion() > seen.version()) {
+                continue;
+            }
+            if (command instanceof Command.Reserve reserve) {
+                ask(member, reserve, seen.version());
+            } else if (command instanceof Command.Return returned) {
+                withdraw(returned, seen.version());
+            } else {
+                append(new Entry(seen.version(), command));
+            }
         }
     }
 
     /** A validator node asks a member, which answers from its applied state or appends the request to the log. */
-    private void ask(Member member) {
-        Ask ask = randomAsk();
-        Reservation request = requests.computeIfAbsent(ask, one -> one.on(CHAIN));
-        judge.asked(request);
-        Optional<Decision> early = member.state.preview(KEY, request);
-        note("asked ", ask);
+    private void ask(Member member, Command.Reserve request, int version) {
+        Optional<Decision> early = member.state.preview(request.key(), request.reservation());
         if (early.isPresent()) {
-            waiting.add(new Waiting(ask, early.get(), member.applied));
+            note("answered without an entry: ", request);
+            decided(request, early.get(), member.applied);
         } else {
-            append(new Command.Reserve(KEY, request), ask);
+            append(new Entry(version, request));
         }
     }
 
-    private Ask randomAsk() {
-        Step[] steps = {Step.PROPOSAL, Step.PREVOTE, Step.PRECOMMIT};
-        long lag = random.nextInt(5) == 0 ? random.nextInt(3) : 0;
-        return new Ask(
-                steps[random.nextInt(steps.length)],
-                Math.max(1, height - lag),
-                random.nextInt(4) == 0 ? 1 : 0,
-                BLOCKS[random.nextInt(BLOCKS.length)],
-                -1,
-                random.nextInt(3));
+    /** The owner of a guess either signs it or returns it, but never both. */
+    private void withdraw(Command.Return command, int version) {
+        if (!signedGuesses.contains(command.guess())) {
+            returnedGuesses.add(command.guess());
+            append(new Entry(version, command));
+        }
     }
 
-    private void operate() {
-        KeySelection one = new KeySelection.One(KEY);
-        Enrolment.Floor floor = new Enrolment.Floor(HeightRoundStep.endOf(height), Optional.empty());
-        switch (random.nextInt(6)) {
-            case 0 -> append(new Command.Raise(KEY, floor), null);
-            case 1 -> append(new Command.Pause(new KeySelection.Every(), new Pause(OptionalLong.of(height + 1))), null);
-            case 2 -> append(new Command.Pause(new KeySelection.Chain(CHAIN), new Pause(OptionalLong.empty())), null);
-            case 3 -> {
-                append(new Command.Pause(one, new Pause(OptionalLong.empty())), null);
-                append(new Command.Lower(KEY, randomAsk().position(), false, "a test"), null);
+    /** The member acts as the owner of the guesses that it sees open, although the log may have moved on. */
+    private void signGuesses(Member member) {
+        for (KeyState key : member.state.keys()) {
+            for (Guess guess : key.guesses()) {
+                if (!returnedGuesses.contains(guess) && signedGuesses.add(guess)) {
+                    waiting.add(
+                            new Waiting(key.key(), key.recent().at(guess.at()).orElseThrow(), member.applied, true));
+                }
             }
-            case 4 -> {
-                append(new Command.Seal(KEY), null);
-                append(new Command.Unseal(KEY, floor, random.nextBoolean()), null);
-            }
-            default -> append(new Command.FinalizeUpgrade(random.nextInt(2) + 1), null);
-        }
-        if (random.nextInt(3) > 0) {
-            append(new Command.Resume(one), null);
         }
     }
 
-    /** Appends a committed command. Its submitter may have stopped by the time it is applied. */
-    private void append(Command command, Ask ask) {
-        log.add(read(CommandCodec.encode(command)));
-        askedAt.add(ask);
-        note("committed ", command);
+    private void decided(Command.Reserve request, Decision decision, int index) {
+        Asks.released(decision)
+                .map(bytes -> new Reservation(request.reservation().at(), bytes))
+                .ifPresent(signed -> waiting.add(new Waiting(request.key(), signed, index, false)));
+    }
+
+    /** Appends a committed entry. Its submitter may have stopped by the time it is applied. */
+    private void append(Entry entry) {
+        Answer answer = log.append(entry).answer();
+        note("committed entry ", log.size());
+        judge.applied(entry.command(), answer, log.size());
     }
 
     private void applyUpTo(Member member, int index) {
@@ -175,21 +185,17 @@ final class InterleavedRun {
     }
 
     private void applyNext(Member member) {
-        int place = member.applied;
-        Transition transition = member.state.apply(log.get(place), place + 1);
+        int index = ++member.applied;
+        // The log has already applied the entry to this very state, unless the member has loaded a snapshot since.
+        Transition transition = member.state == log.stateAfter(index - 1)
+                ? log.transition(index)
+                : member.state.apply(log.entry(index), index);
         member.state = transition.next();
-        member.applied++;
-        if (place == states.size()) {
-            states.add(member.state);
-            answers.add(transition.answer());
-            judge.applied(log.get(place).command(), transition.answer());
+        if (transition != log.transition(index) && !transition.equals(log.transition(index))) {
+            throw new AssertionError("members differ after " + index);
         }
-        if (!member.state.equals(states.get(place)) || !transition.answer().equals(answers.get(place))) {
-            throw new AssertionError("members differ after " + (place + 1));
-        }
-        Ask ask = askedAt.get(place);
-        if (ask != null && transition.answer() instanceof Answer.Decided decided && random.nextInt(4) > 0) {
-            waiting.add(new Waiting(ask, decided.decision(), place + 1));
+        if (log.entry(index).command() instanceof Command.Reserve request && random.nextInt(4) > 0) {
+            decided(request, ((Answer.Decided) transition.answer()).decision(), index);
         }
     }
 
@@ -199,20 +205,23 @@ final class InterleavedRun {
             return;
         }
         Waiting next = waiting.remove(random.nextInt(waiting.size()));
-        Optional<ByteString> bytes = Asks.released(next.decision());
-        if (bytes.isEmpty() || random.nextInt(10) == 0) {
+        if (random.nextInt(10) == 0) {
             return;
         }
         note("released ", next);
-        judge.released(next.asked(), bytes.get());
-        assertCovered(next.asked().position(), bytes.get(), states.get(next.committedAt() - 1));
+        judge.released(next.key(), next.signed(), next.committedAt());
+        assertCovered(next);
     }
 
     /** S2: the committed state in which it was decided must cover the position. */
-    private static void assertCovered(HeightRoundStep at, ByteString bytes, LedgerState committed) {
-        KeyState key = committed.key(KEY).orElseThrow();
-        boolean known = key.recent().at(at).map(Reservation::signBytes).equals(Optional.of(bytes));
-        boolean covered = key.mark().compareTo(at) >= 0 || key.lowering().isPresent();
+    private void assertCovered(Waiting signature) {
+        KeyState key =
+                log.stateAfter(signature.committedAt()).key(signature.key()).orElseThrow();
+        HeightRoundStep at = signature.signed().at();
+        boolean known = key.recent().at(at).equals(Optional.of(signature.signed()));
+        boolean covered = key.guessAt(at).isPresent()
+                ? signature.guessed()
+                : key.mark().compareTo(at) >= 0 || key.lowering().isPresent();
         if (!known || !covered) {
             throw new AssertionError("S2: " + key + " does not cover " + at);
         }
@@ -241,14 +250,6 @@ final class InterleavedRun {
             member.applied = (int) snapshot.index();
             member.snapshot = bytes;
         } catch (SnapshotFormatException e) {
-            throw new AssertionError(e);
-        }
-    }
-
-    private static Entry read(byte[] entry) {
-        try {
-            return CommandCodec.decode(entry);
-        } catch (UnknownEntryException e) {
             throw new AssertionError(e);
         }
     }

@@ -2,6 +2,7 @@ package io.raftkms.consensus.rule;
 
 import com.google.protobuf.ByteString;
 import io.raftkms.protocol.signbytes.BlockId;
+import io.raftkms.protocol.signbytes.CanonicalMessage.CanonicalVote;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.protocol.signbytes.SignBytes;
 import io.raftkms.protocol.signbytes.SignBytes.Proposal;
@@ -19,6 +20,9 @@ import java.util.Arrays;
  */
 public record Ask(Step step, long height, int round, char block, int polRound, int second) {
     public static final char NIL = '-';
+
+    /** The second of a vote whose timestamp is not signed, as on some forks of CometBFT. */
+    public static final int UNDATED = -1;
 
     public static Ask proposal(long height, int round, char block) {
         return new Ask(Step.PROPOSAL, height, round, block, -1, 0);
@@ -44,6 +48,10 @@ public record Ask(Step step, long height, int round, char block, int polRound, i
         return new Ask(step, height + heights, round, block, polRound, second);
     }
 
+    public boolean undated() {
+        return second == UNDATED && step != Step.PROPOSAL;
+    }
+
     public HeightRoundStep position() {
         return new HeightRoundStep(height, round, step);
     }
@@ -57,6 +65,11 @@ public record Ask(Step step, long height, int round, char block, int polRound, i
         Instant time = Instant.ofEpochSecond(1_700_000_000L + second);
         if (step == Step.PROPOSAL) {
             return SignBytes.proposal(chainId, new Proposal(height, round, polRound, blockId(), time));
+        }
+        if (undated()) {
+            return new CanonicalVote(step.messageType(), height, round, blockId(), time, chainId)
+                    .undated()
+                    .signBytes();
         }
         return SignBytes.vote(chainId, new Vote(step.messageType(), height, round, blockId(), time, ByteString.EMPTY));
     }

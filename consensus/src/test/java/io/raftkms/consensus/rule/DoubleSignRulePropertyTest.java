@@ -18,20 +18,29 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.Tuple;
 
-/** Compares the rule with {@link NaiveSigner}, and checks properties that must always hold. */
+/** Compares every version of the rule with {@link NaiveSigner}, and checks properties that must always hold. */
 class DoubleSignRulePropertyTest {
     private static final String CHAIN = "chain-a";
     private static final KeyId KEY =
             new KeyId(CHAIN, new ConsensusPublicKey(KeyType.ED25519, ByteString.copyFrom(new byte[32])));
 
+    private final Map<Ask, Reservation> requests = new HashMap<>();
+
     @Property(tries = 2000)
-    void decidesLikeTheNaiveModelAndNeverSignsTwiceAtOnePosition(@ForAll("crowded") List<Ask> asks) {
-        assertDecidedAlike(asks);
+    void decidesLikeTheNaiveModelAndNeverSignsTwiceAtOnePosition(
+            @ForAll("versions") int version, @ForAll("crowded") List<Ask> asks) {
+        assertDecidedAlike(version, asks);
     }
 
     @Property(tries = 1000)
-    void decidesLikeTheNaiveModelWhenReservationsAreForgotten(@ForAll("rising") List<Ask> asks) {
-        assertDecidedAlike(asks);
+    void decidesLikeTheNaiveModelWhenReservationsAreForgotten(
+            @ForAll("versions") int version, @ForAll("rising") List<Ask> asks) {
+        assertDecidedAlike(version, asks);
+    }
+
+    @Provide("versions")
+    Arbitrary<Integer> versions() {
+        return Arbitraries.integers().between(1, KnownVersions.newest());
     }
 
     /**
@@ -60,18 +69,22 @@ class DoubleSignRulePropertyTest {
                         .toList());
     }
 
-    private static void assertDecidedAlike(List<Ask> asks) {
+    private Reservation request(Ask ask) {
+        return requests.computeIfAbsent(ask, unknown -> ask.on(CHAIN));
+    }
+
+    private void assertDecidedAlike(int version, List<Ask> asks) {
         NaiveSigner model = new NaiveSigner();
         KeyState state = KeyState.enrolled(KEY, new Enrolment.NewChain(1));
         Map<HeightRoundStep, ByteString> released = new HashMap<>();
         for (Ask ask : asks) {
-            Decision decision = DoubleSignRule.decide(1, Optional.of(state), ask.on(CHAIN));
-            NaiveSigner.Verdict verdict = model.ask(ask);
+            Decision decision = DoubleSignRule.decide(version, Optional.of(state), request(ask));
+            NaiveSigner.Verdict verdict = model.ask(ask, 0, new NaiveSigner.Origin(version, 0));
 
             assertThat(Asks.outcome(decision)).as("%s", ask).isEqualTo(verdict.outcome());
             ByteString bytes = Asks.released(decision).orElse(null);
             if (verdict.signed() != null) {
-                assertThat(bytes).isEqualTo(verdict.signed().signBytes(CHAIN));
+                assertThat(bytes).isEqualTo(request(verdict.signed()).signBytes());
                 assertThat(released.merge(ask.position(), bytes, (first, second) -> first))
                         .isEqualTo(bytes);
             }
@@ -80,7 +93,7 @@ class DoubleSignRulePropertyTest {
                 state = state.reserved(reserve.reservation());
                 assertThat(state.mark()).isGreaterThan(before).isEqualTo(ask.position());
             }
-            assertThat(state.reservations()).hasSize(model.kept().size());
+            assertThat(state.reservations()).hasSize(model.summary().kept());
         }
     }
 }
