@@ -2,6 +2,7 @@ package io.raftkms.chaos.badinput;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.raftkms.chaos.cluster.ChildProcess;
 import io.raftkms.chaos.cluster.FreePorts.MemberPorts;
 import io.raftkms.chaos.cluster.HttpPage.HttpGet;
@@ -113,6 +114,16 @@ record OneMember(Program program, Path home, MemberPorts ports) {
         awaitNotReady("key of chain");
         Program.Outcome enrolled = command("state", "init", "-c", "FILE", "--chain-id", CHAIN, "--height", "100");
         assertThat(enrolled.exitCode()).as(enrolled.errors()).isZero();
+    }
+
+    /** Waits until run.json records an applied entry and the enrolled key. The member writes that file once a second. */
+    void awaitRecordedProgress() {
+        ObjectMapper json = new ObjectMapper();
+        Awaitility.await("progress in run.json")
+                .atMost(READY)
+                .until(
+                        () -> json.readTree(data("run.json").toFile()),
+                        run -> run.has("lastAppliedIndex") && run.path("marks").asInt() == 1);
     }
 
     /** Checks that the output shows neither the key nor a stack trace. */

@@ -100,6 +100,8 @@ class UntrustedFilesLifecycle {
         OneMember member = OneMember.create(Program.find(), directory.resolve(name));
         try (ChildProcess process = member.start()) {
             member.enrol();
+            // Several refusals compare the damaged file with run.json.
+            member.awaitRecordedProgress();
             process.kill9();
         }
         OneMember.assertFitForPeople(Files.readString(member.log()), member.key());
