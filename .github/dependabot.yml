@@ -10,7 +10,7 @@ updates:
         update-types: [patch]
 
   - package-ecosystem: github-actions
-    directory: /
+    directories: [/, /.github/actions/java]
     schedule:
       interval: monthly
 

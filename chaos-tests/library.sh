@@ -43,8 +43,9 @@ summary() { # SUITE [NOTE]
   [ "$failed" -eq 0 ]
 }
 
-# Ends a suite that cannot run on this machine.
+# Ends a suite that cannot run on this machine. With RAFTKMS_NO_SKIP=yes, which .ci/slow sets, that is a failure.
 skip_suite() { # SUITE REASON
+  [ -z "${RAFTKMS_NO_SKIP:-}" ] || fail "$1: cannot run, $2"
   say "$1: skipped, $2"
   summary "$1"
   exit

@@ -21,16 +21,7 @@ jobs:
       - uses: actions/checkout@v4
         with:
           persist-credentials: false
-      # Compiles the native program. The step sets GRAALVM_HOME, and leaves JAVA_HOME to the next step.
-      - uses: graalvm/setup-graalvm@v1
-        with:
-          distribution: graalvm-community
-          java-version: "25"
-          set-java-home: "false"
-      - uses: actions/setup-java@v4
-        with:
-          distribution: temurin
-          java-version: "17"
+      - uses: ./.github/actions/java
       # .ci/run needs root: it installs packages, and makes namespaces and containers.
       - name: .ci/run
         run: sudo env PATH="$PATH" JAVA_HOME="$JAVA_HOME" GRAALVM_HOME="$GRAALVM_HOME" RUSTUP_HOME="$HOME/.rustup" .ci/run

@@ -1,0 +1,86 @@
+name: Slow tests
+
+on:
+  schedule:
+    - cron: "17 2 * * *"
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+concurrency:
+  group: ${{ github.workflow }}-${{ github.ref }}
+
+jobs:
+  # Compiles the native program once for all other shards.
+  build:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 70
+    outputs:
+      shards: ${{ steps.list.outputs.shards }}
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - uses: ./.github/actions/java
+      - id: list
+        run: echo "shards=$(.ci/slow --list | jq -Rnc '[inputs] - ["build"]')" >>"$GITHUB_OUTPUT"
+      - run: .ci/slow build
+      # A tar file keeps the program executable.
+      - run: tar -C "$HOME" -cf "$RUNNER_TEMP/program.tar" .cache/raftkms/native-programs
+      - uses: actions/upload-artifact@v4
+        with:
+          name: program
+          path: ${{ runner.temp }}/program.tar
+          retention-days: 3
+
+  shard:
+    name: ${{ matrix.shard }}
+    needs: build
+    runs-on: ubuntu-24.04
+    # .ci/slow stops a shard after an hour. The rest is for the other steps.
+    timeout-minutes: 70
+    strategy:
+      fail-fast: false
+      matrix:
+        shard: ${{ fromJSON(needs.build.outputs.shards) }}
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+          # Some suites use earlier releases.
+          fetch-depth: 0
+      - uses: ./.github/actions/java
+      - uses: actions/download-artifact@v4
+        with:
+          name: program
+          path: ${{ runner.temp }}
+      - run: sudo tar -C /root --no-same-owner -xf "$RUNNER_TEMP/program.tar"
+      - name: Install Kubernetes and the operators' schemas
+        if: matrix.shard == 'kubernetes'
+        run: |
+          "$CONDA/bin/conda" create -qy -p "$RUNNER_TEMP/kubernetes" --override-channels -c conda-forge \
+            etcd kubernetes-server=1.34 kubernetes-client=1.34 kubernetes-helm=4
+          echo "$RUNNER_TEMP/kubernetes/bin" >>"$GITHUB_PATH"
+          curl -fsSL --fail-early --create-dirs --output-dir "$RUNNER_TEMP/schemas" --remote-name-all \
+            https://raw.githubusercontent.com/strangelove-ventures/cosmos-operator/HEAD/config/crd/bases/cosmos.strange.love_cosmosfullnodes.yaml \
+            https://raw.githubusercontent.com/voluzi/cosmopilot/HEAD/helm/cosmopilot/crds/cosmopilot.voluzi.com_chainnodes.yaml
+      # Shards need root: they install packages, and make namespaces and containers.
+      - name: .ci/slow
+        env:
+          SHARD: ${{ matrix.shard }}
+        run: |
+          sudo -H env PATH="$PATH" JAVA_HOME="$JAVA_HOME" GRAALVM_HOME="$GRAALVM_HOME" JAVA_HOME_25="$GRAALVM_HOME" \
+            RUSTUP_HOME="$HOME/.rustup" RAFTKMS_DEBIAN_MIRROR=http://deb.debian.org/debian \
+            RAFTKMS_OPERATOR_CRDS="$RUNNER_TEMP/schemas" .ci/slow "$SHARD"
+      - name: Pack the logs and findings
+        if: failure()
+        run: |
+          sudo tar --ignore-failed-read --exclude=target/release -czf "$RUNNER_TEMP/findings.tar.gz" target \
+            chaos-tests/target/{lifecycle,chaos,chaos-bundles} consensus/target/mutation \
+            signer-node/cli/target/fuzz-*.log signer-node/cli/src/test/resources/io/raftkms/signer/fuzz
+      - uses: actions/upload-artifact@v4
+        if: failure()
+        with:
+          name: findings-${{ matrix.shard }}
+          path: ${{ runner.temp }}/findings.tar.gz
