@@ -47,9 +47,8 @@ record Berachain() implements Network {
     }
 
     @Override
-    public Optional<String> caveat() {
-        return Optional.of(
-                "beacon-kit signs its beacon blocks with the key file on the node, so keep that file there.");
+    public Optional<String> keyFileUse(String chainId) {
+        return Optional.of("beacon-kit signs its beacon blocks with the key file on the node.");
     }
 
     @Override

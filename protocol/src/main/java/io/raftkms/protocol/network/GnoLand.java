@@ -23,6 +23,7 @@ import java.util.Optional;
 record GnoLand() implements Network {
     private static final int ABSENT = 1;
     private static final int PRESENT = 2;
+    private static final String SIGNER_TABLE = "[consensus.priv_validator.tmkms_listener]";
 
     @Override
     public String name() {
@@ -37,6 +38,40 @@ record GnoLand() implements Network {
     @Override
     public Optional<String> addressPrefix(String chainId) {
         return Optional.of("g");
+    }
+
+    @Override
+    public boolean hasChainId(String chainId) {
+        return chainId.matches("gnoland-?[0-9]+");
+    }
+
+    @Override
+    public String signerSettingName() {
+        return "listen_addr under " + SIGNER_TABLE;
+    }
+
+    @Override
+    public List<String> signerSetting(String chainId, String address) {
+        return List.of(
+                SIGNER_TABLE,
+                "chain_id = \"" + chainId + "\"",
+                "protocol_version = \"v0.34\"",
+                "listen_addr = \"" + address + "\"");
+    }
+
+    @Override
+    public Optional<String> signerList() {
+        return Optional.of("allowed_kms_pubkeys");
+    }
+
+    @Override
+    public String keyFile() {
+        return "secrets/priv_validator_key.json";
+    }
+
+    @Override
+    public String stateFile() {
+        return "secrets/priv_validator_state.json";
     }
 
     /**

@@ -49,7 +49,12 @@ public interface Network {
 
     /** Finds the network that is known to use this chain id. Only networks that need a setting are considered. */
     static Optional<Network> ofChainId(String chainId) {
-        return first(network -> network.hasChainId(chainId));
+        return first(network -> network.needsSetting() && network.hasChainId(chainId));
+    }
+
+    /** The network whose software a chain's nodes run. Only for instructions: it never decides what is signed. */
+    static Network ofNode(Optional<Network> setting, String chainId) {
+        return setting.or(() -> first(network -> network.hasChainId(chainId))).orElseGet(Network::stock);
     }
 
     /** Finds the only network that uses this key type. Only networks that need a setting are considered. */
@@ -136,17 +141,12 @@ public interface Network {
         return "network = \"" + name() + "\"";
     }
 
-    /** One sentence that an operator must read before using a remote signer on this network. */
-    default Optional<String> caveat() {
-        return Optional.empty();
-    }
-
     /** The bech32 prefix with which explorers show the consensus addresses of a chain, if it is known. */
     default Optional<String> addressPrefix(String chainId) {
         return Optional.empty();
     }
 
-    /** Whether a public chain of this network has this id. Only a network that needs a setting lists its ids. */
+    /** Whether a public chain of this network has this id. */
     default boolean hasChainId(String chainId) {
         return false;
     }
@@ -175,6 +175,38 @@ public interface Network {
      */
     default boolean isRuledOutBy(PrivvalRequest message) {
         return false;
+    }
+
+    // The node's files.
+
+    /** The setting in config.toml with the address on which a node listens for its signer, as a sentence names it. */
+    default String signerSettingName() {
+        return "priv_validator_laddr";
+    }
+
+    /** The lines of config.toml that make a node listen for its signer. With an empty address, it uses its key file. */
+    default List<String> signerSetting(String chainId, String address) {
+        return List.of("priv_validator_laddr = \"" + address + "\"");
+    }
+
+    /** The setting that must list the identity key of every signer on TCP. Empty if a node accepts any signer. */
+    default Optional<String> signerList() {
+        return Optional.empty();
+    }
+
+    /** Relative to the node's home. */
+    default String keyFile() {
+        return "config/priv_validator_key.json";
+    }
+
+    /** Relative to the node's home. */
+    default String stateFile() {
+        return "data/priv_validator_state.json";
+    }
+
+    /** One sentence on why a node needs the validator's key file even with a remote signer. Empty if it does not. */
+    default Optional<String> keyFileUse(String chainId) {
+        return Optional.empty();
     }
 
     // Votes and proposals.

@@ -54,9 +54,8 @@ record Polygon() implements Network {
     }
 
     @Override
-    public Optional<String> caveat() {
-        return Optional.of(
-                "heimdalld signs bridge transactions with the key file on the node, so keep that file there.");
+    public Optional<String> keyFileUse(String chainId) {
+        return Optional.of("heimdalld signs bridge transactions with the key file on the node.");
     }
 
     @Override

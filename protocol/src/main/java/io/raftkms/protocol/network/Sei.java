@@ -10,6 +10,7 @@ import io.raftkms.protocol.privval.Fields;
 import io.raftkms.protocol.privval.PrivvalRequest;
 import io.raftkms.protocol.privval.PrivvalRequest.SignProposal;
 import io.raftkms.protocol.privval.RequestCodec;
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -38,6 +39,21 @@ record Sei() implements Network {
     @Override
     public Optional<String> addressPrefix(String chainId) {
         return Optional.of("seivalcons");
+    }
+
+    @Override
+    public boolean hasChainId(String chainId) {
+        return List.of("pacific-1", "atlantic-2", "arctic-1").contains(chainId);
+    }
+
+    @Override
+    public String signerSettingName() {
+        return "laddr under [priv-validator]";
+    }
+
+    @Override
+    public List<String> signerSetting(String chainId, String address) {
+        return List.of("[priv-validator]", "laddr = \"" + address + "\"");
     }
 
     /** Sei responds to a GET request with the result or the error alone, without a JSON-RPC envelope. */

@@ -87,7 +87,7 @@ public final class ChainAddCommand extends ChangingCommand<ChainAddCommand.Resul
     public record Added(
             ChainDefinition chain,
             boolean already,
-            List<ChainText.NodeLine> nodes,
+            List<NodeSteps.NodeLine> nodes,
             List<String> notes,
             String next,
             boolean recovering) {}

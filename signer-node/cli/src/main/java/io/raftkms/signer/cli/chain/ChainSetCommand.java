@@ -44,7 +44,7 @@ public final class ChainSetCommand extends ChangingCommand<ChainSetCommand.Resul
             boolean changed,
             ChainDefinition before,
             ChainDefinition chain,
-            List<ChainText.NodeLine> nodes,
+            List<NodeSteps.NodeLine> nodes,
             List<String> warnings) {}
 
     ChainSetCommand(Environment environment) {
@@ -69,7 +69,7 @@ public final class ChainSetCommand extends ChangingCommand<ChainSetCommand.Resul
         }
         known.requireAllowed(wanted);
         boolean changed = cluster.define(before, wanted);
-        List<ChainText.NodeLine> added = new ArrayList<>(known.nodeLines(wanted));
+        List<NodeSteps.NodeLine> added = new ArrayList<>(known.nodeLines(wanted));
         added.removeAll(known.nodeLines(before));
         return new Result(
                 dryRun(),

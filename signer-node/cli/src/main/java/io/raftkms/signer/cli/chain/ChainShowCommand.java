@@ -37,7 +37,7 @@ public final class ChainShowCommand extends MemberCommand<ChainShowCommand.Resul
      * @param thresholds for each threshold key of the chain, its threshold and whether the members have verified it
      */
     public record Result(
-            ChainView chain, List<ChainText.NodeLine> nodes, List<String> warnings, List<String> thresholds) {}
+            ChainView chain, List<NodeSteps.NodeLine> nodes, List<String> warnings, List<String> thresholds) {}
 
     ChainShowCommand(Environment environment) {
         super(environment);

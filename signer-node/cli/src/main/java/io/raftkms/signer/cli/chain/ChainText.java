@@ -1,25 +1,17 @@
 package io.raftkms.signer.cli.chain;
 
-import io.raftkms.consensus.names.SocketAddressText;
 import io.raftkms.consensus.tls.MemberCertificates.CertificateFacts;
-import io.raftkms.signer.cli.home.NoiseIdentities;
-import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.config.NetworkSetting;
-import io.raftkms.signer.config.ValidatorSettings;
 import io.raftkms.signer.io.ExtraAuthorities;
 import io.raftkms.signer.service.api.ChainDefinition;
 import io.raftkms.signer.service.api.ChainDefinition.RelayNode;
-import io.raftkms.signer.signing.link.ValidatorAddress;
-import java.io.PrintWriter;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** A chain's definition as text: its TOML, the difference to another definition, and the lines for its nodes. */
+/** A chain's definition as text: its TOML, and the difference to another definition. */
 final class ChainText {
     static final String DRY_RUN = "This was a dry run: nothing was changed.";
 
@@ -82,48 +74,6 @@ final class ChainText {
     /** Each as {@link RelayNode#text}. */
     static List<String> relays(ChainDefinition chain) {
         return chain.relays().stream().map(RelayNode::text).toList();
-    }
-
-    /** @param merged the configuration of the asked member with this chain in it, for the identity of a Noise link */
-    static List<NodeLine> nodeLines(ChainDefinition chain, Configuration merged) {
-        List<NodeLine> lines = new ArrayList<>();
-        for (RelayNode node : chain.relays()) {
-            lines.add(new NodeLine("the host of relay " + node.relay(), listen("127.0.0.1", node.port())));
-        }
-        for (ValidatorSettings node : merged.validators()) {
-            if (node.chainId().equals(chain.id()) && node.address() instanceof ValidatorAddress.Tcp tcp) {
-                line(tcp, node.secretKey()).ifPresent(line -> lines.add(new NodeLine(tcp.host(), line)));
-            }
-        }
-        return lines;
-    }
-
-    /**
-     * What a node needs in its config.toml.
-     *
-     * @param host where the node runs, in words
-     */
-    public record NodeLine(String host, String line) {
-        void print(PrintWriter out) {
-            out.println("  In config.toml of the node on " + host + ":");
-            out.println("    " + line);
-        }
-    }
-
-    /** A node listens only on an IP address, so a host name becomes every address of that host. */
-    private static Optional<String> line(ValidatorAddress.Tcp node, Path identity) {
-        if (node.isNoise()) {
-            return NoiseIdentities.peerId(identity).map(node::listenLine);
-        }
-        String host = node.host();
-        if (!SocketAddressText.isLiteral(host) || host.contains("%")) {
-            host = SocketAddressText.isLoopback(host) ? "127.0.0.1" : "0.0.0.0";
-        }
-        return Optional.of(listen(host, node.port()));
-    }
-
-    private static String listen(String host, int port) {
-        return "priv_validator_laddr = \"tcp://" + new SocketAddressText(host, port) + "\"";
     }
 
     private static void addList(List<String> lines, String key, List<String> values) {

@@ -5,7 +5,6 @@ import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.names.SocketAddressText;
 import io.raftkms.signer.cli.connection.MemberConnection;
 import io.raftkms.signer.cli.home.NetworkChoice;
-import io.raftkms.signer.config.ChainSettings;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.config.ValidatorSettings;
 import io.raftkms.signer.service.admin.ChainChanges;
@@ -16,8 +15,7 @@ import io.raftkms.signer.service.api.KeyReport;
 import io.raftkms.signer.service.api.LedgerReport;
 import io.raftkms.signer.service.api.RelayDefinition;
 import io.raftkms.signer.service.calls.AdminRoute;
-import io.raftkms.signer.service.chain.RpcSources;
-import io.raftkms.signer.service.definitions.DefinedChains;
+import io.raftkms.signer.service.definitions.ResolvedChain;
 import io.raftkms.signer.service.relay.RelayNodes;
 import io.raftkms.signer.service.report.ClusterReport;
 import io.raftkms.signer.service.report.LinkFacts;
@@ -50,6 +48,8 @@ final class KnownChains {
      * it would compete with that chain's signer.
      */
     private static final int FIRST_RELAY_PORT = 27_101;
+
+    private static final int USUAL_RELAY_PORTS = 500;
 
     private final MemberConnection connection;
     private final Configuration file;
@@ -247,8 +247,17 @@ final class KnownChains {
                 .findFirst();
     }
 
-    List<ChainText.NodeLine> nodeLines(ChainDefinition chain) {
-        return ChainText.nodeLines(chain, DefinedChains.addTo(file, Map.of(chain.id(), chain)));
+    ResolvedChain resolve(ChainDefinition chain) {
+        return ResolvedChain.of(file, chain);
+    }
+
+    List<NodeSteps.NodeLine> nodeLines(ChainDefinition chain) {
+        return new NodeSteps(resolve(chain)).lines();
+    }
+
+    /** Whether the port is in the range from which a relay gets a free port. */
+    static boolean isOwnPort(int port) {
+        return port >= FIRST_RELAY_PORT && port < FIRST_RELAY_PORT + USUAL_RELAY_PORTS;
     }
 
     /** What is allowed in this definition, but will keep the chain from working as the operator expects. */
@@ -280,9 +289,7 @@ final class KnownChains {
             warnings.add("A node on noise:// accepts only one identity. Every member needs the same identity"
                     + " key, by default " + ValidatorSettings.DEFAULT_SECRET_KEY + ".");
         }
-        if (chain.stopOnForeignSignature()
-                && RpcSources.of(chain).isEmpty()
-                && file.chain(chain.id()).flatMap(ChainSettings::commits).isEmpty()) {
+        if (chain.stopOnForeignSignature() && resolve(chain).rpc().isEmpty()) {
             warnings.add("stop_on_foreign_signature has no effect without rpc.");
         }
         return warnings;

@@ -49,7 +49,9 @@ public record NetworkChoice(Optional<Network> network, List<String> notes) {
         named.filter(Network::needsSetting)
                 .ifPresent(one -> notes.add("The chain is configured with " + NetworkSetting.line(one) + "."));
         Optional<Network> network = named.or(() -> shown);
-        network.flatMap(Network::caveat).ifPresent(notes::add);
+        Network.ofNode(network, chainId)
+                .keyFileUse(chainId)
+                .ifPresent(use -> notes.add(use + " Keep that file and the state file there."));
         return new NetworkChoice(network, List.copyOf(notes));
     }
 

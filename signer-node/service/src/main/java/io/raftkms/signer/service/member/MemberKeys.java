@@ -7,6 +7,7 @@ import io.raftkms.protocol.network.Network;
 import io.raftkms.signer.config.ChainSettings;
 import io.raftkms.signer.devices.StrayKeyFile;
 import io.raftkms.signer.service.api.ChainDefinition;
+import io.raftkms.signer.service.definitions.ResolvedChain;
 import io.raftkms.signer.service.keys.PushedKeys;
 import io.raftkms.signer.service.leadership.KeyWatch;
 import io.raftkms.signer.service.report.MemberFacts;
@@ -115,6 +116,16 @@ public final class MemberKeys implements OwnKeys, ChainOptions, AutoCloseable {
     /** The definitions that these keys and links follow, by chain id; also removed ones. */
     SortedMap<String, ChainDefinition> definitions() {
         return current.definitions();
+    }
+
+    /** The chain as this member uses it now; see {@link ResolvedChain#isKnown}. */
+    public ResolvedChain resolve(String chainId) {
+        LoadedChains now = current;
+        return ResolvedChain.in(
+                now.configuration(),
+                chainId,
+                Optional.ofNullable(now.definitions().get(chainId)),
+                now.byId().keySet());
     }
 
     /** The keys that this member has, also those of prepared chains. */

@@ -1,6 +1,7 @@
 package io.raftkms.signer.signing.link;
 
 import io.raftkms.consensus.names.SocketAddressText;
+import io.raftkms.protocol.network.Network;
 import io.raftkms.protocol.noise.PeerId;
 import io.raftkms.protocol.secretconnection.NodeId;
 import java.nio.file.InvalidPathException;
@@ -38,16 +39,22 @@ public sealed interface ValidatorAddress {
             return noisePin.isPresent();
         }
 
-        /**
-         * Returns the config.toml line that lets a node at this address accept a signer over Noise. A node can listen
-         * only on an IP address without a zone, so any other host is replaced with the wildcard address, or with
-         * 127.0.0.1 if it is a loopback host.
-         */
+        /** Returns the config.toml line that lets a node accept a signer over Noise, which only upstream CometBFT has. */
         public String listenLine(PeerId signer) {
+            return Network.stock()
+                    .signerSetting("", NOISE + signer + "@" + listenAddress())
+                    .get(0);
+        }
+
+        /**
+         * Where a node at this address listens. A node can listen only on an IP address without a zone, so any other host
+         * is replaced with the wildcard address, or with 127.0.0.1 if it is a loopback host.
+         */
+        public SocketAddressText listenAddress() {
             String listens = SocketAddressText.isLiteral(host) && !host.contains("%")
                     ? host
                     : SocketAddressText.isLoopback(host) ? "127.0.0.1" : "0.0.0.0";
-            return "priv_validator_laddr = \"" + NOISE + signer + "@" + new SocketAddressText(listens, port) + "\"";
+            return new SocketAddressText(listens, port);
         }
 
         @Override
