@@ -22,6 +22,10 @@ public final class CommandException extends RuntimeException {
         this(List.of(Failure.of(code, detail, toDo)));
     }
 
+    public CommandException(MessageCode code, String detail, Advice advice) {
+        this(List.of(Failure.of(code, detail, advice)));
+    }
+
     /** Also keeps the cause, which {@code -v} shows. */
     public CommandException(MessageCode code, String detail, Throwable cause) {
         this(code, detail);
@@ -40,15 +44,33 @@ public final class CommandException extends RuntimeException {
      * One expected failure, as it is shown to the operator.
      *
      * @param detail what was found, and where; one or more lines, never a secret
-     * @param toDo what to do in this particular case; if empty, the general advice of the code is shown
+     * @param advice what to do in this particular case; with {@link Advice#NONE}, the general advice of the code is shown
      */
-    public record Failure(MessageCode code, String detail, Optional<String> toDo) {
+    public record Failure(MessageCode code, String detail, Advice advice) {
+        public Failure(MessageCode code, String detail, Optional<String> toDo) {
+            this(code, detail, toDo.map(Advice::of).orElse(Advice.NONE));
+        }
+
         public static Failure of(MessageCode code, String detail) {
             return new Failure(code, detail, Optional.empty());
         }
 
         public static Failure of(MessageCode code, String detail, String toDo) {
-            return new Failure(code, detail, Optional.of(toDo));
+            return new Failure(code, detail, Advice.of(toDo));
+        }
+
+        public static Failure of(MessageCode code, String detail, Advice advice) {
+            return new Failure(code, detail, advice);
+        }
+
+        /** The sentence of the advice for this particular case. */
+        public Optional<String> toDo() {
+            return Optional.of(advice.sentence()).filter(sentence -> !sentence.isEmpty());
+        }
+
+        /** The advice for this case, or else the general advice of the code. */
+        public Advice adviceOrGeneral() {
+            return toDo().isPresent() ? advice : Advice.of(code.toDo(), advice);
         }
     }
 }
