@@ -36,6 +36,11 @@ final class NewChainOption {
         command.require(first() >= 1, "--initial-height must be 1 or more, not " + initialHeight);
     }
 
+    /** Null if the option was not given. */
+    Long initialHeight() {
+        return initialHeight;
+    }
+
     long first() {
         return initialHeight == null ? 1 : initialHeight;
     }

@@ -129,7 +129,9 @@ public final class MemberConnection implements AutoCloseable {
         UnaryOperator<String> fill = text -> ConfigurationPaths.fill(text, file.toString());
         List<Failure> filled = failed.failures().stream()
                 .map(one -> new Failure(
-                        one.code(), fill.apply(one.detail()), one.toDo().map(fill)))
+                        one.code(),
+                        fill.apply(one.detail()),
+                        one.advice().at(file).mapText(fill)))
                 .toList();
         return filled.equals(failed.failures()) ? failed : new CommandException(filled);
     }

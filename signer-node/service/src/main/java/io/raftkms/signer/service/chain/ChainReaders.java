@@ -1,9 +1,13 @@
 package io.raftkms.signer.service.chain;
 
+import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.signer.config.ChainSettings;
 import io.raftkms.signer.service.api.ChainDefinition;
+import io.raftkms.signer.service.plan.ChainProbe;
 import io.raftkms.signer.service.rpc.ChainRpc;
 import io.raftkms.signer.service.rpc.RelayedRpc;
+import io.raftkms.signer.service.rpc.RpcAddresses;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -61,11 +65,20 @@ public final class ChainReaders {
         return present(chainId).map(sources -> sources.ownNodeFirst(relayed, limit));
     }
 
-    ChainRpc reader(RpcSources sources, Duration limit) {
+    /**
+     * A probe for one decision about a key.
+     *
+     * @throws IllegalArgumentException if an address is not an HTTP address
+     */
+    public ChainProbe probe(KeyId key, RpcAddresses given, Clock clock) {
+        return new RpcProbe(key, sources(key.chainId()), given, relayed, clock, System::nanoTime);
+    }
+
+    public ChainRpc reader(RpcSources sources, Duration limit) {
         return sources.reader(relayed, limit);
     }
 
-    RpcSources sources(String chainId) {
+    public RpcSources sources(String chainId) {
         return configured.get().stream()
                 .filter(chain -> chain.id().equals(chainId))
                 .findFirst()

@@ -156,6 +156,11 @@ public final class FirstMarks {
                         .noneMatch(key -> key.chainId().equals(chainId));
     }
 
+    /** Whether {@code cluster recover} created the home for this key. */
+    public boolean isRecovered(KeyId key) {
+        return madeFor(key, HomeOrigin.RECOVER);
+    }
+
     private boolean madeFor(KeyId key, String by) {
         return origin.filter(home -> home.madeBy().equals(by))
                 .map(HomeOrigin::keys)

@@ -89,7 +89,8 @@ record NodeAnswer(JsonNode result) {
                 height,
                 time(sync, "latest_block_time"),
                 Math.max(0, sync.path("earliest_block_height").asLong()),
-                sync.path("catching_up").asBoolean(true));
+                sync.path("catching_up").asBoolean(true),
+                address(result.path("validator_info").path("address")));
     }
 
     /** @throws IOException also if the header names another chain */

@@ -10,5 +10,6 @@ import java.time.Instant;
  *     proposer-based timestamps the proposer's time
  * @param earliest height of the oldest block that the node has kept
  * @param catchingUp whether the node is in block sync or state sync, so that its newest block is old
+ * @param validator the address of the key that the node uses, upper-case hex; empty if the node does not show it
  */
-public record NodeStatus(long height, Instant time, long earliest, boolean catchingUp) {}
+public record NodeStatus(long height, Instant time, long earliest, boolean catchingUp, String validator) {}

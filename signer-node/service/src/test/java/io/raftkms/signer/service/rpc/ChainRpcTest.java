@@ -47,7 +47,8 @@ class ChainRpcTest {
     void nodeWithTheNewestBlockIsRead() throws Exception {
         second.isAt(140);
 
-        assertThat(rpc.status()).isEqualTo(new NodeStatus(140, FakeNode.GENESIS.plusSeconds(140), 1, false));
+        assertThat(rpc.status())
+                .isEqualTo(new NodeStatus(140, FakeNode.GENESIS.plusSeconds(140), 1, false, FakeNode.OTHER));
         assertThat(rpc.commit(139).time()).isEqualTo(FakeNode.GENESIS.plusSeconds(139));
         assertThat(first.read).isEmpty();
     }

@@ -1,0 +1,25 @@
+package io.raftkms.signer.service.plan;
+
+/** Something that only an operator can know or accept. It comes from an option, or from the answer to a question. */
+public enum Statement {
+    /** The previous signer of the key is permanently stopped. */
+    OLD_SIGNER_STOPPED,
+    /** A watch of new blocks has found no signature of the key. */
+    BLOCKS_WATCHED,
+    /** The chain is at the height that RPC shows. */
+    CHAIN_HEIGHT,
+    /** The chain is halted and waits for this validator, and the key has not signed there above the mark. */
+    CHAIN_WAITS,
+    /** The chain is halted at the height that was found. */
+    HALTED_HEIGHT,
+    /** The RPC node is stuck, so it cannot tell whether the chain waits. */
+    IGNORE_RPC,
+    /** The mark may be set even if it keeps the chain halted. */
+    ACCEPT_HALT,
+    /** No other signer has used the key since it was sealed. */
+    NEVER_USED_ELSEWHERE,
+    /** The key may be sealed, which ends its signing in this cluster. */
+    SEAL,
+    /** No member of the lost cluster can sign again. */
+    FENCED
+}
