@@ -27,8 +27,8 @@
   </modules>
 
   <properties>
-    <!-- Tags of tests that a build leaves out. -->
-    <raftkms.excluded.groups>lifecycle</raftkms.excluded.groups>
+    <!-- Tags of tests that a build leaves out. .ci/run includes "slow", and .ci/slow runs both. -->
+    <raftkms.excluded.groups>slow,lifecycle</raftkms.excluded.groups>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- Fixed, so that two builds of one commit give the same bytes. -->
     <project.build.outputTimestamp>2026-11-22T00:00:00Z</project.build.outputTimestamp>
@@ -525,7 +525,6 @@
           <!-- Members in tests mostly wait for each other: two classes at a time, each in a process of its own. With
                more than there are processors, elections miss their time. -->
           <forkCount>2</forkCount>
-          <!-- Cases that start members in one process for longer: chaos-tests/suites/lifecycle runs them. -->
           <excludedGroups>${raftkms.excluded.groups}</excludedGroups>
           <!-- A test that hangs ends the build, and does not hold it. -->
           <forkedProcessTimeoutInSeconds>1800</forkedProcessTimeoutInSeconds>

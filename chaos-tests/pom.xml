@@ -116,6 +116,7 @@
           <!-- They share the processors with the members: as in the other tests, the second compiler takes more than it saves. -->
           <argLine>${raftkms.test.compiler} -XX:+UseSerialGC</argLine>
           <forkCount>2</forkCount>
+          <excludedGroups>${raftkms.excluded.groups}</excludedGroups>
           <systemPropertyVariables>
             <raftkms.home>${project.basedir}/..</raftkms.home>
             <raftkms.kill.rounds>${raftkms.kill.rounds}</raftkms.kill.rounds>

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.Timeout;
  * Every build runs a few kills of each kind, one after the other against one cluster; chaos-tests/suites/kills runs
  * more.
  */
+@Tag("slow")
 class KillsIT {
     private static final int ROUNDS = Integer.getInteger("raftkms.kill.rounds", 1);
 

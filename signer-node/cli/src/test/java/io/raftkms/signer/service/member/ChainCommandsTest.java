@@ -24,12 +24,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An operator defines chains with the real commands, on real members. */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
+@Tag("slow")
 class ChainCommandsTest {
     private static final SecretSeed SEED_1 = SecretSeed.random(new SecureRandom());
     private static final SecretSeed SEED_2 = SecretSeed.random(new SecureRandom());

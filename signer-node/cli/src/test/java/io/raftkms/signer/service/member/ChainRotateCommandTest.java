@@ -23,12 +23,14 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code chain rotate} with real members, and what the other commands and the status make of a rotation. */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
+@Tag("slow")
 class ChainRotateCommandTest {
     private static final String ROTATE = "chain rotate " + CHAIN + " --yes";
 

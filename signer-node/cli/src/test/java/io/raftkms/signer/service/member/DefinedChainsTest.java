@@ -58,6 +58,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -65,6 +66,7 @@ import picocli.CommandLine;
 
 /** Running members sign for the chains that the cluster defines, and no change disturbs the chain of their files. */
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
+@Tag("slow")
 class DefinedChainsTest {
     private static final String FIRST = TestMembers.CHAIN;
     private static final String SECOND = "second-1";

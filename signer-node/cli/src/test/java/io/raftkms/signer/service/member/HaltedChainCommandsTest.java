@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,6 +38,7 @@ import picocli.CommandLine;
 
 /** The commands around an unconfirmed mark, on a running member. Its chain is halted at height 501, unless a test says so. */
 @Timeout(120)
+@Tag("slow")
 class HaltedChainCommandsTest {
     @TempDir
     private Path directory;

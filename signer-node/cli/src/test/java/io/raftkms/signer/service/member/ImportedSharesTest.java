@@ -11,12 +11,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real members find mistakes in the share files that they were given, and the operator corrects them. */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
+@Tag("slow")
 class ImportedSharesTest {
     private static final List<String> MEMBERS = List.of("a", "b", "c");
     private static final String TAKE_OVER = "chain take-over horcrux-1 --new-chain --no-wait";

@@ -54,12 +54,14 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Keys and shares are pushed between real members, through the socket of member a. */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
+@Tag("slow")
 class KeyPushTest {
     private static final List<String> ALL = List.of("a", "b", "c");
 

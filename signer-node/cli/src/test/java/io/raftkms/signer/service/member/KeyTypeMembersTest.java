@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Real members with a key that is not Ed25519: from its file through the log and a forwarded request to the node. */
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
+@Tag("slow")
 class KeyTypeMembersTest {
     private static final double SIGNATURES_PER_SECOND = 100;
     /** Few, since the simulated node verifies BLS12-381 slowly. */

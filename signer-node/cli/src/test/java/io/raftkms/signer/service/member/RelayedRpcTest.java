@@ -22,12 +22,14 @@ import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real members, a real relay and the real commands. Only the relay is told where the node's RPC is. */
 @Timeout(180)
+@Tag("slow")
 class RelayedRpcTest {
     private static final String TAKE_OVER = "chain take-over " + CHAIN + " --yes --old-signer-stopped";
 

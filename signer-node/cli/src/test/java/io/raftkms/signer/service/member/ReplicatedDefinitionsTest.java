@@ -40,12 +40,14 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real members replicate, verify and keep definitions. The leader stands in for a witness that forges log entries. */
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
+@Tag("slow")
 class ReplicatedDefinitionsTest {
     private static final ChainDefinition.NextKey NEXT = new ChainDefinition.NextKey(
             SecretSeed.random(new SecureRandom()).publicKey().hex(), null);
