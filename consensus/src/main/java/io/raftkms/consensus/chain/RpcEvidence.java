@@ -51,6 +51,11 @@ public record RpcEvidence(Instant began, long firstHeight) {
      * @param time the time in the vote
      */
     public boolean provesAnotherSigner(long height, Instant time) {
-        return height - firstHeight > 2 && time.isAfter(began);
+        return isPastLastVotes(height) && time.isAfter(began);
+    }
+
+    /** Whether a height is above the stopped signer's last votes, if the RPC node was at most one block behind. */
+    public boolean isPastLastVotes(long height) {
+        return height - firstHeight > 2;
     }
 }

@@ -107,6 +107,11 @@ public record KeyState(
         return pause.filter(one -> one.covers(mark.nextHeight())).isPresent();
     }
 
+    /** True from the pause that a proven second signer caused until the key is resumed, unless the key is sealed. */
+    public boolean pausedForSecondSigner() {
+        return !sealed() && pause.filter(Pause::copiedKey).isPresent();
+    }
+
     /** True if the key was enrolled on a new chain and has no reservation yet. */
     public boolean untouched() {
         return enrolment instanceof Enrolment.NewChain

@@ -21,6 +21,8 @@ import java.util.List;
  * @param guesses votes above the mark that were reserved before they were asked for; null if there are none
  * @param withoutStateFile true while only RPC can confirm the mark, because the key was taken over without a state
  *     file; else null, and absent from the JSON
+ * @param secondSigner true while the key is paused because another signer was proven to use it; else null, and absent
+ *     from the JSON
  */
 public record KeyReport(
         String chainId,
@@ -35,7 +37,8 @@ public record KeyReport(
         Lowered lowering,
         Boolean unconfirmed,
         List<Guessed> guesses,
-        @JsonInclude(JsonInclude.Include.NON_NULL) Boolean withoutStateFile) {
+        @JsonInclude(JsonInclude.Include.NON_NULL) Boolean withoutStateFile,
+        @JsonInclude(JsonInclude.Include.NON_NULL) Boolean secondSigner) {
 
     /** As an older release reports it. */
     public KeyReport(
@@ -64,6 +67,7 @@ public record KeyReport(
                 lowering,
                 unconfirmed,
                 guesses,
+                null,
                 null);
     }
 
@@ -86,7 +90,8 @@ public record KeyReport(
                 key.guesses().isEmpty()
                         ? null
                         : key.guesses().stream().map(Guessed::of).toList(),
-                key.lacksStateFile() ? true : null);
+                key.lacksStateFile() ? true : null,
+                key.pausedForSecondSigner() ? true : null);
     }
 
     private static Long pausedFrom(KeyState key) {

@@ -69,17 +69,8 @@ final class LedgerCalls {
         submit(new Command.Raise(key, new Enrolment.Floor(HeightRoundStep.endOf(height), Optional.empty())));
     }
 
-    /**
-     * Confirms what awaits a confirmation under this log index, by a block that the chain has committed.
-     *
-     * @return {@link Answer.Confirmed}, or {@link Answer.Refused} if something else awaits one now
-     * @throws IOException if the outcome is unknown
-     */
-    Answer confirm(KeyId key, long since, long height) throws IOException, InterruptedException {
-        return submit(new Command.Confirm(key, since, height));
-    }
-
-    private Answer submit(Command command) throws IOException, InterruptedException {
+    /** @throws IOException if the outcome is unknown */
+    Answer submit(Command command) throws IOException, InterruptedException {
         try {
             Submission outcome = member.submit(command).get(LIMIT_SECONDS, TimeUnit.SECONDS);
             if (outcome instanceof Submission.Applied applied) {
