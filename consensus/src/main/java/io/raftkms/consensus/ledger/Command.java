@@ -118,7 +118,7 @@ public sealed interface Command {
      * @param paused whether the key starts out paused at every height. A separate pause command would leave a gap in
      *     which the key could sign. Does not change the pause of a key that is already enrolled
      * @param withoutFile whether the floor comes from the chain's height instead of a state file. Until a state file is
-     *     imported, only {@link Confirm} can confirm such a mark
+     *     imported, only {@link Confirm} can confirm such a mark. Together with {@code paused}, it denotes a recovered key
      */
     record Enrol(KeyId key, Enrolment enrolment, boolean paused, boolean withoutFile) implements OnKey {
         public Enrol {
@@ -316,7 +316,9 @@ public sealed interface Command {
     record Pause(KeySelection keys, io.raftkms.consensus.rule.Pause pause) implements OnKeys {
         public Pause {
             Objects.requireNonNull(keys, "keys");
-            Objects.requireNonNull(pause, "pause");
+            if (pause.recovery()) {
+                throw new IllegalArgumentException("only an enrollment can pause a key for a recovery");
+            }
         }
 
         @Override

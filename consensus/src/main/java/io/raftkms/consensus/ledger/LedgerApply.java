@@ -38,7 +38,8 @@ import java.util.function.UnaryOperator;
  *   <tr><td>enroll<td>floor whose bytes are for a different chain or position<td>refused<td>none
  *   <tr><td>enroll<td>ledger already has the maximum number of keys<td>refused<td>none
  *   <tr><td>enroll<td>key not enrolled<td>enrolled<td>adds the key with an unconfirmed first mark, paused if
- *       requested; without a state file, the trust level is {@link MarkTrust#WITHOUT_FILE}
+ *       requested; without a state file, the trust level is {@link MarkTrust#WITHOUT_FILE}, and since version 5 that
+ *       pause is {@link Pause#RECOVERY}
  *   <tr><td>raise, lower, seal, unseal, confirm, distrust<td colspan=3>{@link MarkCommands}
  *   <tr><td>rotate<td colspan=3>{@link Rotation}
  *   <tr><td>enroll, unseal, rotate<td>the key is also enrolled in its other form, which is not sealed or has a higher
@@ -167,6 +168,9 @@ final class LedgerApply {
             return noMove(state, refused("the ledger is full: " + LedgerState.MAX_KEYS + " keys are enrolled"));
         }
         Optional<Pause> pause = command.paused() ? Optional.of(new Pause(OptionalLong.empty())) : Optional.empty();
+        if (command.paused() && command.withoutFile() && version >= KnownVersions.firstWithRecoveryPauses()) {
+            pause = Optional.of(Pause.RECOVERY);
+        }
         KeyState first = KeyState.enrolled(key, enrolment).with(pause);
         if (version >= KnownVersions.firstWithUnconfirmedMarks()) {
             MarkTrust trust =

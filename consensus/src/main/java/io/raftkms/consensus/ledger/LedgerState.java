@@ -65,6 +65,10 @@ public final class LedgerState {
                 throw new IllegalArgumentException(
                         "a ledger of version " + version + " does not support unconfirmed marks");
             }
+            if (key.pause().filter(Pause::recovery).isPresent() && version < KnownVersions.firstWithRecoveryPauses()) {
+                throw new IllegalArgumentException(
+                        "a ledger of version " + version + " does not support the pause of a recovery");
+            }
             if (!key.guesses().isEmpty() && version < KnownVersions.firstWithGuesses()) {
                 throw new IllegalArgumentException("a ledger of version " + version + " does not support guesses");
             }

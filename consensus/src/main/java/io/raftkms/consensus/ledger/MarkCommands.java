@@ -37,7 +37,11 @@ import java.util.Optional;
  *   <tr><td>raise<td>mark below the floor<td>raised<td>new mark, unconfirmed; reservations are kept
  *   <tr><td>lower<td>sealed, or not paused at every height<td>refused<td>none
  *   <tr><td>lower<td>last lowering already set the mark to the target<td>already lowered<td>none
- *   <tr><td>lower<td>target not below the mark, or below a lifted seal<td>refused<td>none
+ *   <tr><td>lower<td>target not below the mark<td>refused<td>none
+ *   <tr><td>lower<td>target below a lifted seal, before version 5 or without the option to forget the reservations
+ *       <td>refused<td>none
+ *   <tr><td>lower<td>target below a lifted seal<td>lowered<td>mark and seal; reservations are forgotten; the mark is
+ *       unconfirmed with {@link MarkTrust#WAITING_CHAIN}
  *   <tr><td>lower<td>target below the range that the reservations cover, without the option to forget them
  *       <td>refused<td>none
  *   <tr><td>lower<td>otherwise<td>lowered<td>mark; reservations stay binding, or are forgotten
@@ -58,8 +62,9 @@ import java.util.Optional;
  *       until it is confirmed
  * </table>
  *
- * <p>Only three commands end {@link MarkTrust#WITHOUT_FILE}: confirm, raise with a late file, and unseal with a file
- * above the seal. A late file is the state file that was missing when the key was taken over. Unconfirmed marks
+ * <p>Only four commands end {@link MarkTrust#WITHOUT_FILE}: confirm, raise with a late file, unseal with a file above
+ * the seal, and lower past a seal.
+ * A late file is the state file that was missing when the key was taken over. Unconfirmed marks
  * ({@link Doubt}) require an entry of at least version {@link KnownVersions#firstWithUnconfirmedMarks()}.
  */
 final class MarkCommands {
@@ -78,7 +83,7 @@ final class MarkCommands {
             return raise(state, raise, origin);
         }
         if (command instanceof Command.Lower lower) {
-            return lower(state, lower, index);
+            return lower(state, entry.version(), lower, index);
         }
         if (command instanceof Command.Seal seal) {
             return seal(state, seal.key());
@@ -186,13 +191,13 @@ final class MarkCommands {
         return moved(state, key.raised(floor).withStateFile(origin.since()), new Answer.Raised(floor.at(), false));
     }
 
-    private static Transition lower(LedgerState state, Command.Lower command, long index) {
+    private static Transition lower(LedgerState state, int version, Command.Lower command, long index) {
         Optional<KeyState> found = state.key(command.key());
         if (found.isEmpty()) {
             return notEnrolled(state, command.key());
         }
         KeyState key = found.get();
-        Optional<String> obstacle = obstacle(key, command);
+        Optional<String> obstacle = obstacle(version, key, command);
         if (obstacle.isPresent()) {
             return refused(state, obstacle.get(), key);
         }
@@ -212,7 +217,7 @@ final class MarkCommands {
         return moved(state, next, new Answer.Lowered(key.mark(), next.mark(), binding(next), false));
     }
 
-    private static Optional<String> obstacle(KeyState key, Command.Lower command) {
+    private static Optional<String> obstacle(int version, KeyState key, Command.Lower command) {
         if (key.sealed()) {
             return Optional.of(sealedText(key));
         }
@@ -220,9 +225,13 @@ final class MarkCommands {
             return Optional.of("the high-water mark can be lowered only while the key is paused at every height; run:"
                     + " raftkms pause --chain-id " + key.key().chainId());
         }
-        if (key.seal().isPresent() && command.to().compareTo(key.seal().get().at()) < 0) {
-            return Optional.of("the key was sealed at " + key.seal().get().at()
-                    + " and handed to another signer, so the mark cannot be lowered below that position");
+        boolean passesSeals = version >= KnownVersions.firstWithLoweringPastSeals();
+        if (key.wasSealedAbove(command.to()) && !(passesSeals && command.forgetRecent())) {
+            return Optional.of("the key was sealed at "
+                    + key.seal().orElseThrow().at()
+                    + " and handed to another signer, so it could double-sign below that position."
+                    + " If the chain was restarted, "
+                    + (passesSeals ? "" : "run raftkms cluster finalize-upgrade, then ") + "use --forget-recent");
         }
         if (!command.forgetRecent() && command.to().compareTo(key.lowestMark()) < 0) {
             return Optional.of("the ledger has no complete record of signatures below "

@@ -129,14 +129,15 @@ final class WireValues {
     }
 
     static PauseRecord toRecord(Pause pause) {
-        PauseRecord.Builder wire = PauseRecord.newBuilder().setCopiedKey(pause.copiedKey());
+        PauseRecord.Builder wire =
+                PauseRecord.newBuilder().setCopiedKey(pause.copiedKey()).setRecovery(pause.recovery());
         pause.fromHeight().ifPresent(wire::setFromHeight);
         return wire.build();
     }
 
     static Pause pause(PauseRecord wire) {
         OptionalLong from = wire.hasFromHeight() ? OptionalLong.of(wire.getFromHeight()) : OptionalLong.empty();
-        return new Pause(from, wire.getCopiedKey());
+        return new Pause(from, wire.getCopiedKey(), wire.getRecovery());
     }
 
     static Enrolment enrolment(EnrolmentRecord wire) {

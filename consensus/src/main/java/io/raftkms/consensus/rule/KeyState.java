@@ -1,6 +1,7 @@
 package io.raftkms.consensus.rule;
 
 import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.protocol.signbytes.Step;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -110,6 +111,25 @@ public record KeyState(
     /** True from the pause that a proven second signer caused until the key is resumed, unless the key is sealed. */
     public boolean pausedForSecondSigner() {
         return !sealed() && pause.filter(Pause::copiedKey).isPresent();
+    }
+
+    /** True from the enrollment of a recovered key until it is resumed or paused again, unless the key is sealed. */
+    public boolean pausedForRecovery() {
+        return !sealed() && pause.filter(Pause::recovery).isPresent();
+    }
+
+    /**
+     * Whether a pause applies to bytes that name no height. A pause at a later height does so from the precommit of the
+     * height before it. A proposal in a further round of that height can still have its raw bytes signed.
+     */
+    public boolean pausedForRawBytes() {
+        HeightRoundStep passed = mark.step() == Step.PRECOMMIT ? HeightRoundStep.endOf(mark.height()) : mark;
+        return pause.filter(one -> one.covers(passed.nextHeight())).isPresent();
+    }
+
+    /** Whether the key was ever sealed above this position. */
+    public boolean wasSealedAbove(HeightRoundStep position) {
+        return seal.filter(one -> one.at().compareTo(position) > 0).isPresent();
     }
 
     /** True if the key was enrolled on a new chain and has no reservation yet. */
@@ -299,6 +319,9 @@ public record KeyState(
      * Open guesses are always kept and become ordinary reservations, because the run that made them may sign them
      * before it learns that the mark was lowered.
      *
+     * <p>A lowering that forgets the reservations takes a lifted seal down with the mark. The key then starts as on a new
+     * chain, with an unconfirmed mark, because the other signer may have used it on the restarted chain.
+     *
      * @throws IllegalArgumentException if the lowering would reopen a position whose signed bytes are unknown
      */
     public KeyState lowered(Lowering done) {
@@ -309,13 +332,18 @@ public record KeyState(
                 : recent;
         HeightRoundStep known = done.forgotRecent() ? done.to() : horizon;
         Optional<Doubt> anew = doubt.map(one -> Doubt.in(done.to(), one.trust(), one.since()));
+        Optional<Seal> nextSeal = seal;
+        if (done.forgotRecent() && !sealed() && wasSealedAbove(done.to())) {
+            nextSeal = Optional.of(new Seal(done.to(), true));
+            anew = Optional.of(Doubt.in(done.to(), MarkTrust.WAITING_CHAIN, done.index()));
+        }
         return new KeyState(
                 key,
                 enrolment,
                 done.to(),
                 kept,
                 known,
-                seal,
+                nextSeal,
                 pause,
                 Optional.of(done),
                 anew,

@@ -18,6 +18,8 @@ import io.raftkms.protocol.signbytes.CanonicalMessage;
  *   <tr><td>4<td>the chain can confirm a {@link Jump}; {@link MarkTrust#WITHOUT_FILE}; the sign bytes of forks;
  *       a raise to a reserved position is decided like any other raise
  *       <td>also confirm, distrust, define, rotate<td>also both forms of secp256k1eth
+ *   <tr><td>5<td>a lowering that forgets the reservations passes a lifted {@link Seal}; {@link Pause#RECOVERY}
+ *       <td>as version 4<td>as version 4
  * </table>
  */
 public final class KnownVersions {
@@ -25,7 +27,7 @@ public final class KnownVersions {
 
     /** The newest known version. All versions from 1 up to it are known, and must stay known. */
     public static int newest() {
-        return 4;
+        return 5;
     }
 
     /** The first version whose entries and ledgers can hold keys of this type. */
@@ -60,6 +62,16 @@ public final class KnownVersions {
     /** The first version that supports definitions of chains and relays, and key rotation. */
     public static int firstWithDefinitions() {
         return 4;
+    }
+
+    /** The first version in which a mark can be lowered below a lifted {@link Seal}. */
+    public static int firstWithLoweringPastSeals() {
+        return 5;
+    }
+
+    /** The first version with {@link Pause#RECOVERY}. */
+    public static int firstWithRecoveryPauses() {
+        return 5;
     }
 
     /** True if this build can read entries of this version and decides them like every other member. */

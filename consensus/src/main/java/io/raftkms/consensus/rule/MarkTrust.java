@@ -16,8 +16,8 @@ public enum MarkTrust {
     WAITING_CHAIN(3),
     /**
      * Allows no signature, because the key was taken over without a state file. Neither the node's requests nor an
-     * operator's statement can change that. Only a confirm command or the import of a state file ends this level. Since
-     * version 4.
+     * operator's statement can change that. Only a confirm command, the import of a state file or a lowering past a
+     * seal ends this level. Since version 4.
      */
     WITHOUT_FILE(4);
 

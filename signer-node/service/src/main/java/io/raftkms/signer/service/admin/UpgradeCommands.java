@@ -203,7 +203,7 @@ public final class UpgradeCommands implements RouteGroup {
     /**
      * A ledger without keys is upgraded to the newest version by its first enrolment, so that marks from outside are in doubt
      * until the chain confirms them, and keys of every type can be enrolled. Where keys are enrolled, the operator decides:
-     * no member can return to an older release afterwards.
+     * no member can return to an older release afterwards. So does the operator of a ledger that has all of this already.
      */
     static final class LedgerUpgrade {
         /** What the operator should know after an enrolment that needed the upgrade. */
@@ -226,7 +226,7 @@ public final class UpgradeCommands implements RouteGroup {
         /** Whether the ledger should be upgraded before this command, if all members can read newer entries. */
         boolean isDue(Command command) {
             LedgerState now = member.ledger();
-            return command instanceof Command.Enrol && now.keys().isEmpty() && now.version() < KnownVersions.newest();
+            return command instanceof Command.Enrol && now.keys().isEmpty() && !now.hasConfirmations();
         }
 
         /** Fails if the operator has to upgrade the ledger before this enrolment. */

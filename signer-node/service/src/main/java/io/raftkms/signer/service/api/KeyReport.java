@@ -23,6 +23,8 @@ import java.util.List;
  *     file; else null, and absent from the JSON
  * @param secondSigner true while the key is paused because another signer was proven to use it; else null, and absent
  *     from the JSON
+ * @param recovering true while the key is paused only because its recovery is not finished; else null, and absent from the
+ *     JSON
  */
 public record KeyReport(
         String chainId,
@@ -38,7 +40,8 @@ public record KeyReport(
         Boolean unconfirmed,
         List<Guessed> guesses,
         @JsonInclude(JsonInclude.Include.NON_NULL) Boolean withoutStateFile,
-        @JsonInclude(JsonInclude.Include.NON_NULL) Boolean secondSigner) {
+        @JsonInclude(JsonInclude.Include.NON_NULL) Boolean secondSigner,
+        @JsonInclude(JsonInclude.Include.NON_NULL) Boolean recovering) {
 
     /** As an older release reports it. */
     public KeyReport(
@@ -68,6 +71,7 @@ public record KeyReport(
                 unconfirmed,
                 guesses,
                 null,
+                null,
                 null);
     }
 
@@ -91,7 +95,8 @@ public record KeyReport(
                         ? null
                         : key.guesses().stream().map(Guessed::of).toList(),
                 key.lacksStateFile() ? true : null,
-                key.pausedForSecondSigner() ? true : null);
+                key.pausedForSecondSigner() ? true : null,
+                key.pausedForRecovery() ? true : null);
     }
 
     private static Long pausedFrom(KeyState key) {

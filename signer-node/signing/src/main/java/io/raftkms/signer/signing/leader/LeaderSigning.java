@@ -353,10 +353,7 @@ public final class LeaderSigning {
         });
     }
 
-    /**
-     * Returns the reason why the key may not sign raw bytes now, if any. A pause that starts at a later height applies
-     * immediately, because most raw bytes have no height to compare.
-     */
+    /** Returns the reason why the key may not sign raw bytes now, if any. */
     private Optional<Reason> barred(RawBytesRequest asked) {
         KeyId key = asked.key();
         Optional<KeyState> state = member.ledger().key(key);
@@ -366,10 +363,8 @@ public final class LeaderSigning {
         if (state.get().sealed()) {
             return Optional.of(ReasonCode.SEALED.because(key.chainId()));
         }
-        if (state.get().pause().isPresent()) {
-            return Optional.of(ReasonCode.PAUSED
-                    .because(key.chainId())
-                    .adding(", and a pause applies to raw bytes" + " immediately"));
+        if (state.get().pausedForRawBytes()) {
+            return Optional.of(ReasonCode.PAUSED.because(key.chainId()));
         }
         long height = state.get().mark().height();
         return asked.network().isPremature(asked.request(), height)

@@ -222,7 +222,7 @@ final class ShareRule {
                         .filter(raw -> network.violation(raw).isEmpty());
                 if (request.isPresent() && network.equals(keys.network(id.chainId()))) {
                     KeyState state = state(key, id.chainId());
-                    ShareRefusal.unless(!state.sealed() && state.pause().isEmpty(), "the key is sealed or paused");
+                    ShareRefusal.unless(!state.sealed() && !state.pausedForRawBytes(), "the key is sealed or paused");
                     ShareRefusal.unless(
                             !network.isPremature(request.get(), state.mark().height()),
                             "the raw bytes belong to a height far above its mark");
