@@ -8,6 +8,7 @@ import io.raftkms.signer.config.ChainSettings;
 import io.raftkms.signer.service.api.ChainDefinition;
 import io.raftkms.signer.service.api.DefinitionsReport;
 import io.raftkms.signer.service.calls.AdminRoute;
+import io.raftkms.signer.service.report.HeldShares;
 import java.io.PrintWriter;
 import java.util.List;
 import picocli.CommandLine.Command;

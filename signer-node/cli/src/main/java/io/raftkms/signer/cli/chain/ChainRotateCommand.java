@@ -18,6 +18,7 @@ import io.raftkms.signer.service.api.ChainDraft;
 import io.raftkms.signer.service.api.KeyHoldersRequest;
 import io.raftkms.signer.service.api.KeyReport;
 import io.raftkms.signer.service.calls.AdminRoute;
+import io.raftkms.signer.service.report.HeldShares;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;

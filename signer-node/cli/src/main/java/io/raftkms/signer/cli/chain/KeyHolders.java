@@ -10,6 +10,7 @@ import io.raftkms.signer.service.api.ChainDefinition;
 import io.raftkms.signer.service.api.KeyReport;
 import io.raftkms.signer.service.report.ClusterReport;
 import io.raftkms.signer.service.report.DefinedChain;
+import io.raftkms.signer.service.report.HeldShares;
 import io.raftkms.signer.service.report.MemberFacts;
 import java.time.Duration;
 import java.util.List;

@@ -18,6 +18,7 @@ import io.raftkms.signer.service.calls.AdminRoute;
 import io.raftkms.signer.service.definitions.ResolvedChain;
 import io.raftkms.signer.service.relay.RelayNodes;
 import io.raftkms.signer.service.report.ClusterReport;
+import io.raftkms.signer.service.report.HeldShares;
 import io.raftkms.signer.service.report.LinkFacts;
 import io.raftkms.signer.service.report.MemberFacts;
 import io.raftkms.signer.service.report.MembersReport;

@@ -1,9 +1,8 @@
-package io.raftkms.signer.cli.chain;
+package io.raftkms.signer.service.report;
 
 import io.raftkms.signer.service.api.ChainDefinition;
 import io.raftkms.signer.service.api.ChainDefinition.NextKey;
 import io.raftkms.signer.service.api.ChainDraft;
-import io.raftkms.signer.service.report.ClusterReport;
 import io.raftkms.signer.signing.threshold.ShareStatus.ShareFacts;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -16,7 +15,7 @@ import java.util.TreeMap;
  * The thresholds of the keys, as the members that answer report them. A chain's definition keeps the threshold with which the
  * chain was added. After a resharing or a correction, only the share files have the present one.
  */
-final class HeldShares {
+public final class HeldShares {
     /** A member may have missed a resharing, or hold a share of an attempt that failed. */
     private static final Comparator<ShareFacts> MOST_CURRENT = Comparator.comparing(
                     (ShareFacts share) -> share.fitting().size() >= share.threshold())
@@ -26,7 +25,7 @@ final class HeldShares {
     /** By public key, then by member. */
     private final Map<String, Map<String, ShareFacts>> shares = new HashMap<>();
 
-    HeldShares(List<ClusterReport.Member> members) {
+    public HeldShares(List<ClusterReport.Member> members) {
         for (ClusterReport.Member member : members) {
             if (member.facts() != null) {
                 member.facts()
@@ -38,12 +37,12 @@ final class HeldShares {
     }
 
     /** Empty if no member has a share file of the key. */
-    Optional<ShareFacts> current(String publicKey) {
+    public Optional<ShareFacts> current(String publicKey) {
         return of(publicKey).values().stream().max(MOST_CURRENT);
     }
 
     /** The chain with the present thresholds of its keys. A change must be derived from the stored definition instead. */
-    ChainDefinition applyTo(ChainDefinition stored) {
+    public ChainDefinition applyTo(ChainDefinition stored) {
         NextKey next = stored.next();
         return new ChainDraft(stored)
                 .key(stored.publicKey(), threshold(stored.publicKey(), stored.threshold()))
@@ -64,7 +63,7 @@ final class HeldShares {
     }
 
     /** Why the threshold of an imported share cannot be trusted; empty if no member doubts it. */
-    Optional<String> doubt(String publicKey) {
+    public Optional<String> doubt(String publicKey) {
         if (current(publicKey).filter(share -> share.generation() == 1).isEmpty()) {
             return Optional.empty();
         }
@@ -80,7 +79,7 @@ final class HeldShares {
     }
 
     /** The threshold and whether it is verified, for people; empty for a whole key. */
-    Optional<String> verdict(String publicKey) {
+    public Optional<String> verdict(String publicKey) {
         return doubt(publicKey)
                 .map(why -> "NOT VERIFIED: " + why)
                 .or(() -> current(publicKey)
