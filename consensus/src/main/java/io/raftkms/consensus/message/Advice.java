@@ -43,7 +43,7 @@ public final class Advice {
         Advice advice = NONE;
         int done = 0;
         for (Remedy remedy : remedies) {
-            int at = remedy.action() == Remedy.Action.RUN ? sentence.indexOf(remedy.toString(), done) : -1;
+            int at = remedy.action() == RemedyAction.RUN ? sentence.indexOf(remedy.toString(), done) : -1;
             if (at < 0) {
                 advice = advice.then(remedy);
             } else {

@@ -255,7 +255,9 @@ public enum MessageCode {
             ExitCode.KEY,
             "Wrong passphrase",
             "The passphrase does not decrypt the key file.",
-            "Check the passphrase. If it is correct, the file is damaged: copy the file again from another member."),
+            "Check the passphrase. If it is correct, the file is damaged: restore it from its own backup."
+                    + " Replace a damaged share with `raftkms softsign empty-share` and `raftkms cluster shares repair`,"
+                    + " because each member needs a different share."),
     KEY_DEVICE_FAILED(
             1210,
             ExitCode.KEY,
@@ -1034,7 +1036,8 @@ public enum MessageCode {
             "The new cluster must skip all blocks up to the chain's current height. The lost cluster, or a cluster"
                     + " from an earlier recovery, may already have signed them. Your --margin probably skips too few"
                     + " blocks. The margin is counted from the highest recovered mark.",
-            "Use at least the margin shown. If the message shows a wrong height for the chain, pass the current"
+            "Omit --margin, or use at least the margin shown."
+                    + " If the message shows a wrong height for the chain, pass the current"
                     + " height with --chain-height. You can instead pass the address of a synced node with --rpc."),
     RECOVERY_SEALS_UNKNOWN(
             2562,
@@ -1209,9 +1212,9 @@ public enum MessageCode {
                     + " validator can double-sign. If stop_on_foreign_signature is set, the key is paused on all"
                     + " members. If the chain has an `rpc` setting, the cluster raises the high-water mark each time"
                     + " it finds a newer signature by the other signer.",
-            "Pause this cluster with `raftkms pause` on any member. Then find the other signer,"
+            "Pause the chain with `raftkms pause --chain-id CHAIN_ID` on any member. Then find the other signer,"
                     + " and stop it permanently. Before you resume, wait for three new blocks and run"
-                    + " `raftkms state raise --height H`, where H is the latest block height."),
+                    + " `raftkms state raise --chain-id CHAIN_ID --height H`, where H is the latest block height."),
     CHAIN_NOT_WAITING(
             2517,
             ExitCode.REFUSED,
@@ -1469,6 +1472,11 @@ public enum MessageCode {
     /** Returns the advice that is printed unless the failure has more specific advice. */
     public String toDo() {
         return toDo;
+    }
+
+    /** As {@link #toDo()}, with this chain in the commands. */
+    public String toDo(String chainId) {
+        return toDo.replace(Placeholder.CHAIN_ID.name(), ShellWord.of(chainId));
     }
 
     @Override

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  * @param optional whether this is an alternative or a way to learn more, and not a step of the cure
  */
 public record Remedy(
-        Action action,
+        RemedyAction action,
         Host host,
         List<String> command,
         List<String> arguments,
@@ -25,44 +25,14 @@ public record Remedy(
         boolean optional) {
     private static final String PROGRAM = "raftkms";
 
-    /** What the operator does. The names appear in JSON: never change them. */
-    public enum Action {
-        RUN("run"),
-        START_NODE("start the node"),
-        RESTART_NODE("restart the node"),
-        UNJAIL("unjail the validator"),
-        START_RELAY("start the relay"),
-        START_MEMBER("start the member"),
-        STOP_OTHER_SIGNER("stop the other signer");
-
-        private final String words;
-
-        Action(String words) {
-            this.words = words;
-        }
-    }
-
-    /** The kinds of host. The names appear in JSON: never change them. */
-    public enum Place {
-        /** The member that was asked, unless one is named. */
-        MEMBER,
-        LEADER,
-        EVERY_MEMBER,
-        RELAY,
-        /** The validator node of the named chain. */
-        NODE,
-        /** Wherever the files or the other signer are. */
-        OTHER
-    }
-
     /**
      * Where a step is taken.
      *
      * @param configuration the configuration file on that host, if it is known
      */
-    public record Host(Place place, Optional<String> name, Optional<String> configuration) {
+    public record Host(RemedyPlace place, Optional<String> name, Optional<String> configuration) {
         public boolean isMember() {
-            return place == Place.MEMBER || place == Place.LEADER || place == Place.EVERY_MEMBER;
+            return place == RemedyPlace.MEMBER || place == RemedyPlace.LEADER || place == RemedyPlace.EVERY_MEMBER;
         }
     }
 
@@ -74,39 +44,44 @@ public record Remedy(
 
     /** A command that takes a member's configuration, such as {@code run("state raise")}. */
     public static Remedy run(String command) {
-        return of(Action.RUN, Place.MEMBER, null, command.split(" ", -1));
+        return of(RemedyAction.RUN, RemedyPlace.MEMBER, null, command.split(" ", -1));
     }
 
     /** A command that is printed without a configuration, such as {@code local("softsign show")}. */
     public static Remedy local(String command) {
-        return of(Action.RUN, Place.OTHER, null, command.split(" ", -1));
+        return of(RemedyAction.RUN, RemedyPlace.OTHER, null, command.split(" ", -1));
+    }
+
+    /** The name of a command, for a sentence that only mentions it. Options may follow the command's words. */
+    public static String named(String command) {
+        return PROGRAM + " " + command;
     }
 
     public static Remedy startNode(String chainId) {
-        return of(Action.START_NODE, Place.NODE, chainId);
+        return of(RemedyAction.START_NODE, RemedyPlace.NODE, chainId);
     }
 
     public static Remedy restartNode(String chainId) {
-        return of(Action.RESTART_NODE, Place.NODE, chainId);
+        return of(RemedyAction.RESTART_NODE, RemedyPlace.NODE, chainId);
     }
 
     public static Remedy unjail(String chainId) {
-        return of(Action.UNJAIL, Place.NODE, chainId);
+        return of(RemedyAction.UNJAIL, RemedyPlace.NODE, chainId);
     }
 
     public static Remedy startRelay(String relay) {
-        return of(Action.START_RELAY, Place.RELAY, relay);
+        return of(RemedyAction.START_RELAY, RemedyPlace.RELAY, relay);
     }
 
     public static Remedy startMember(String member) {
-        return of(Action.START_MEMBER, Place.MEMBER, member);
+        return of(RemedyAction.START_MEMBER, RemedyPlace.MEMBER, member);
     }
 
     public static Remedy stopOtherSigner(String chainId) {
-        return of(Action.STOP_OTHER_SIGNER, Place.OTHER, chainId);
+        return of(RemedyAction.STOP_OTHER_SIGNER, RemedyPlace.OTHER, chainId);
     }
 
-    private static Remedy of(Action action, Place place, String name, String... command) {
+    private static Remedy of(RemedyAction action, RemedyPlace place, String name, String... command) {
         Host host = new Host(place, Optional.ofNullable(name), Optional.empty());
         return new Remedy(action, host, List.of(command), List.of(), List.of(), false);
     }
@@ -136,19 +111,19 @@ public record Remedy(
     }
 
     public Remedy onMember(String name) {
-        return on(new Host(Place.MEMBER, Optional.of(name), host.configuration()));
+        return on(new Host(RemedyPlace.MEMBER, Optional.of(name), host.configuration()));
     }
 
     public Remedy onLeader() {
-        return on(new Host(Place.LEADER, Optional.empty(), host.configuration()));
+        return on(new Host(RemedyPlace.LEADER, Optional.empty(), host.configuration()));
     }
 
     public Remedy onEveryMember() {
-        return on(new Host(Place.EVERY_MEMBER, Optional.empty(), host.configuration()));
+        return on(new Host(RemedyPlace.EVERY_MEMBER, Optional.empty(), host.configuration()));
     }
 
     public Remedy onRelay(String name) {
-        return on(new Host(Place.RELAY, Optional.of(name), host.configuration()));
+        return on(new Host(RemedyPlace.RELAY, Optional.of(name), host.configuration()));
     }
 
     /** Sets the configuration file: a path or its text, without quotes. */
@@ -166,14 +141,17 @@ public record Remedy(
 
     /** Whether this is a member's command whose configuration file is not known yet. */
     public boolean lacksConfiguration() {
-        return action == Action.RUN && host.isMember() && host.configuration().isEmpty();
+        return action == RemedyAction.RUN
+                && host.isMember()
+                && host.configuration().isEmpty();
     }
 
     /** The arguments of the program. The configuration comes before the first option. */
     public List<String> words() {
         List<String> words = new ArrayList<>(command);
         words.addAll(arguments);
-        if (action == Action.RUN && (host.isMember() || host.configuration().isPresent())) {
+        if (action == RemedyAction.RUN
+                && (host.isMember() || host.configuration().isPresent())) {
             int operands = (int)
                     words.stream().takeWhile(word -> !word.startsWith("-")).count();
             words.addAll(operands, List.of("-c", host.configuration().orElse(Placeholder.FILE.name())));
@@ -184,10 +162,10 @@ public record Remedy(
     /** The line to paste into a shell, or a few words for an action that is not a command. */
     @Override
     public String toString() {
-        return action == Action.RUN
+        return action == RemedyAction.RUN
                 ? Stream.concat(Stream.of(PROGRAM), words().stream())
                         .map(ShellWord::of)
                         .collect(Collectors.joining(" "))
-                : action.words;
+                : action.words();
     }
 }

@@ -346,7 +346,10 @@ public final class CertificateCommand extends CommandGroup {
                 out.println("installed: " + configuration.tls().certificate());
                 out.println(
                         report.reloaded()
-                                ? "in use: " + String.join("; ", report.changed())
+                                ? "in use: "
+                                        + (report.changed().isEmpty()
+                                                ? "already loaded"
+                                                : String.join("; ", report.changed()))
                                 : "the member is not running; it will use the certificate from its next start");
             });
             return ExitCode.OK.code();

@@ -40,8 +40,9 @@ public final class CommandTree {
             int exitCode = new CommandLine.RunLast().execute(parsed);
             return isCut(commandLine.getOut()) ? notWritten(commandLine) : exitCode;
         });
-        commandLine.setExecutionExceptionHandler((failure, command, parsed) ->
-                FailureText.print(failure, command.getErr(), root.verbose()).code());
+        commandLine.setExecutionExceptionHandler((failure, command, parsed) -> new FailedCommand(command, environment)
+                .report(failure, root.verbose())
+                .code());
         commandLine.setParameterExceptionHandler((failure, arguments) -> {
             new UsageFailure(failure, List.of(arguments), environment.directory(), () -> commandLine(environment))
                     .print(failure.getCommandLine().getErr());

@@ -24,7 +24,10 @@ public final class FailureText {
      * @return the exit code for the process
      */
     public static ExitCode print(Throwable failure, PrintWriter err, boolean verbose) {
-        List<Failure> failures = failures(failure);
+        return print(failures(failure), failure, err, verbose);
+    }
+
+    static ExitCode print(List<Failure> failures, Throwable failure, PrintWriter err, boolean verbose) {
         if (failures.size() == 1) {
             printOne(failures.get(0), err);
         } else {
@@ -39,7 +42,7 @@ public final class FailureText {
         return failures.get(0).code().exitCode();
     }
 
-    private static List<Failure> failures(Throwable failure) {
+    static List<Failure> failures(Throwable failure) {
         if (failure instanceof CommandException expected) {
             return expected.failures();
         }
@@ -77,6 +80,6 @@ public final class FailureText {
     }
 
     private static String toDo(Failure failure) {
-        return failure.toDo().orElse(failure.code().toDo());
+        return failure.adviceOrGeneral().sentence();
     }
 }

@@ -1,6 +1,7 @@
 package io.raftkms.signer.cli.console;
 
 import io.raftkms.signer.service.api.AdminJson;
+import io.raftkms.signer.service.api.FailureReport;
 import java.io.PrintWriter;
 import java.util.function.Consumer;
 import picocli.CommandLine.Model.CommandSpec;
@@ -15,6 +16,8 @@ public final class ResultOption {
     @Option(names = "--json", description = "Print the result as JSON.")
     private boolean asJson;
 
+    private boolean printed;
+
     /** Prints a record: as JSON if the option was given, else as the given text. */
     public void print(Object result, Consumer<PrintWriter> text) {
         PrintWriter out = command.commandLine().getOut();
@@ -24,6 +27,14 @@ public final class ResultOption {
             text.accept(out);
         }
         out.flush();
+        printed = true;
+    }
+
+    /** A script expects one document, so a failure that follows a result is only on standard error. */
+    void printFailure(FailureReport failure) {
+        if (asJson && !printed) {
+            print(failure, out -> {});
+        }
     }
 
     public boolean asJson() {

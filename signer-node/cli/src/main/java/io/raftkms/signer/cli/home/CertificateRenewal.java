@@ -2,9 +2,13 @@ package io.raftkms.signer.cli.home;
 
 import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.MemberSettings;
+import io.raftkms.consensus.message.Advice;
+import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.storage.DurableFiles;
 import io.raftkms.consensus.tls.MemberTls;
+import io.raftkms.consensus.tls.PemFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -48,17 +52,23 @@ public final class CertificateRenewal {
     }
 
     /**
-     * Installs a certificate together with the key that was kept for it.
+     * Installs a certificate together with the key that was kept for it. Does nothing if it is installed already.
      *
      * @throws MemberFaultException if the certificate does not fit the key or the CA; nothing has changed then
      */
     public void install(Path certificate, Clock clock) throws MemberFaultException, IOException {
         MemberSettings.Tls files = settings.tls();
+        if (isInstalled(certificate, clock)) {
+            return;
+        }
         if (!Files.exists(pendingKey())) {
-            throw new MemberFaultException(
+            throw new CommandException(
                     MessageCode.TLS_MISSING,
-                    pendingKey() + " does not exist: no request is pending, or its certificate is already installed.",
-                    null);
+                    pendingKey() + " does not exist: no request is pending, and " + certificate
+                            + " is not the installed certificate.",
+                    Advice.of(
+                            "Check the file's name. To begin a new renewal, run: ",
+                            Remedy.run("cluster cert request")));
         }
         MemberTls.requireUsable(settings, new MemberSettings.Tls(files.ca(), certificate, pendingKey()), host(), clock);
         Path staged = files.certificate().resolveSibling(files.certificate().getFileName() + ".new");
@@ -69,6 +79,17 @@ public final class CertificateRenewal {
         Files.deleteIfExists(requestFile());
         DurableFiles.forceDirectory(files.certificate().getParent());
         DurableFiles.forceDirectory(files.key().getParent());
+    }
+
+    /** An installation that was interrupted has replaced the certificate, but not yet the key. */
+    private boolean isInstalled(Path certificate, Clock clock) {
+        try {
+            MemberTls.requireUsable(settings, settings.tls(), host(), clock);
+            return PemFiles.certificates(certificate)
+                    .equals(PemFiles.certificates(settings.tls().certificate()));
+        } catch (MemberFaultException unusable) {
+            return false;
+        }
     }
 
     private String host() {

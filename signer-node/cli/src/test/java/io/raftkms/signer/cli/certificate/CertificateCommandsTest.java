@@ -6,6 +6,9 @@ import io.raftkms.signer.cli.CommandRun;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.config.ConfigurationFile;
 import io.raftkms.signer.config.ConfigurationReading;
+import io.raftkms.signer.service.api.AdminJson;
+import io.raftkms.signer.service.api.FailureReport;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -121,7 +124,36 @@ class CertificateCommandsTest {
 
         install(0, "a", "a.pem");
 
-        assertThat(install(13, "a", "a.pem").err()).contains("already installed");
+        assertThat(directory.resolve("out/a/tls/member.key.new")).doesNotExist();
+    }
+
+    @Test
+    void repeatedInstallSucceedsAndKeepsALaterRequest() {
+        request("a");
+        renew(0, "a", "out/ca", "a.pem");
+        install(0, "a", "a.pem");
+
+        install(0, "a", "a.pem");
+        request("a");
+        install(0, "a", "a.pem");
+
+        assertThat(directory.resolve("out/a/tls/member.key.new")).exists();
+    }
+
+    @Test
+    void installWithoutARequestNamesItsRemedyInJson() {
+        CommandRun refused = install(13, "a", "out/b/tls/member.pem --json");
+
+        FailureReport.One failure = AdminJson.read(refused.out().getBytes(StandardCharsets.UTF_8), FailureReport.class)
+                .failures()
+                .get(0);
+        assertThat(failure.code()).isEqualTo("RK-1301");
+        assertThat(failure.remedies()).singleElement().satisfies(remedy -> {
+            assertThat(remedy.command()).containsExactly("cluster", "cert", "request");
+            assertThat(remedy.configuration())
+                    .isEqualTo(directory.resolve("out/a/raftkms.toml").toString());
+            assertThat(refused.err()).contains(remedy.line());
+        });
     }
 
     @Test

@@ -3,6 +3,8 @@ package io.raftkms.signer.service.api;
 import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.Placeholder;
 import io.raftkms.consensus.message.Remedy;
+import io.raftkms.consensus.message.RemedyAction;
+import io.raftkms.consensus.message.RemedyPlace;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -11,8 +13,8 @@ import java.util.Optional;
 /**
  * A {@link Remedy} in JSON. The form is final: fields may be added, but never changed or removed.
  *
- * @param action a {@link Remedy.Action} in lower case
- * @param host a {@link Remedy.Place} in lower case
+ * @param action a {@link RemedyAction} in lower case
+ * @param host a {@link RemedyPlace} in lower case
  * @param name of the member, the relay or the node's chain; may be null
  * @param configuration the value for {@code -c}; null if it is not known or not needed
  * @param line the whole command, quoted for a shell
@@ -61,8 +63,8 @@ public record RemedyReport(
     }
 
     private Optional<Remedy> remedy() {
-        Optional<Remedy.Action> what = named(Remedy.Action.values(), action);
-        Optional<Remedy.Place> where = named(Remedy.Place.values(), host);
+        Optional<RemedyAction> what = named(RemedyAction.values(), action);
+        Optional<RemedyPlace> where = named(RemedyPlace.values(), host);
         List<Placeholder> open = placeholders.stream()
                 .flatMap(word -> named(Placeholder.values(), word).stream())
                 .toList();
