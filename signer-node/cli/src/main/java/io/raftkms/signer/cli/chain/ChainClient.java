@@ -1,7 +1,9 @@
 package io.raftkms.signer.cli.chain;
 
+import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.signer.cli.connection.MemberConnection;
 import io.raftkms.signer.cli.console.Text;
 import io.raftkms.signer.service.admin.ChainChanges;
@@ -160,8 +162,11 @@ public final class ChainClient {
             return new CommandException(
                     MessageCode.DEFINITION_REFUSED,
                     id + " is configured in " + connection.configuration().file() + ", not in the cluster",
-                    "To move it into the cluster, run: raftkms chain adopt -c "
-                            + Text.shellWord(connection.configuration().file()) + " " + id);
+                    Advice.of(
+                            "To move it into the cluster, run: ",
+                            Remedy.run("chain adopt")
+                                    .with(id)
+                                    .at(connection.configuration().file())));
         }
         List<String> known = all.chains().stream()
                 .filter(chain -> !chain.removed())
@@ -170,6 +175,6 @@ public final class ChainClient {
         return new CommandException(
                 MessageCode.DEFINITION_REFUSED,
                 "the cluster defines no chain " + id + Text.meant(id, known),
-                "Run `raftkms chain list` to see the chains.");
+                Advice.of("To see the chains, run: ", Remedy.run("chain list").asOptional()));
     }
 }

@@ -1,16 +1,31 @@
 package io.raftkms.signer.cli.chain;
 
+import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.CommandException.Failure;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Placeholder;
+import io.raftkms.consensus.message.Remedy;
+import io.raftkms.signer.cli.connection.MemberConnection;
 import io.raftkms.signer.cli.console.Environment;
 import io.raftkms.signer.cli.console.ExitHelp;
+import io.raftkms.signer.cli.console.PublicKeyArgument;
+import io.raftkms.signer.cli.console.Text;
+import io.raftkms.signer.cli.state.ExitOptions;
 import io.raftkms.signer.config.Configuration;
-import io.raftkms.signer.service.admin.ChainChanges;
 import io.raftkms.signer.service.api.ChainDefinition;
+import io.raftkms.signer.service.api.ExitRequest;
 import io.raftkms.signer.service.api.KeyReport;
+import io.raftkms.signer.service.calls.AdminRoute;
 import java.io.PrintWriter;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** {@code raftkms chain remove}. */
 @Command(
@@ -18,16 +33,18 @@ import picocli.CommandLine.Parameters;
         description = {
             "Stop signing for a chain: seal its key, write its final state to a file, and remove the chain from the"
                     + " cluster.",
-            "No key file is deleted. If the command is interrupted, run it again."
+            "If another signer takes the key, give its state file with --state. For a chain in raftkms.toml, the command names the tables to delete.",
+            "No key file is deleted. You can repeat the command at any time, also to write the state file again."
         },
         exitCodeList = {
             ExitHelp.OK + "the chain is removed",
             ExitHelp.WRONG_USAGE,
             ExitHelp.BAD_CONFIGURATION,
-            ExitHelp.FILE + "the output file exists or cannot be written",
+            ExitHelp.FILE + "a state file cannot be read, or the output file exists or cannot be written",
             ExitHelp.KEY + "the state file needs the key's last signature, but the key cannot sign now",
             ExitHelp.NOT_RUNNING,
-            ExitHelp.REFUSED + "the cluster does not define the chain, or sealing the key was not confirmed",
+            ExitHelp.REFUSED
+                    + "the chain is unknown, its final state may be too low, or sealing the key was not confirmed",
             ExitHelp.NO_LEADER_IN_TIME
         })
 final class ChainRemoveCommand extends ChangingCommand<ChainRemoval.Removed> {
@@ -37,6 +54,25 @@ final class ChainRemoveCommand extends ChangingCommand<ChainRemoval.Removed> {
     @Mixin
     private ChainRemoval removal;
 
+    @Mixin
+    private ExitOptions exit;
+
+    @Option(
+            names = "--retire",
+            description =
+                    "Confirm that no signer will use the key on this chain again. The command then needs neither the key nor a confirmed mark, and writes no state file.")
+    private boolean retire;
+
+    @Option(
+            names = "--public-key",
+            paramLabel = "KEY",
+            description =
+                    "If the chain has several keys, select one. Give its public key " + PublicKeyArgument.FORMS + ".")
+    private String publicKey;
+
+    @Spec
+    private CommandSpec command;
+
     ChainRemoveCommand(Environment environment) {
         super(environment);
     }
@@ -44,27 +80,125 @@ final class ChainRemoveCommand extends ChangingCommand<ChainRemoval.Removed> {
     @Override
     protected void check(Configuration configuration) {
         removal.check(this);
+        require(
+                !retire || !asksForFile(),
+                "--retire writes no state file, so it cannot be used with --out, --state or --accept-unconfirmed");
+    }
+
+    private boolean asksForFile() {
+        return removal.namesFile() || exit.hasFiles() || exit.acceptsUnconfirmed();
     }
 
     @Override
     protected ChainRemoval.Removed run(ChainClient cluster) {
-        ChainDefinition chain = cluster.defined(id);
-        ChainChanges.requireNoRotation(chain);
-        cluster.check(chain, chain.withRemoved(true));
-        Optional<KeyReport> key = KeyHolders.find(cluster.connection().ledger().keys(), chain.key());
-        removal.confirm(environment, chain, key, dryRun());
-        return removal.run(
-                environment,
-                cluster,
-                chain,
-                key,
-                dryRun(),
-                file -> "raftkms chain remove " + id + " -c " + file + removal.arguments(),
-                this::say);
+        try {
+            return remove(cluster);
+        } catch (CommandException failed) {
+            Failure first = failed.failures().get(0);
+            if (first.code() != MessageCode.MARK_UNCONFIRMED) {
+                throw failed;
+            }
+            throw new CommandException(
+                    first.code(), first.detail(), first.advice().map(this::withOwnOptions));
+        }
+    }
+
+    private ChainRemoval.Removed remove(ChainClient cluster) {
+        MemberConnection connection = cluster.connection();
+        List<KeyReport> enrolled = connection.ledger().keys().stream()
+                .filter(key -> key.chainId().equals(id))
+                .toList();
+        boolean inFile = connection.configuration().chain(id).isPresent();
+        Optional<ChainDefinition> defined =
+                inFile || !enrolled.isEmpty() ? cluster.definitions().chain(id) : Optional.of(cluster.defined(id));
+        String key = meantKey(defined, enrolled);
+        Optional<ChainDefinition> chain = defined.filter(one -> one.publicKey().equals(key));
+        chain.ifPresent(one -> cluster.check(one, one.withRemoved(true)));
+        boolean gone = chain.filter(ChainDefinition::removed).isPresent()
+                && enrolled.stream().allMatch(ChainRemoveCommand::isSealed);
+        ExitRequest request = exit.request(environment, id, key, removal.format(), need(gone));
+
+        removal.confirm(environment, id, connection.onLeader(AdminRoute.EXIT, request, this::line), dryRun());
+        ChainRemoval.Removed removed =
+                removal.run(environment, cluster, chain, dryRun() ? request : request.forReal(), this::line, this::say);
+
+        if (removed.mark() != null && removed.state() == null && !retire) {
+            say("Another signer's own state file may not be safe alone. Before such a signer starts, run: "
+                    + withOwnOptions(Remedy.run("chain remove").with(id, "--state", Placeholder.STATE_FILE))
+                            .at(connection.configuration().file()));
+        }
+        return inFile ? removed.with(List.of(tables(connection.configuration()))) : removed;
+    }
+
+    /** Null leaves the choice to the member. A removed definition does not hide a key that signs from the file. */
+    private String meantKey(Optional<ChainDefinition> defined, List<KeyReport> enrolled) {
+        if (publicKey != null) {
+            String given = PublicKeyArgument.parse(command, publicKey).hex();
+            if (Stream.concat(
+                            defined.map(ChainDefinition::publicKey).stream(),
+                            enrolled.stream().map(KeyReport::publicKey))
+                    .noneMatch(given::equals)) {
+                throw new CommandException(
+                        MessageCode.EXPORT_REFUSED, "the key " + given + " is not enrolled on chain " + id);
+            }
+            return given;
+        }
+        return defined.filter(chain -> !chain.removed()
+                        || enrolled.stream()
+                                .allMatch(
+                                        key -> isSealed(key) || key.publicKey().equals(chain.publicKey())))
+                .map(ChainDefinition::publicKey)
+                .orElse(null);
+    }
+
+    private static boolean isSealed(KeyReport key) {
+        return key.state().equals(KeyReport.SEALED);
+    }
+
+    /** @param gone whether an earlier command has finished. Repeating it fails only if the operator asks for a file */
+    private String need(boolean gone) {
+        if (gone && !retire && !asksForFile()) {
+            return removal.canWrite(environment) ? ExitRequest.RECORD : ExitRequest.NOTHING;
+        }
+        return retire ? ExitRequest.NOTHING : ExitRequest.SAFETY;
+    }
+
+    private String tables(Configuration file) {
+        String tables = file.keysOf(id).size() > 1
+                ? "delete the [[validator]] tables of this key on " + id
+                : "delete the [[chain]] table with id = \"" + id + "\" and the [[validator]] tables with that chain_id";
+        return "In every member's raftkms.toml, " + tables + ". Take " + id
+                + " out of the key's chain_ids, and delete its [[providers]] table if no"
+                + " other chain uses the key. Then run on every member: "
+                + Remedy.run("reload").at(file.file());
+    }
+
+    /** The member's advice lacks the options that only this command knows. */
+    private Remedy withOwnOptions(Remedy advised) {
+        if (!advised.command().equals(List.of("chain", "remove"))) {
+            return advised;
+        }
+        Remedy chosen = advised.withIf(publicKey != null, "--public-key", publicKey);
+        return advised.arguments().contains("--retire") ? chosen : removal.addFileTo(exit.addTo(chosen));
+    }
+
+    private String line(String configuration) {
+        Remedy same = Remedy.run("chain remove")
+                .with(id)
+                .withIf(retire, "--retire")
+                .withIf(publicKey != null, "--public-key", publicKey);
+        return ExitOptions.line(removal.addTo(exit.addTo(same)), configuration);
     }
 
     @Override
     protected void print(ChainRemoval.Removed removed, PrintWriter out) {
         removed.print(out);
+        if (removed.file() != null) {
+            out.println(
+                    "Give this file to the next signer before you give that signer the key. If that signer's own file is above "
+                            + Text.mark(removed.state())
+                            + ", do not replace it: repeat this command with --state and that file.");
+        }
+        removed.edits().forEach(out::println);
     }
 }

@@ -1,19 +1,25 @@
 package io.raftkms.signer.cli.chain;
 
 import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.ExitCode;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Remedy;
+import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.cli.connection.MemberConnection;
 import io.raftkms.signer.cli.console.Environment;
 import io.raftkms.signer.cli.console.ExitHelp;
 import io.raftkms.signer.cli.console.TerminalQuestion;
 import io.raftkms.signer.cli.console.Text;
+import io.raftkms.signer.cli.state.ExitOptions;
 import io.raftkms.signer.config.Configuration;
-import io.raftkms.signer.service.admin.ChainChanges;
-import io.raftkms.signer.service.admin.LedgerCommands;
 import io.raftkms.signer.service.api.ChainDefinition;
-import io.raftkms.signer.service.api.ChainDraft;
-import io.raftkms.signer.service.api.KeyReport;
+import io.raftkms.signer.service.api.ExitReport;
+import io.raftkms.signer.service.api.ExitRequest;
 import io.raftkms.signer.service.api.LedgerReport;
+import io.raftkms.signer.service.api.RaiseRequest;
+import io.raftkms.signer.service.api.RenameReport;
+import io.raftkms.signer.service.api.RenameRequest;
+import io.raftkms.signer.service.calls.AdminRoute;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Optional;
@@ -90,88 +96,95 @@ final class ChainRenameCommand extends ChangingCommand<ChainRenameCommand.Result
     @Override
     protected Result run(ChainClient cluster) {
         MemberConnection connection = cluster.connection();
-        ChainDefinition old = cluster.defined(oldId);
-        ChainChanges.requireNoRotation(old);
-        ChainDefinition wanted = LedgerCommands.usage(() -> old.withId(newId).withRemoved(false));
-        ChainDefinition present = cluster.definitions().chain(newId).orElse(null);
-        List<KeyReport> ledger = connection.ledger().keys();
-        Optional<KeyReport> oldKey = KeyHolders.find(ledger, old.key());
-        boolean moved = old.removed() && wanted.equals(present);
-        Optional<KeyReport> enrolled =
-                KeyHolders.find(ledger, wanted.key()).filter(key -> moved && !KeyHolders.isSealed(key));
-        if (enrolled.isPresent()) {
-            return new Result(
-                    newId, remove(cluster, old, oldKey), enrolled.get().mark(), null, dryRun());
+        String publicKey = cluster.defined(oldId).publicKey();
+        boolean isNew = plan(connection, false).mayEnrol() ? isNewChain() : newChain.given();
+        RenameReport plan = plan(connection, isNew);
+        boolean enrols = isNew && plan.mayEnrol();
+        String need = plan.old().removed() ? ExitRequest.NOTHING : ExitRequest.RECORD;
+        ExitRequest exit = new ExitRequest(oldId, publicKey, removal.format(), need, List.of(), false, true);
+        ExitReport planned = connection.onLeader(AdminRoute.EXIT, exit, this::line);
+        if (enrols && !planned.already()) {
+            KeyHolders.require(connection, plan.old(), this::say);
         }
-        requireNoMark(ledger);
-        boolean begun = moved || withoutNodes(wanted).equals(present);
-        if (!begun) {
-            requireFree(cluster, present);
-            requireInUse(cluster, oldKey);
-        }
-        // The old signer of a chain that was only prepared may still run, and may follow the chain to its new id.
-        boolean enrols = oldKey.isPresent() && isNewChain();
-        if (enrols && oldKey.filter(KeyHolders::isPaused).isPresent()) {
-            throw refused(
-                    oldId + " is paused, and renaming it to " + newId + " would end the pause",
-                    "Resume signing first, or add --has-signed and take " + newId + " over afterwards.");
-        }
-        removal.confirm(environment, old, oldKey, dryRun());
-        if (!begun) {
-            cluster.define(present, withoutNodes(wanted));
-            present = withoutNodes(wanted);
-        }
-        if (enrols && !dryRun()) {
-            KeyHolders.require(connection, wanted, this::say);
-        }
-        ChainRemoval.Removed removed = remove(cluster, old, oldKey);
+        removal.confirm(environment, oldId, planned, dryRun());
+
+        ChainRemoval.Removed removed =
+                removeOld(cluster, plan(connection, isNew), exit).with(edits(connection));
+        plan = plan(connection, isNew);
+        ChainDefinition wanted = plan.wanted();
         if (!dryRun()) {
-            cluster.define(present, wanted);
+            cluster.define(plan.present(), wanted);
         }
         if (wanted.maxHeight() != null) {
             say("warning: " + newId + " keeps max_height " + wanted.maxHeight()
                     + ", and signs nothing above that height");
         }
-        if (!enrols) {
-            String next = "raftkms chain take-over " + newId + " -c "
-                    + Text.shellWord(connection.configuration().file());
-            return new Result(newId, removed, null, next, dryRun());
+        LedgerReport.Mark mark = plan.raises() ? raise(connection, publicKey) : plan.mark();
+        if (mark == null && enrols) {
+            if (!dryRun()) {
+                // The members open the key for the new id a moment after they have accepted its definition.
+                KeyHolders.require(connection, wanted, alreadySaid -> {});
+            }
+            mark = newChain.enrol(connection, wanted.key(), dryRun(), this::line, this::say);
         }
-        return new Result(
-                newId,
-                removed,
-                newChain.enrol(connection, wanted.key(), dryRun(), this::line, this::say),
-                null,
-                dryRun());
+        Remedy next = Remedy.run("chain take-over")
+                .with(newId)
+                .at(connection.configuration().file());
+        return new Result(newId, removed, mark, mark == null ? next.toString() : null, dryRun());
     }
 
-    private ChainRemoval.Removed remove(ChainClient cluster, ChainDefinition old, Optional<KeyReport> key) {
-        return removal.run(environment, cluster, old, key, dryRun(), this::line, this::say);
+    private RenameReport plan(MemberConnection connection, boolean isNew) {
+        return connection.call(
+                AdminRoute.PLAN_RENAME, new RenameRequest(oldId, newId, isNew ? Long.valueOf(newChain.first()) : null));
     }
 
-    private void requireNoMark(List<KeyReport> ledger) {
-        ledger.stream().filter(key -> key.chainId().equals(newId)).findFirst().ifPresent(key -> {
-            throw refused(
-                    newId + " already has a mark, at " + Text.mark(key.mark()) + "; nothing was changed",
-                    "To sign on that chain again, use `raftkms chain add` and `raftkms chain" + " take-over`.");
-        });
-    }
-
-    private void requireFree(ChainClient cluster, ChainDefinition present) {
-        Configuration own = cluster.connection().configuration();
-        if (present == null ? own.chain(newId).isPresent() : !present.removed()) {
-            throw refused("chain " + newId + " already exists", "Remove that chain first, or choose another id.");
+    /** Reserves the new id, and gives it up again if the removal is refused before the seal. */
+    private ChainRemoval.Removed removeOld(ChainClient cluster, RenameReport plan, ExitRequest exit) {
+        ChainDefinition reservation = plan.reservation();
+        if (reservation != null) {
+            cluster.define(plan.present(), reservation);
+        }
+        try {
+            return removal.run(
+                    environment,
+                    cluster,
+                    Optional.of(plan.old()),
+                    dryRun() ? exit : exit.forReal(),
+                    this::line,
+                    this::say);
+        } catch (CommandException failed) {
+            boolean refused = failed.exitCode() == ExitCode.REFUSED || failed.exitCode() == ExitCode.KEY;
+            ExitRequest look = new ExitRequest(
+                    oldId, exit.publicKey(), exit.format(), ExitRequest.NOTHING, List.of(), false, true);
+            if (refused
+                    && reservation != null
+                    && !dryRun()
+                    && !cluster.connection()
+                            .onLeader(AdminRoute.EXIT, look, this::line)
+                            .already()) {
+                cluster.define(reservation, reservation.withRemoved(true));
+            }
+            throw failed;
         }
     }
 
-    /** A key that this command has not sealed may be with another signer, which would sign on the new id too. */
-    private void requireInUse(ChainClient cluster, Optional<KeyReport> oldKey) {
-        cluster.inUse(oldId);
-        if (oldKey.filter(KeyHolders::isSealed).isPresent()) {
-            throw refused(
-                    "the key of " + oldId + " is sealed, so another signer may have it",
-                    "Remove " + oldId + ", add " + newId + " with `raftkms chain add`, and take it over.");
+    private LedgerReport.Mark raise(MemberConnection connection, String publicKey) {
+        HeightRoundStep mark = HeightRoundStep.endOf(newChain.first() - 1);
+        if (!dryRun()) {
+            connection.onLeader(AdminRoute.RAISE, RaiseRequest.of(newId, publicKey, mark, true), this::line);
         }
+        return LedgerReport.Mark.of(mark);
+    }
+
+    /** A definition cannot name a Unix socket or an RPC address with a path, so those stay in a member's own file. */
+    private List<String> edits(MemberConnection connection) {
+        return connection.get(AdminRoute.FILE_CHAINS).members().stream()
+                .filter(member -> member.chains() != null
+                        && member.chains().stream().anyMatch(chain -> chain.id().equals(oldId)))
+                .map(member -> "On member " + member.name() + ", change " + oldId + " to " + newId
+                        + " in [[chain]], [[validator]] and chain_ids of raftkms.toml, and reload the member. Until then, "
+                        + newId + " lacks that file's Unix sockets, identity key and RPC addresses with a path.")
+                .toList();
     }
 
     private boolean isNewChain() {
@@ -194,17 +207,12 @@ final class ChainRenameCommand extends ChangingCommand<ChainRenameCommand.Result
         return answer.equals("never");
     }
 
-    private static ChainDefinition withoutNodes(ChainDefinition chain) {
-        return new ChainDraft(chain)
-                .validators(List.of())
-                .relays(List.of())
-                .removed(false)
-                .definition();
-    }
-
     private String line(String configuration) {
-        return "raftkms chain rename " + oldId + " " + newId + " -c " + configuration + newChain.arguments()
-                + (hasSigned ? " --has-signed" : "") + removal.arguments();
+        Remedy same = Remedy.run("chain rename")
+                .with(oldId, newId)
+                .withIf(hasSigned, "--has-signed")
+                .withIf(newChain.given(), "--new-chain", "--initial-height", newChain.first());
+        return ExitOptions.line(removal.addTo(same), configuration);
     }
 
     private static CommandException refused(String why, String next) {
@@ -222,5 +230,6 @@ final class ChainRenameCommand extends ChangingCommand<ChainRenameCommand.Result
         } else {
             out.println(newId + " is prepared, and signs nothing yet. Next: " + result.next());
         }
+        result.old().edits().forEach(out::println);
     }
 }

@@ -23,12 +23,15 @@ import io.raftkms.signer.service.report.ClusterReport;
 import io.raftkms.signer.signing.link.ValidatorAddress;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.channels.FileChannel;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import picocli.CommandLine.Command;
@@ -188,12 +191,14 @@ public final class ClusterGrowCommand extends BaseCommand {
             Growth planned = before.orElseGet(() -> homes.plan(old));
             planned.requireMadeFor(directory, old.clusterId(), name(old));
             GrowthSeal seal = new GrowthSeal(connection, handover);
-            List<KeyReport> keys = seal.keysToMove(planned, old, neverUsedElsewhere);
+            List<KeyReport> keys = seal.plan(planned, neverUsedElsewhere).moved();
             if (prepare) {
                 Growth growth = before.orElseGet(() ->
                         homes.write(planned, directory, connection.ledger().keys()));
-                homes.copyPushedKeys(growth, directory, this::say);
-                return new GrowReport(growth, directory, Optional.empty());
+                return alone(directory, () -> {
+                    homes.copyPushedKeys(growth, directory, this::say);
+                    return new GrowReport(growth, directory, Optional.empty());
+                });
             }
             announce(old, keys, directory);
             if (!yes) {
@@ -202,9 +207,30 @@ public final class ClusterGrowCommand extends BaseCommand {
             }
             Growth growth = before.orElseGet(
                     () -> homes.write(planned, directory, connection.ledger().keys()));
-            homes.copyPushedKeys(growth, directory, this::say);
-            return new GrowReport(
-                    growth, directory, Optional.of(seal.run(growth.clusterId(), keys, homes.definitions())));
+            return alone(directory, () -> {
+                homes.copyPushedKeys(growth, directory, this::say);
+                // Planned again, because a key may have been sealed or paused while the command waited for the answer.
+                return new GrowReport(
+                        growth,
+                        directory,
+                        done(handover)
+                                .or(() -> Optional.of(seal.run(
+                                        growth.clusterId(),
+                                        seal.plan(growth, neverUsedElsewhere),
+                                        homes.definitions()))));
+            });
+        }
+    }
+
+    /** Waits for any other run on this directory, which writes the same temporary files. */
+    private static GrowReport alone(Path directory, Supplier<GrowReport> step) {
+        Path record = directory.resolve(Growth.FILE);
+        try (FileChannel channel = FileChannel.open(record, StandardOpenOption.WRITE)) {
+            channel.lock();
+            return step.get();
+        } catch (IOException e) {
+            throw new CommandException(
+                    MessageCode.FILE_NOT_WRITTEN, record + " cannot be locked: " + Text.reason(e), e);
         }
     }
 

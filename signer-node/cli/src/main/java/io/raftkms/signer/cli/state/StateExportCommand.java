@@ -3,7 +3,7 @@ package io.raftkms.signer.cli.state;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.ExitCode;
 import io.raftkms.consensus.message.MessageCode;
-import io.raftkms.consensus.storage.DurableFiles;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.signer.cli.certificate.CertificateCommand;
 import io.raftkms.signer.cli.connection.ConfigurationOption;
@@ -16,9 +16,10 @@ import io.raftkms.signer.cli.console.TerminalQuestion;
 import io.raftkms.signer.cli.console.Text;
 import io.raftkms.signer.cli.state.StateCommand.KeyOption;
 import io.raftkms.signer.config.Configuration;
+import io.raftkms.signer.service.api.ExitReport;
+import io.raftkms.signer.service.api.ExitRequest;
 import io.raftkms.signer.service.api.ExportReport;
 import io.raftkms.signer.service.api.ExportRequest;
-import io.raftkms.signer.service.api.KeyReport;
 import io.raftkms.signer.service.api.LedgerReport;
 import io.raftkms.signer.service.calls.AdminRoute;
 import io.raftkms.signer.service.export.Bundle;
@@ -28,9 +29,7 @@ import java.io.Console;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
-import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
@@ -84,11 +83,8 @@ final class StateExportCommand extends BaseCommand {
     @Option(names = "--yes", description = "Seal the key without asking.")
     private boolean yes;
 
-    @Option(
-            names = "--accept-unconfirmed",
-            description = "Export a mark that the chain has not confirmed. Use this option only if you know that"
-                    + " the key has signed nothing above the mark.")
-    private boolean acceptUnconfirmed;
+    @Mixin
+    private ExitOptions exit;
 
     @Option(
             names = "--out",
@@ -109,30 +105,78 @@ final class StateExportCommand extends BaseCommand {
         Configuration configuration = config.configuration();
         requireKnown(configuration);
         ExportFormat form = form();
-        Path file = environment.path(out);
-        requireNew(file);
+        require(!exit.hasFiles() || form.readByOtherSigners(), "--state needs --final, and a format other than bundle");
+        ExportFile file = new ExportFile(environment.path(out), form);
+        file.check(form.readByOtherSigners());
         try (MemberConnection connection = new MemberConnection(configuration, err())) {
-            connection.awaitLeader();
-            if (last) {
-                confirm(connection);
-            }
-            ExportReport report = connection.onLeader(
-                    AdminRoute.EXPORT,
-                    new ExportRequest(key.chainId(), key.publicKey(), form.toString(), last, acceptUnconfirmed),
-                    other -> line(other, form));
-            write(file, report);
-            Written written = new Written(
-                    file.toString(),
-                    report.format(),
-                    report.chainId(),
-                    report.publicKey(),
-                    report.mark(),
-                    report.sealed(),
-                    report.already(),
-                    report.note());
+            Written written = plan(connection, file)
+                    .map(planned -> leave(connection, planned, file))
+                    .orElseGet(() -> export(connection, file));
             result.print(written, to -> print(written, to));
         }
         return ExitCode.OK.code();
+    }
+
+    /** Empty for a bundle, and if the member runs an older release. */
+    private Optional<ExitReport> plan(MemberConnection connection, ExportFile file) {
+        if (!file.format().readByOtherSigners()) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(connection.onLeader(AdminRoute.EXIT, request(), this::line));
+        } catch (CommandException failed) {
+            if (exit.hasFiles() || failed.failures().get(0).code() != MessageCode.MEMBER_TOO_OLD) {
+                throw failed;
+            }
+            return Optional.empty();
+        }
+    }
+
+    private ExitRequest request() {
+        return exit.request(environment, key.chainId(), key.publicKey(), form().toString(), ExitRequest.FILE);
+    }
+
+    private Written leave(MemberConnection connection, ExitReport planned, ExportFile file) {
+        file.check(planned.already());
+        if (planned.already()) {
+            say("warning: the key is already sealed, at " + Text.mark(planned.mark())
+                    + ". Never give its exported state to more than one signer");
+        }
+        confirm();
+        ExitReport left = connection.onLeader(AdminRoute.EXIT, request().forReal(), this::line);
+        file.write(left, environment.random());
+        return new Written(
+                file.path().toString(),
+                file.format().toString(),
+                key.chainId(),
+                left.publicKey(),
+                left.state(),
+                true,
+                left.already(),
+                left.warnings().isEmpty() ? null : String.join("; ", left.warnings()));
+    }
+
+    private Written export(MemberConnection connection, ExportFile file) {
+        file.check(false);
+        connection.awaitLeader();
+        if (last) {
+            confirm();
+        }
+        ExportReport report = connection.onLeader(
+                AdminRoute.EXPORT,
+                new ExportRequest(
+                        key.chainId(), key.publicKey(), file.format().toString(), last, exit.acceptsUnconfirmed()),
+                this::line);
+        file.write(report, environment.random());
+        return new Written(
+                file.path().toString(),
+                report.format(),
+                report.chainId(),
+                report.publicKey(),
+                report.mark(),
+                report.sealed(),
+                report.already(),
+                report.note());
     }
 
     /** Accepts a chain that is no longer in the configuration if its key is still enrolled. */
@@ -155,10 +199,15 @@ final class StateExportCommand extends BaseCommand {
         }
     }
 
-    private String line(String configuration, ExportFormat form) {
-        return "raftkms state export -c " + configuration + key.arguments() + " --format " + form
-                + (last ? " --final" : "") + (yes ? " --yes" : "") + (acceptUnconfirmed ? " --accept-unconfirmed" : "")
-                + " --out " + Text.shellWord(out);
+    private String line(String configuration) {
+        Remedy same = Remedy.run("state export")
+                .chain(key.chainId())
+                .withIf(key.publicKey() != null, "--public-key", key.publicKey())
+                .with("--format", form())
+                .withIf(last, "--final")
+                .withIf(yes, "--yes")
+                .with("--out", out);
+        return ExitOptions.line(exit.addTo(same), configuration);
     }
 
     private ExportFormat form() {
@@ -174,28 +223,7 @@ final class StateExportCommand extends BaseCommand {
         return form;
     }
 
-    /** Checked before anything is sealed. */
-    private static void requireNew(Path file) {
-        if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
-            throw new CommandException(MessageCode.FILE_EXISTS, file + " already exists and will not be overwritten");
-        }
-        if (file.getParent() == null || !Files.isWritable(file.getParent())) {
-            throw new CommandException(
-                    MessageCode.EXPORT_NOT_WRITTEN, file.getParent() + " is not a writable directory");
-        }
-    }
-
-    private void confirm(MemberConnection connection) {
-        LedgerReport ledger = connection.ledger();
-        // After a rotation, the chain also has the sealed key from before.
-        Optional<KeyReport> meant = key.in(ledger);
-        ledger.keys().stream()
-                .filter(one ->
-                        meant.isEmpty() || one.publicKey().equals(meant.get().publicKey()))
-                .filter(one ->
-                        one.chainId().equals(key.chainId()) && one.state().equals("sealed"))
-                .forEach(one -> say("warning: key " + one.address() + " is already sealed, at " + Text.mark(one.mark())
-                        + ". Never give its exported state to more than one signer"));
+    private void confirm() {
         if (yes) {
             return;
         }
@@ -205,23 +233,6 @@ final class StateExportCommand extends BaseCommand {
         console.printf("To use the key here again, you need the next signer's state file, with a position above"
                 + " the sealed mark.%n");
         question.require(key.chainId(), "Type the chain id to continue: ", "the chain id");
-    }
-
-    private void write(Path file, ExportReport report) {
-        try {
-            DurableFiles.create(file, report.content());
-        } catch (FileAlreadyExistsException e) {
-            throw new CommandException(
-                    MessageCode.FILE_EXISTS, file + " already exists and will not be overwritten", e);
-        } catch (IOException e) {
-            try {
-                Files.deleteIfExists(file);
-            } catch (IOException stays) {
-                say("warning: " + file + " contains an incomplete export: delete it");
-            }
-            String then = report.sealed() ? "; the key is sealed. Run the same command again to write the file" : "";
-            throw new CommandException(MessageCode.EXPORT_NOT_WRITTEN, file + ": " + Text.reason(e) + then, e);
-        }
     }
 
     private static void print(Written report, PrintWriter to) {
@@ -236,9 +247,10 @@ final class StateExportCommand extends BaseCommand {
                 && ExportFormat.named(report.format())
                         .filter(ExportFormat::isNodeFile)
                         .isPresent()) {
-            to.println("Replace the node's data/priv_validator_state.json with this file before the"
-                    + " node gets the key. The node's own state file is outdated. If the node starts"
-                    + " with that file, it can double-sign.");
+            to.println(
+                    "Replace the node's data/priv_validator_state.json with this file before the"
+                            + " node gets the key. The node's own state file lacks this cluster's votes. If the node starts"
+                            + " with that file, it can double-sign. If the node's own file is above this mark, repeat the export with --state and that file.");
         }
         if (report.note() != null) {
             to.println("note: " + report.note());

@@ -26,6 +26,7 @@ import io.raftkms.signer.RecordedKey;
 import io.raftkms.signer.service.api.EnrolmentReport;
 import io.raftkms.signer.service.api.ExportRequest;
 import io.raftkms.signer.service.api.ImportRequest;
+import io.raftkms.signer.service.plan.ExitRule;
 import java.io.InputStream;
 import java.time.Clock;
 import java.time.Duration;
@@ -75,7 +76,7 @@ class TmkmsRoundTripTest {
                     (asked, bytes) -> KEY.sign(bytes, Duration.ofSeconds(1)),
                     bundle -> new byte[0],
                     () -> CompletableFuture.completedFuture(null),
-                    asked -> false,
+                    asked -> ExitRule.Home.ORDINARY,
                     Clock.systemUTC());
             return exports.export(new ExportRequest(CHAIN, null, "tmkms", true))
                     .join()

@@ -94,8 +94,15 @@ public final class DefinitionCommands implements RouteGroup {
 
     /** A request that was carried out already passes, so a caller can repeat it when the answer was lost. */
     private ChainDefinition checked(Optional<ChainDefinition> present, Change change) {
-        ChainDefinition wanted = change.wanted();
-        if (!present.equals(Optional.ofNullable(change.expected())) && !present.equals(Optional.of(wanted))) {
+        // A removal follows the seal, so it must not fail because a setting was changed in between.
+        Optional<ChainDefinition> removed = present.filter(chain -> change.expected() != null
+                        && change.wanted().equals(change.expected().withRemoved(true)))
+                .filter(chain -> chain.publicKey().equals(change.wanted().publicKey()))
+                .map(chain -> chain.withRemoved(true));
+        ChainDefinition wanted = removed.orElse(change.wanted());
+        if (removed.isEmpty()
+                && !present.equals(Optional.ofNullable(change.expected()))
+                && !present.equals(Optional.of(wanted))) {
             throw new CommandException(
                     MessageCode.DEFINITION_REFUSED,
                     "another command has changed " + wanted.id() + " in the meantime",

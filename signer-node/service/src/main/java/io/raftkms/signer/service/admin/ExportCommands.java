@@ -13,6 +13,7 @@ import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.files.FileFormatException;
 import io.raftkms.protocol.files.ImportedState;
 import io.raftkms.protocol.files.StateFile.PrivValidatorStateFile;
+import io.raftkms.signer.service.api.ExitRequest;
 import io.raftkms.signer.service.api.ExportReport;
 import io.raftkms.signer.service.api.ExportRequest;
 import io.raftkms.signer.service.api.LedgerReport;
@@ -22,14 +23,18 @@ import io.raftkms.signer.service.calls.AdminRoute;
 import io.raftkms.signer.service.export.Bundle;
 import io.raftkms.signer.service.export.ExportFormat;
 import io.raftkms.signer.service.export.SealedFile;
+import io.raftkms.signer.service.origin.HomeOrigin;
+import io.raftkms.signer.service.plan.ExitRule;
+import io.raftkms.signer.service.plan.Plan;
 import io.vertx.ext.web.Router;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Clock;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Predicate;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -37,9 +42,7 @@ import java.util.function.Supplier;
  * another signer can read is only ever made from a sealed key. The seal is committed first; repeating the call gives
  * the file again.
  *
- * <p>Such a file cannot say that its mark is unconfirmed, and the next signer trusts it. So an unconfirmed mark is
- * refused, unless it is still the one that the key was enrolled with: then the file holds only what the operator gave. A
- * bundle holds the whole state, and is never refused.
+ * <p>{@link ExitRule} decides about such a file. A bundle holds the whole state, so its mark may be unconfirmed.
  */
 public final class ExportCommands implements RouteGroup {
 
@@ -49,10 +52,9 @@ public final class ExportCommands implements RouteGroup {
     private final MarkSigner keys;
     private final BundleSigner bundles;
     private final Supplier<CompletableFuture<Void>> beforeSeal;
-    private final Predicate<KeyId> outdated;
+    private final Function<KeyId, ExitRule.Home> homes;
     private final Clock clock;
 
-    /** @param outdated whether this member runs from a copy, and the ledger still believes the key's mark */
     public ExportCommands(
             ClusterMember member,
             LedgerCommands ledger,
@@ -60,7 +62,7 @@ public final class ExportCommands implements RouteGroup {
             MarkSigner keys,
             BundleSigner bundles,
             Supplier<CompletableFuture<Void>> beforeSeal,
-            Predicate<KeyId> outdated,
+            Function<KeyId, ExitRule.Home> homes,
             Clock clock) {
         this.member = member;
         this.ledger = ledger;
@@ -68,7 +70,7 @@ public final class ExportCommands implements RouteGroup {
         this.keys = keys;
         this.bundles = bundles;
         this.beforeSeal = beforeSeal;
-        this.outdated = outdated;
+        this.homes = homes;
         this.clock = clock;
     }
 
@@ -96,7 +98,7 @@ public final class ExportCommands implements RouteGroup {
                                 LedgerReport.Mark.of(sealed.at()),
                                 member.ledger()
                                         .key(key)
-                                        .filter(ExportCommands::isTransferable)
+                                        .filter(ExitRule::isTransferable)
                                         .isPresent())
                         : new SealReport(null, false));
     }
@@ -141,44 +143,57 @@ public final class ExportCommands implements RouteGroup {
                 });
     }
 
-    /** For bundles too: they would show a confirmed mark, and the mark of a sealed key is never made unconfirmed. */
+    /** Reads where a home has got a key from. A home that cannot tell counts as recovered, which is trusted least. */
+    public static ExitRule.Home home(Path directory, KeyId key, boolean copied) {
+        HomeOrigin.Key listed =
+                new HomeOrigin.Key(key.chainId(), key.publicKey().hex());
+        try {
+            String madeBy = HomeOrigin.in(directory)
+                    .filter(origin -> origin.keys().contains(listed))
+                    .map(HomeOrigin::madeBy)
+                    .orElse("");
+            return new ExitRule.Home(copied, madeBy.equals(HomeOrigin.RECOVER), madeBy.equals(HomeOrigin.GROW));
+        } catch (IOException unreadable) {
+            return new ExitRule.Home(copied, true, false);
+        }
+    }
+
+    ExitRule.Home home(KeyId key) {
+        return homes.apply(key);
+    }
+
     private void requireNotOutdated(KeyId key) {
-        if (outdated.test(key)) {
-            throw new CommandException(
-                    MessageCode.MARK_UNCONFIRMED,
-                    "this home was restored or copied, so the key of chain " + key.chainId()
-                            + " may have signed above its high-water mark; nothing was sealed or exported");
+        if (home(key).copied()) {
+            throw ExitRule.copied(key).toException();
         }
     }
 
     private void requireTransferable(KeyId key, ExportFormat format, ExportRequest request) {
-        if (format.readByOtherSigners() && !request.acceptUnconfirmed()) {
-            member.ledger().key(key).filter(state -> !isTransferable(state)).ifPresent(state -> {
-                throw new CommandException(
-                        MessageCode.MARK_UNCONFIRMED,
-                        "chain " + key.chainId() + " has not confirmed the high-water mark "
-                                + state.mark().asMark()
-                                + (state.sealed() ? ", and the key is sealed" : "; nothing was sealed"));
-            });
-        }
+        member.ledger().key(key).filter(state -> format.readByOtherSigners()).ifPresent(state -> {
+            if (rule(state, request.acceptUnconfirmed()).plan() instanceof Plan.Refuse refused) {
+                throw refused.toException();
+            }
+        });
     }
 
-    /** Whether another signer may continue from the mark of this key. */
-    private static boolean isTransferable(KeyState state) {
-        return state.doubt().stream().allMatch(doubt -> doubt.trust().allowsSigning() && state.unused());
+    private ExitRule rule(KeyState state, boolean acceptUnconfirmed) {
+        return new ExitRule(state, home(state.key()), ExitRequest.FILE, List.of(), acceptUnconfirmed);
     }
 
     /**
      * Makes sure that the key signs, before it is sealed. Otherwise it would be sealed here, and no file with its last
      * signature could be made for another signer.
      */
-    private CompletableFuture<ByteString> requireKey(KeyId key, ExportFormat format) {
+    CompletableFuture<ByteString> requireKey(KeyId key, ExportFormat format) {
         Optional<ByteString> bytes = member.ledger()
                 .key(key)
                 .flatMap(state -> state.recent().at(state.mark()))
                 .map(Reservation::signBytes);
         return format.isNodeFile() && bytes.isPresent()
-                ? sign(key, bytes.get(), "nothing was sealed")
+                ? sign(
+                        key,
+                        bytes.get(),
+                        member.ledger().key(key).orElseThrow().sealed() ? "the key is sealed" : "nothing was sealed")
                 : CompletableFuture.completedFuture(ByteString.EMPTY);
     }
 
@@ -226,22 +241,15 @@ public final class ExportCommands implements RouteGroup {
                 Throwable cause = failure.getCause() == null ? failure : failure.getCause();
                 throw new CommandException(
                         MessageCode.EXPORT_NO_SIGNATURE,
-                        "the key of chain " + key.chainId() + " did not sign (" + cause.getMessage() + "); " + then);
+                        "the key of chain " + key.chainId() + " did not sign (" + cause.getMessage() + "); " + then,
+                        "Make the key usable on the leader and repeat the command, or add --format tmkms, which needs no signature.");
             }
             return signature;
         });
     }
 
     private ExportReport report(KeyId key, ExportFormat format, SealedFile file, boolean already, byte[] content) {
-        List<String> notes = new ArrayList<>();
-        if (already) {
-            notes.add("the key was already sealed. If another signer has signed since an earlier export, this file"
-                    + " is outdated and must not be used");
-        }
-        if (member.ledger().key(key).flatMap(KeyState::doubt).isPresent()) {
-            notes.add("the chain has not confirmed this mark. If the key has signed above the mark elsewhere, the"
-                    + " next signer can double-sign");
-        }
+        List<String> notes = rule(member.ledger().key(key).orElseThrow(), true).warnings(already);
         String note = notes.isEmpty() ? null : String.join("; ", notes);
         return new ExportReport(
                 key.chainId(),

@@ -16,12 +16,16 @@ import io.raftkms.signer.service.api.DefinitionsReport;
 import io.raftkms.signer.service.api.DrainReport;
 import io.raftkms.signer.service.api.EnrolRequest;
 import io.raftkms.signer.service.api.EnrolmentReport;
+import io.raftkms.signer.service.api.ExitReport;
+import io.raftkms.signer.service.api.ExitRequest;
 import io.raftkms.signer.service.api.ExportReport;
 import io.raftkms.signer.service.api.ExportRequest;
 import io.raftkms.signer.service.api.FileChainsReport;
 import io.raftkms.signer.service.api.FreeReport;
 import io.raftkms.signer.service.api.FreeRequest;
 import io.raftkms.signer.service.api.GroupReport;
+import io.raftkms.signer.service.api.GrowthReport;
+import io.raftkms.signer.service.api.GrowthRequest;
 import io.raftkms.signer.service.api.ImportRequest;
 import io.raftkms.signer.service.api.KeyHoldersReport;
 import io.raftkms.signer.service.api.KeyHoldersRequest;
@@ -44,6 +48,8 @@ import io.raftkms.signer.service.api.RelayReadRequest;
 import io.raftkms.signer.service.api.RelaysReport;
 import io.raftkms.signer.service.api.ReloadReport;
 import io.raftkms.signer.service.api.RemoveMemberRequest;
+import io.raftkms.signer.service.api.RenameReport;
+import io.raftkms.signer.service.api.RenameRequest;
 import io.raftkms.signer.service.api.ReshareRequest;
 import io.raftkms.signer.service.api.ResumeRequest;
 import io.raftkms.signer.service.api.RevokeReport;
@@ -147,6 +153,18 @@ public record AdminRoute<Q, R>(
 
     public static final AdminRoute<RecoverRequest, RecoverReport> RECOVER =
             keyCommand("/v1/state/recover", RecoverRequest.class, RecoverReport.class, ForwardedBy.NOBODY);
+
+    /** Seals a key, and gives the state for its next signer. */
+    public static final AdminRoute<ExitRequest, ExitReport> EXIT =
+            keyCommand("/v1/state/exit", ExitRequest.class, ExitReport.class, ForwardedBy.MEMBERS_WITH_KEYS);
+
+    /** Changes nothing. */
+    public static final AdminRoute<RenameRequest, RenameReport> PLAN_RENAME =
+            command("/v1/plan/rename", RenameRequest.class, RenameReport.class, ForwardedBy.NOBODY);
+
+    /** Changes nothing. */
+    public static final AdminRoute<GrowthRequest, GrowthReport> PLAN_GROWTH =
+            command("/v1/plan/growth", GrowthRequest.class, GrowthReport.class, ForwardedBy.NOBODY);
 
     /** Seals a key without exporting its state. */
     public static final AdminRoute<SealRequest, SealReport> SEAL =
@@ -265,6 +283,9 @@ public record AdminRoute<Q, R>(
             SEAL,
             INHERIT_SEALS,
             FREE,
+            EXIT,
+            PLAN_RENAME,
+            PLAN_GROWTH,
             PAUSE,
             RESUME,
             TRANSFER,

@@ -9,6 +9,7 @@ import io.raftkms.signer.service.admin.AdminServer;
 import io.raftkms.signer.service.admin.CommandForwarding;
 import io.raftkms.signer.service.admin.ConfirmCommands;
 import io.raftkms.signer.service.admin.DefinitionCommands;
+import io.raftkms.signer.service.admin.ExitCommands;
 import io.raftkms.signer.service.admin.ExportCommands;
 import io.raftkms.signer.service.admin.FileChains;
 import io.raftkms.signer.service.admin.ForwardedCommands;
@@ -17,6 +18,7 @@ import io.raftkms.signer.service.admin.GuessCommands;
 import io.raftkms.signer.service.admin.LeadershipCommands;
 import io.raftkms.signer.service.admin.LedgerCommands;
 import io.raftkms.signer.service.admin.MemberRoutes;
+import io.raftkms.signer.service.admin.MovePlans;
 import io.raftkms.signer.service.admin.PageRoutes;
 import io.raftkms.signer.service.admin.RecoveryCommands;
 import io.raftkms.signer.service.admin.RelayAdmissions;
@@ -29,11 +31,13 @@ import io.raftkms.signer.service.api.ReloadReport;
 import io.raftkms.signer.service.calls.PeerCalls;
 import io.raftkms.signer.service.chain.MarkCheck;
 import io.raftkms.signer.service.origin.FirstMarks;
+import io.raftkms.signer.service.plan.ExitRule;
 import io.raftkms.signer.service.status.ClusterView;
 import io.vertx.core.Vertx;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -87,6 +91,17 @@ final class AdminSide {
                 new MarkCheck(member, signing.readers(), links.blocking(), System::nanoTime));
         ExportSignatures signatures =
                 new ExportSignatures(keys, startup.configuration().tls(), startup.random());
+        Function<KeyId, ExitRule.Home> homes = key -> ExportCommands.home(
+                startup.configuration().home(), key, signing.signedHeights().isAheadOfLedger(key));
+        ExportCommands exports = new ExportCommands(
+                member,
+                commands,
+                clusterId,
+                signatures,
+                signatures,
+                signing.guesses()::beforeHandover,
+                homes,
+                startup.clock());
         FileChains fileChains = new FileChains(member, startup.configuration().file(), links.blocking());
         cluster.calls().serve(PeerCalls.FILE_CHAINS, fileChains);
         return List.of(
@@ -98,15 +113,15 @@ final class AdminSide {
                 new RecoveryCommands(member, commands, clusterId, keys::ids),
                 commands,
                 new ConfirmCommands(member, commands, signing.confirmations()),
-                new ExportCommands(
+                exports,
+                new ExitCommands(
+                        member, view, commands, exports, key -> keys.find(key).isPresent()),
+                new MovePlans(
                         member,
-                        commands,
-                        clusterId,
-                        signatures,
-                        signatures,
-                        signing.guesses()::beforeHandover,
-                        signing.signedHeights()::isAheadOfLedger,
-                        startup.clock()),
+                        cluster.definitions(),
+                        keys::resolve,
+                        homes,
+                        key -> keys.find(key).filter(MemberKeys::usable).isPresent()),
                 new GuessCommands(member, commands, signing.run(), signing.signedGuesses()::provesUnsigned),
                 new GroupCommands(member, view),
                 new ThresholdCommands(member, cluster.shares()),

@@ -25,6 +25,7 @@ import io.raftkms.signer.FakeMember;
 import io.raftkms.signer.RecordedKey;
 import io.raftkms.signer.service.api.ExportReport;
 import io.raftkms.signer.service.api.ExportRequest;
+import io.raftkms.signer.service.plan.ExitRule;
 import io.raftkms.signer.service.report.MemberFacts;
 import io.raftkms.signer.service.status.ClusterView;
 import java.nio.charset.StandardCharsets;
@@ -54,7 +55,7 @@ class ExportCommandsTest {
             (asked, bytes) -> key.sign(bytes, Duration.ofSeconds(1)),
             bundle -> ("signed " + bundle.ledgerHash()).getBytes(StandardCharsets.UTF_8),
             () -> CompletableFuture.completedFuture(null),
-            asked -> restored,
+            asked -> new ExitRule.Home(restored, false, false),
             Clock.systemUTC());
 
     @BeforeEach
@@ -215,7 +216,7 @@ class ExportCommandsTest {
                 (asked, bytes) -> null,
                 bundle -> new byte[0],
                 () -> CompletableFuture.completedFuture(null),
-                asked -> false,
+                asked -> ExitRule.Home.ORDINARY,
                 Clock.systemUTC());
     }
 
