@@ -20,6 +20,6 @@ final class OtherBuild {
 
     static Program thatKnowsVersion(int newest, Program program, Path directory) throws IOException {
         return new ChangedBuild(program)
-                .with(List.of(new Edit(SOURCE, NEWEST + "4;", NEWEST + newest + ";")), directory);
+                .with(List.of(new Edit(SOURCE, NEWEST + (newest - 1) + ";", NEWEST + newest + ";")), directory);
     }
 }

@@ -37,13 +37,13 @@ class UpgradeLifecycle {
     @BeforeAll
     static void build() throws Exception {
         older = VALIDATOR.program();
-        newer = OtherBuild.thatKnowsVersion(5, older, VALIDATOR.directory().resolve("newer"));
+        newer = OtherBuild.thatKnowsVersion(6, older, VALIDATOR.directory().resolve("newer"));
     }
 
     @BeforeEach
     void aClusterRuns() throws Exception {
         cluster = VALIDATOR.shared(VALIDATOR::running);
-        finalizeUpgrade(4);
+        finalizeUpgrade(5);
     }
 
     @Test
@@ -54,17 +54,17 @@ class UpgradeLifecycle {
             restart(a, newer);
             cluster.transferTo(a);
             load.awaitMore(10);
-            assertRefused(a, "member b supports only versions up to 4", "member c supports only versions up to 4");
+            assertRefused(a, "member b supports only versions up to 5", "member c supports only versions up to 5");
             cluster.transferTo(cluster.member("b"));
             load.awaitMore(10);
-            assertRefused(cluster.member("b"), "the leader supports only versions up to 4");
+            assertRefused(cluster.member("b"), "the leader supports only versions up to 5");
             restart(a, older);
             load.awaitMore(10);
 
             for (Member member : cluster.members()) {
                 restart(member, newer);
             }
-            finalizeUpgrade(5);
+            finalizeUpgrade(6);
             load.awaitMore(10);
             assertThat(load.unsigned()).as("requests without a signature").isEmpty();
 
@@ -74,7 +74,7 @@ class UpgradeLifecycle {
             back.become(older);
             back.start();
             assertThat(back.process().awaitExit(LIMIT)).as("exit code of c").isEqualTo(UNKNOWN_ENTRY);
-            assertThat(back.process().logTail(40)).contains("RK-2402", "version must be between 1 and 4, not 5");
+            assertThat(back.process().logTail(40)).contains("RK-2402", "version must be between 1 and 5, not 6");
             load.awaitMore(5);
             back.become(newer);
             back.start();
@@ -88,7 +88,7 @@ class UpgradeLifecycle {
     @Order(2)
     void memberOfAnOlderBuildIsNotTakenInAfterwards() throws Exception {
         allAreNewer();
-        finalizeUpgrade(5);
+        finalizeUpgrade(6);
         Newcomer newcomer = Newcomer.make(VALIDATOR, cluster, "d", "add");
         Member joiner = newcomer.member();
         joiner.become(older);
@@ -98,7 +98,7 @@ class UpgradeLifecycle {
         Program.Outcome refused = decided(newcomer);
         assertThat(refused.exitCode()).isEqualTo(REFUSED);
         assertThat(refused.errors())
-                .contains("RK-2708", "log entries have version 5", "supports only versions up to 4");
+                .contains("RK-2708", "log entries have version 6", "supports only versions up to 5");
         assertThat(joiner.isAlive()).isTrue();
 
         joiner.stop();
@@ -148,7 +148,7 @@ class UpgradeLifecycle {
     /** The version may be that one already, or a later one after the other case. */
     private static void finalizeUpgrade(int version) {
         Program.Outcome done = cluster.onLeader(outcome -> outcome.exitCode() == 0, "cluster", "finalize-upgrade");
-        assertThat(done.output()).containsPattern("version [" + version + "-5]");
+        assertThat(done.output()).containsPattern("version [" + version + "-6]");
     }
 
     private static void restart(Member member, Program build) throws Exception {

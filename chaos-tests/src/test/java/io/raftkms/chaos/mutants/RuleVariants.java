@@ -110,6 +110,6 @@ final class RuleVariants {
 
     /** Changes the rule of {@link #SECOND_VERSION}. */
     private static Edit versionIgnored() {
-        return new Edit(RULE, "version > 3 &&", "version > 4 &&");
+        return new Edit(RULE, "version > 3 &&", "version > KnownVersions.newest() &&");
     }
 }

@@ -14,6 +14,7 @@ import io.raftkms.consensus.ledger.wire.NoopRecord;
 import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.consensus.rule.Guess;
 import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.consensus.rule.KnownVersions;
 import io.raftkms.consensus.rule.Pause;
 import io.raftkms.consensus.rule.Reservation;
 import io.raftkms.protocol.KeyType;
@@ -164,7 +165,7 @@ class CommandCodecTest {
 
     @Test
     void refusesAnotherVersion() {
-        assertUnknown(noop().setVersion(5), "version 5");
+        assertUnknown(noop().setVersion(KnownVersions.newest() + 1), "version " + (KnownVersions.newest() + 1));
         assertUnknown(noop().setVersion(0), "version 0");
         assertUnknown(noop().setVersion(-1), "version 4294967295");
     }
@@ -220,7 +221,7 @@ class CommandCodecTest {
     @Test
     void refusesInvalidLifeCycleCommands() {
         EntryRecord.Builder upgrade = EntryRecord.newBuilder().setVersion(1);
-        upgrade.getFinalizeUpgradeBuilder().setVersion(5);
+        upgrade.getFinalizeUpgradeBuilder().setVersion(KnownVersions.newest() + 1);
         EntryRecord.Builder noKeys = EntryRecord.newBuilder().setVersion(1);
         noKeys.getPauseBuilder().getPauseBuilder().setFromHeight(3);
         EntryRecord.Builder noChain = EntryRecord.newBuilder().setVersion(1);
@@ -235,7 +236,7 @@ class CommandCodecTest {
                         .setKeyType(1)
                         .setPublicKey(ByteString.copyFrom(new byte[32])));
 
-        assertUnknown(upgrade, "not 5");
+        assertUnknown(upgrade, "not " + (KnownVersions.newest() + 1));
         assertUnknown(noKeys, "selection");
         assertUnknown(noChain, "1-50 characters");
         assertUnknown(fromZero, "pause");

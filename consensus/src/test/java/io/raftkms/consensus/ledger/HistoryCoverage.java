@@ -30,6 +30,8 @@ final class HistoryCoverage {
         MARK_CONFIRMED_BY_COMMAND,
         JUMP_CONFIRMED_BY_NODE,
         JUMP_CONFIRMED_BY_COMMAND,
+        LOWERED_PAST_SEAL,
+        PAUSED_FOR_RECOVERY,
         ENTRY_OLDER_THAN_LEDGER
     }
 
@@ -96,6 +98,12 @@ final class HistoryCoverage {
             KeyState key = before.key(confirm.key()).orElseThrow();
             count(key.jump().isPresent() ? Milestone.JUMP_CONFIRMED_BY_COMMAND : Milestone.MARK_CONFIRMED_BY_COMMAND);
             key.doubt().ifPresent(doubt -> count(doubt.trust()));
+        } else if (command instanceof Command.Lower lower
+                && before.key(lower.key()).orElseThrow().wasSealedAbove(lower.to())) {
+            count(Milestone.LOWERED_PAST_SEAL);
+        } else if (command instanceof Command.Enrol enrol
+                && after.key(enrol.key()).orElseThrow().pausedForRecovery()) {
+            count(Milestone.PAUSED_FOR_RECOVERY);
         } else if (command instanceof Command.Reserve reserve) {
             count(new InVersion(reserve.key().publicKey().type(), entry.version()));
             addReservation(

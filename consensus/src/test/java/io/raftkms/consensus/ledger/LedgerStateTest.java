@@ -256,7 +256,7 @@ class LedgerStateTest {
         for (int version : List.of(0, KnownVersions.newest() + 1)) {
             assertThatThrownBy(() -> LedgerState.of(version, List.of()))
                     .isInstanceOf(IllegalArgumentException.class)
-                    .hasMessageContainingAll("4", "not " + version);
+                    .hasMessageContainingAll("and " + KnownVersions.newest(), "not " + version);
             assertThatThrownBy(() -> new Entry(version, new Command.Noop()))
                     .isInstanceOf(IllegalArgumentException.class);
         }

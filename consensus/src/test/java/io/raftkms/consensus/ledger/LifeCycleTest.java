@@ -10,6 +10,7 @@ import io.raftkms.consensus.rule.Decision;
 import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
+import io.raftkms.consensus.rule.KnownVersions;
 import io.raftkms.consensus.rule.Lowering;
 import io.raftkms.consensus.rule.Pause;
 import io.raftkms.consensus.rule.RefusalReason;
@@ -332,9 +333,9 @@ class LifeCycleTest {
                     assertThat(refused.mark()).isEqualTo(HeightRoundStep.ZERO);
                 });
         assertThat(state.version()).isEqualTo(3);
-        assertThatThrownBy(() -> new Command.FinalizeUpgrade(5))
+        assertThatThrownBy(() -> new Command.FinalizeUpgrade(KnownVersions.newest() + 1))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContainingAll("4", "5");
+                .hasMessageContainingAll("" + KnownVersions.newest(), "" + (KnownVersions.newest() + 1));
     }
 
     @Test

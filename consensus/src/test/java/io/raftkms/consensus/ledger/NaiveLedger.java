@@ -95,7 +95,7 @@ final class NaiveLedger {
             return signer.raise(floor(raise.floor()), raise.chainWaits(), raise.lateFile(), origin);
         }
         if (command instanceof Command.Lower lower) {
-            return signer.lower(NaiveSigner.number(lower.to()), lower.forgetRecent());
+            return signer.lower(NaiveSigner.number(lower.to()), lower.forgetRecent(), origin);
         }
         if (command instanceof Command.Confirm confirm) {
             return signer.confirm(confirm.since(), confirm.height());
@@ -140,6 +140,9 @@ final class NaiveLedger {
         }
         if (enrol.withoutFile()) {
             signer.distrust(MarkTrust.WITHOUT_FILE, origin);
+        }
+        if (enrol.paused() && enrol.withoutFile()) {
+            signer.pauseForRecovery(origin);
         }
         signers.put(key, signer);
         enrolments.put(key, enrol.enrolment());

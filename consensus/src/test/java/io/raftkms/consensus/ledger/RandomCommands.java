@@ -93,7 +93,7 @@ final class RandomCommands {
         if (key.lacksStateFile() && oneIn(2)) {
             return List.of(raise(key));
         }
-        return switch (random.nextInt(state.hasConfirmations() ? 17 : 13)) {
+        return switch (random.nextInt(state.hasConfirmations() ? 18 : 13)) {
             case 0, 1 -> List.of(raise(key));
             case 2, 3 -> List.of(new Command.Pause(selection(id), new Pause(OptionalLong.empty())), lower(key), resume);
             case 4 -> oneIn(2) ? List.of(pause(key)) : List.of(pause(key), resume);
@@ -104,6 +104,13 @@ final class RandomCommands {
             case 12 -> List.of(oneIn(2) ? lower(key) : unseal(key));
             case 13 -> List.of(new Command.Distrust(id));
             case 14 -> List.of(define(state), define(state));
+            case 15 ->
+                List.of(
+                        new Command.Seal(id),
+                        unseal(key),
+                        new Command.Pause(selection(id), new Pause(OptionalLong.empty())),
+                        lower(key),
+                        resume);
             default -> List.of(rotate(id));
         };
     }
@@ -180,7 +187,7 @@ final class RandomCommands {
 
     private Command lower(KeyState key) {
         Ask to = oneIn(3) ? askAt(Math.max(0, key.mark().height() - random.nextInt(9))) : askNear(key);
-        return new Command.Lower(key.key(), to.position(), !hasTwin(key) && oneIn(4), "a test");
+        return new Command.Lower(key.key(), to.position(), !hasTwin(key) && oneIn(3), "a test");
     }
 
     private Command unseal(KeyState key) {

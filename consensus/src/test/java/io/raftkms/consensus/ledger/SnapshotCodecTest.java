@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import io.raftkms.consensus.rule.Ask;
 import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.consensus.rule.KeyState;
+import io.raftkms.consensus.rule.KnownVersions;
 import io.raftkms.consensus.rule.Lowering;
 import io.raftkms.consensus.rule.Pause;
 import io.raftkms.consensus.rule.RecentReservations;
@@ -121,7 +122,7 @@ class SnapshotCodecTest {
     @Test
     void refusesALedgerOfALaterVersionByTheSameReason() {
         byte[] later = SnapshotCodec.encode(LedgerState.EMPTY, 2, 7);
-        later[33] = 5;
+        later[33] = (byte) (KnownVersions.newest() + 1);
 
         assertThat(refusal(sealed(later))).isEqualTo(SnapshotDefect.UNKNOWN_VERSION);
     }

@@ -256,7 +256,7 @@ class DoubleSignRuleTest {
 
         assertThatThrownBy(() -> DoubleSignRule.decide(0, Optional.of(SIGNED), request))
                 .isInstanceOf(IllegalArgumentException.class);
-        assertThatThrownBy(() -> DoubleSignRule.decide(5, Optional.of(SIGNED), request))
+        assertThatThrownBy(() -> DoubleSignRule.decide(KnownVersions.newest() + 1, Optional.of(SIGNED), request))
                 .isInstanceOf(IllegalArgumentException.class);
     }
 

@@ -22,6 +22,19 @@ class KeyStateTest {
     private final KeyState signed = fresh.reserved(vote(5));
 
     @Test
+    void plannedPauseStopsRawBytesAfterTheLastPrecommitBeforeIt() {
+        String chain = KEY.chainId();
+        KeyState key =
+                KeyState.enrolled(KEY, new Enrolment.NewChain(9)).with(Optional.of(new Pause(OptionalLong.of(10))));
+        assertThat(key.pausedForRawBytes()).isFalse();
+
+        key = key.reserved(Ask.precommit(9, 0, Ask.NIL).on(chain));
+        assertThat(key.pausedForRawBytes()).isTrue();
+        assertThat(key.reserved(Ask.proposal(9, 1, 'A').on(chain)).pausedForRawBytes())
+                .isFalse();
+    }
+
+    @Test
     void isPausedOnlyOnceTheMarkReachesThePause() {
         assertThat(signed.paused()).isFalse();
         assertThat(KeyStates.paused(signed, new Pause(OptionalLong.of(9))).paused())

@@ -39,7 +39,15 @@ public final class NaiveSigner {
     }
 
     /** The values that the model and the real state must agree on. */
-    public record Summary(long mark, boolean sealed, int kept, int guesses, MarkTrust trust, Long awaited) {
+    public record Summary(
+            long mark,
+            boolean sealed,
+            int kept,
+            int guesses,
+            MarkTrust trust,
+            Long awaited,
+            boolean copied,
+            boolean recovering) {
         public static Summary of(KeyState key) {
             return new Summary(
                     number(key.mark()),
@@ -47,7 +55,9 @@ public final class NaiveSigner {
                     key.reservations().size(),
                     key.guesses().size(),
                     key.doubt().map(Doubt::trust).orElse(null),
-                    key.awaitsConfirmation().orElse(null));
+                    key.awaitsConfirmation().orElse(null),
+                    key.pausedForSecondSigner(),
+                    key.pausedForRecovery());
         }
     }
 
@@ -68,6 +78,7 @@ public final class NaiveSigner {
     private long loweredTo = -1;
     private long pausedFrom = NOT_PAUSED;
     private boolean copied;
+    private boolean recovering;
     /** Null if the mark is confirmed. */
     private MarkTrust trust;
     /** The index that a confirmation must quote; null if there is nothing to confirm. */
@@ -206,6 +217,11 @@ public final class NaiveSigner {
     public void pause(long fromHeight, boolean copiedKey) {
         pausedFrom = Math.min(pausedFrom, fromHeight);
         copied |= copiedKey;
+        recovering = false;
+    }
+
+    public void pauseForRecovery(Origin origin) {
+        recovering = origin.version() >= 5;
     }
 
     public void resume(Origin origin) {
@@ -217,6 +233,7 @@ public final class NaiveSigner {
         }
         pausedFrom = NOT_PAUSED;
         copied = false;
+        recovering = false;
     }
 
     /** Makes the mark unconfirmed, if the version of the entry has unconfirmed marks. */
@@ -291,8 +308,8 @@ public final class NaiveSigner {
         return true;
     }
 
-    public boolean lower(long target, boolean forget) {
-        if (sealed || pausedFrom != 0 || target > mark || target < sealedAt) {
+    public boolean lower(long target, boolean forget, Origin origin) {
+        if (sealed || pausedFrom != 0 || target > mark || (target < sealedAt && (!forget || origin.version() < 5))) {
             return false;
         }
         if (target == mark) {
@@ -310,7 +327,11 @@ public final class NaiveSigner {
         guesses.clear();
         loweredTo = target;
         setMark(target);
-        if (trust != null) {
+        if (target < sealedAt) {
+            sealedAt = target;
+            trust = null;
+            distrust(MarkTrust.WAITING_CHAIN, origin);
+        } else if (trust != null) {
             distrust(trust, awaited);
         }
         return true;
@@ -352,6 +373,7 @@ public final class NaiveSigner {
     public NaiveSigner successor(boolean usedElsewhere, Origin origin) {
         NaiveSigner next = height(mark) == 0 ? new NaiveSigner() : new NaiveSigner(new Floor(mark, null), false);
         next.pause(pausedFrom, copied);
+        next.recovering = recovering;
         if (trust != null || usedElsewhere) {
             next.distrust(trust == MarkTrust.WITHOUT_FILE ? trust : MarkTrust.NONE, origin);
         }
@@ -359,7 +381,8 @@ public final class NaiveSigner {
     }
 
     public Summary summary() {
-        return new Summary(mark, sealed, kept.size(), guesses.size(), trust, awaited);
+        return new Summary(
+                mark, sealed, kept.size(), guesses.size(), trust, awaited, copied && !sealed, recovering && !sealed);
     }
 
     public long highestKnown() {

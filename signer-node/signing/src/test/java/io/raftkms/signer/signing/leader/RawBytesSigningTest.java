@@ -60,11 +60,22 @@ class RawBytesSigningTest {
         assertSigned(result);
     }
 
+    @Test
+    void pauseAtALaterHeightStopsNothingYet() {
+        member.cluster.lead(1);
+        member.cluster.commit(pause(OptionalLong.of(1_000)));
+
+        CompletableFuture<SignatureResult> result = member.ask(compactBlock());
+        member.cluster.reads.get(0).complete(Optional.empty());
+
+        assertSigned(result);
+    }
+
     static Stream<Arguments> stops() {
         return Stream.of(
                 Arguments.of(new Command.Seal(KEY), ReasonCode.SEALED),
                 Arguments.of(pause(OptionalLong.empty()), ReasonCode.PAUSED),
-                Arguments.of(pause(OptionalLong.of(1_000)), ReasonCode.PAUSED));
+                Arguments.of(pause(OptionalLong.of(1)), ReasonCode.PAUSED));
     }
 
     /** The leader did not know of the command yet when the request came. */

@@ -182,6 +182,15 @@ class ShareRuleTest {
     }
 
     @Test
+    void givesAShareForRawBytesUntilAPlannedPauseBegins() {
+        members.commit(new Command.Pause(new KeySelection.Every(), new Pause(OptionalLong.of(1_000))));
+        assertGiven(RAW);
+
+        members.commit(new Command.Pause(new KeySelection.Every(), new Pause(OptionalLong.of(1))));
+        assertRefused(ask(RAW), "paused");
+    }
+
+    @Test
     void givesAShareForARevealOnlyNearItsOwnMark() {
         Network greenfield = Network.named("greenfield").orElseThrow();
         ByteString reveal = greenfield.signBytes(
