@@ -7,8 +7,10 @@ import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.consensus.ledger.Answer;
 import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.ledger.LedgerState;
+import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.rule.KnownVersions;
 import io.raftkms.signer.service.api.UpgradeReport;
 import io.raftkms.signer.service.api.UpgradeRequest;
@@ -67,7 +69,9 @@ public final class UpgradeCommands implements RouteGroup {
                         MessageCode.UPGRADE_REFUSED,
                         "chain and relay definitions need log entries of version " + needed + ", and "
                                 + (common < needed ? "a member runs an older release" : "keys are already enrolled"),
-                        "When all members run this version of raftkms, run: raftkms cluster finalize-upgrade");
+                        Advice.of(
+                                "When all members run this version of raftkms, run: ",
+                                Remedy.run("cluster finalize-upgrade")));
             }
             return commit(common);
         });
@@ -238,7 +242,7 @@ public final class UpgradeCommands implements RouteGroup {
                         "this type of key needs log entries of version " + enrolment.firstVersion()
                                 + ", but this cluster still writes version " + now.version()
                                 + " for members on older releases",
-                        "Run `raftkms cluster finalize-upgrade`, then run this command again.");
+                        Advice.of("Run `", Remedy.run("cluster finalize-upgrade"), "`, then run this command again."));
             }
         }
 
@@ -275,7 +279,7 @@ public final class UpgradeCommands implements RouteGroup {
         String lacks = ledger.version() < KnownVersions.firstWithUnconfirmedMarks()
                 ? "an imported or raised mark is trusted without the chain's confirmation"
                 : "RPC cannot confirm a mark, and a validator that returns after 100,000 blocks is refused";
-        return Optional.of(lacks + " until the upgrade is finalized. When all members run this release, run: raftkms"
-                + " cluster finalize-upgrade -c FILE");
+        return Optional.of(lacks + " until the upgrade is finalized. When all members run this release, run: "
+                + Remedy.run("cluster finalize-upgrade"));
     }
 }

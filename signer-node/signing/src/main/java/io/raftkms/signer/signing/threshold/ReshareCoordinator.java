@@ -9,6 +9,7 @@ import com.google.protobuf.ByteString;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.protocol.threshold.KeyShare;
 import io.raftkms.signer.signing.keys.ShareKeyFile;
@@ -134,8 +135,8 @@ final class ReshareCoordinator {
                 ShareRefusal.unless(
                         !fits || current || terms.getAbsentCount() == 0,
                         name + " already has its key share, but " + holder.name() + " missed that generation; on "
-                                + terms.getThreshold() + " other share holders, run: raftkms cluster shares repair "
-                                + holder.name());
+                                + terms.getThreshold() + " other share holders, run: "
+                                + Remedy.run("cluster shares repair").with(holder.name()));
             }
             return fits ? unchanged(survey, terms) : consentAndRun(survey, terms, Plan.Purpose.REPAIR);
         });

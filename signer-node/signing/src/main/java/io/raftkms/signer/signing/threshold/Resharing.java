@@ -11,6 +11,7 @@ import static io.raftkms.signer.signing.threshold.Plans.step;
 
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.MemberId;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.protocol.files.ShareFile;
@@ -302,7 +303,7 @@ final class Resharing {
                 newcomer
                         ? "it cannot store the new key share together with its old share; stop that member, and"
                                 + " replace "
-                                + file.path() + " with a file created by raftkms softsign empty-share"
+                                + file.path() + " with a file created by " + Remedy.named("softsign empty-share")
                         : "another resharing stored a new share first");
         return own;
     }

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.consensus.ledger.LedgerState;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.rule.DoubleSignRule;
 import io.raftkms.consensus.rule.Guess;
 import io.raftkms.consensus.rule.KeyId;
@@ -248,8 +249,8 @@ final class ShareRule {
                     ? given.allows(state, needed.at, hash)
                     : given.allowsEarly(state, needed.at, hash, !early.orElseThrow().low);
             if (!allowed) {
-                throw new ShareRefusal("it has already recorded different bytes at or above " + needed.at
-                        + "; see raftkms cluster status");
+                throw new ShareRefusal("it has already recorded different bytes at or above " + needed.at + "; see "
+                        + Remedy.named("cluster status"));
             }
         } catch (IOException e) {
             throw unrecorded(e);

@@ -3,6 +3,8 @@ package io.raftkms.signer.signing.threshold;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Placeholder;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.signer.signing.keys.ShareKeyFile;
@@ -120,8 +122,8 @@ public final class ShareStatus {
     }
 
     static String noShare(MemberId self, ShareKeyFile file) {
-        return "this member has no key share yet; on " + file.threshold()
-                + " other members, run: raftkms cluster shares repair " + self.name() + " -c FILE";
+        return "this member has no key share yet; on " + file.threshold() + " other members, run: "
+                + Remedy.run("cluster shares repair").with(self.name());
     }
 
     /** Returns one warning for each problem that the operator should fix. */
@@ -144,8 +146,9 @@ public final class ShareStatus {
                         && !fitsAnotherGeneration(file, facts, other)) {
                     warnings.add(MessageCode.SHARE_UNFIT + " the share held by " + other.name() + " for " + key
                             + " is outdated, a copy, or from a different split; on " + facts.threshold
-                            + " other members, run: raftkms cluster shares repair " + other.name()
-                            + " -c FILE. If you do not know the cause, replace that member instead");
+                            + " other members, run: "
+                            + Remedy.run("cluster shares repair").with(other.name())
+                            + ". If you do not know the cause, replace that member instead");
                 }
             }
             if (!facts.formerHolders.isEmpty()) {
@@ -168,10 +171,11 @@ public final class ShareStatus {
             warnings.add(MessageCode.SHARE_LOWERING + " the mark of chain "
                     + state.key().chainId()
                     + " was lowered, but this member refuses to sign below its previous mark. Accept the"
-                    + " change only if you lowered the mark yourself. To accept it, run on this member:"
-                    + " raftkms cluster shares accept-lowering -c FILE --chain-id "
-                    + state.key().chainId()
-                    + " --height H, where H is the height that you chose. If you did not lower the mark, the"
+                    + " change only if you lowered the mark yourself. To accept it, run on this member: "
+                    + Remedy.run("cluster shares accept-lowering")
+                            .chain(state.key().chainId())
+                            .with("--height", Placeholder.HEIGHT)
+                    + ", where HEIGHT is the height that you chose. If you did not lower the mark, the"
                     + " leader is compromised: stop all members");
         }
         return warnings;
@@ -193,15 +197,21 @@ public final class ShareStatus {
                     + " is reachable again or has been replaced";
         }
         if (facts.fitting.size() < facts.threshold) {
-            return "To repair this member's share, run on the other members: raftkms cluster shares repair "
-                    + member.self().name();
+            return "To repair this member's share, run on the other members: "
+                    + Remedy.run("cluster shares repair").with(member.self().name());
         }
         return facts.fitting.size() > facts.threshold
                 ? "The members will refresh their shares automatically. If this warning persists, run a refresh to"
-                        + " see the cause: raftkms cluster shares refresh"
+                        + " see the cause: " + Remedy.run("cluster shares refresh")
                 : "A refresh needs one more member with a key share. Either add a member and repair its share, or run"
-                        + " on each share holder: raftkms cluster shares reshare --threshold "
-                        + facts.threshold + " --holders " + String.join(",", facts.fitting) + " --allow-no-spare";
+                        + " on each share holder: "
+                        + Remedy.run("cluster shares reshare")
+                                .with(
+                                        "--threshold",
+                                        facts.threshold,
+                                        "--holders",
+                                        String.join(",", facts.fitting),
+                                        "--allow-no-spare");
     }
 
     /** The chains on which this member withholds its share until its operator accepts a lowering. */

@@ -2,6 +2,7 @@ package io.raftkms.signer.signing.threshold;
 
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.MemberId;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.protocol.threshold.KeyShare;
 import io.raftkms.signer.signing.threshold.Partners.Circle;
 import io.raftkms.signer.signing.threshold.ShareRule.ShareRefusal;
@@ -237,8 +238,8 @@ final class ShareSurvey {
         ShareRefusal.unless(holding.getKind() != Holding.Kind.WHOLE_KEY, name + " has the whole key");
         ShareRefusal.unless(
                 holding.getKind() == Holding.Kind.SHARE_FILE,
-                name
-                        + " has no share file for this key; if the chain is defined in the cluster, run raftkms chain"
-                        + " push; otherwise add a [[providers.threshold]] table to that member's configuration");
+                name + " has no share file for this key; if the chain is defined in the cluster, run "
+                        + Remedy.named("chain push")
+                        + "; otherwise add a [[providers.threshold]] table to that member's configuration");
     }
 }

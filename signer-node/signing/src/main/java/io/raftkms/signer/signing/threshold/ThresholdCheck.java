@@ -2,7 +2,7 @@ package io.raftkms.signer.signing.threshold;
 
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.message.MessageCode;
-import io.raftkms.consensus.message.ShellWord;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.protocol.threshold.KeyShare;
@@ -73,9 +73,8 @@ final class ThresholdCheck {
                         ? "any " + found.threshold() + " shares are enough to reconstruct the key"
                         : "a signature needs " + found.threshold() + " shares")
                 + ". If the cluster is already signing, see docs/start/horcrux-special-cases.md. Otherwise stop this"
-                + " member, run this command, and start the member again: raftkms softsign set-threshold"
-                + " --threshold " + found.threshold() + " "
-                + ShellWord.of(file.path()));
+                + " member, run this command, and start the member again: "
+                + Remedy.local("softsign set-threshold").with("--threshold", found.threshold(), file.path()));
     }
 
     private Result check(KeyShare own, Partners partners) {

@@ -298,7 +298,7 @@ class ResharingTest {
         assertThatThrownBy(() -> repair("e")).hasMessageContaining("b: it is unreachable");
         members.kill("d");
 
-        assertThatThrownBy(() -> repair("e")).hasMessageEndingWith("shares repair b");
+        assertThatThrownBy(() -> repair("e")).hasMessageEndingWith("shares repair b -c FILE");
         operator.untilDone(List.of("a", "c", "e"), on -> operator.repair("b", on));
 
         members.remove("d");
