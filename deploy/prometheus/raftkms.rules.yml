@@ -7,6 +7,7 @@ groups:
     rules:
       # The chains that are expected to sign: a member has the key in its configuration, and the key is enrolled and not sealed.
       # A paused key that has not signed here yet is being prepared. If no member answers, the last known chains are kept.
+      # The two terms about the state add the chains that have not returned from a recovery.
       - record: raftkms:chain_in_use
         expr: >-
           max by (job, chain) (
@@ -17,6 +18,11 @@ groups:
               and on (job, chain) max by (job, chain) (raftkms_last_signed_height) == 0
             )
           )
+          or
+          max by (job, chain) (raftkms_chain_state{state="mark_unconfirmed"}) == 1
+          or
+          max by (job, chain) (raftkms_chain_state{state=~"not_enrolled|key_unusable"}) == 1
+          unless on (job, chain) raftkms_key_enrolled
           or
           max by (job, chain) (raftkms:chain_in_use) and on (job) max by (job) (up{job=~"raftkms.*"}) == 0
 
@@ -30,7 +36,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.chain }}: nothing has been signed for 3 minutes. Run `raftkms cluster status -c /var/lib/raftkms/raftkms.toml` to see the cause and the fix."
+          summary: "{{ $labels.chain }}: nothing has been signed for 3 minutes. Run `raftkms cluster status --chain-id {{ $labels.chain }} -c /var/lib/raftkms/raftkms.toml` to see the cause and the fix."
 
       # A node that is catching up requests old positions and is refused, but only briefly.
       - alert: RaftkmsVotesRefused
@@ -42,7 +48,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.chain }}: every vote is being refused. Run `raftkms cluster status -c /var/lib/raftkms/raftkms.toml` to see the cause and the fix."
+          summary: "{{ $labels.chain }}: every vote is being refused. Run `raftkms cluster status --chain-id {{ $labels.chain }} -c /var/lib/raftkms/raftkms.toml` to see the cause and the fix."
 
       # Fires even if votes are being signed. A relay refuses some requests without asking a member.
       - alert: RaftkmsProposalRefused
@@ -53,7 +59,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.chain }}: a proposal was refused, so the validator lost a block. To see why, run `raftkms cluster status -c /var/lib/raftkms/raftkms.toml` or search the log for `refused proposal`."
+          summary: "{{ $labels.chain }}: a proposal was refused, so the validator lost a block. To see why, run `raftkms cluster status --chain-id {{ $labels.chain }} -c /var/lib/raftkms/raftkms.toml` or search the log for `refused proposal`."
 
       # Celestia's raw bytes can be refused while every vote is signed.
       - alert: RaftkmsRawBytesRefused
@@ -64,7 +70,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.chain }}: a request to sign raw bytes was refused, so the node cannot send its compact blocks. Run `raftkms cluster status -c /var/lib/raftkms/raftkms.toml` to see why."
+          summary: "{{ $labels.chain }}: a request to sign raw bytes was refused, so the node cannot send its compact blocks. Run `raftkms cluster status --chain-id {{ $labels.chain }} -c /var/lib/raftkms/raftkms.toml` to see why."
 
       # Needs rpc for the chain. The chain counts these blocks as missed, and can jail the validator.
       - alert: RaftkmsMissingFromCommits
@@ -73,7 +79,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.chain }}: votes or proposals are signed, but are missing from the commits. Run `raftkms cluster status -c /var/lib/raftkms/raftkms.toml` to see what to check."
+          summary: "{{ $labels.chain }}: votes or proposals are signed, but are missing from the commits. Run `raftkms cluster status --chain-id {{ $labels.chain }} -c /var/lib/raftkms/raftkms.toml` to see what to check."
 
       # On some networks votes are still signed, and only the proposals are lost.
       - alert: RaftkmsNetworkMismatch
@@ -82,7 +88,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.chain }} is losing votes or proposals because of a network mismatch. Run `raftkms cluster status -c /var/lib/raftkms/raftkms.toml` to see which setting or upgrade the chain needs."
+          summary: "{{ $labels.chain }} is losing votes or proposals because of a network mismatch. Run `raftkms cluster status --chain-id {{ $labels.chain }} -c /var/lib/raftkms/raftkms.toml` to see which setting or upgrade the chain needs."
 
       - alert: RaftkmsNoMember
         expr: max by (job) (up{job=~"raftkms.*"}) == 0
@@ -178,7 +184,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} cannot reach a validator node of {{ $labels.chain }}. Run `raftkms cluster status -c /var/lib/raftkms/raftkms.toml` and check the ERROR column."
+          summary: "{{ $labels.instance }} cannot reach a validator node of {{ $labels.chain }}. Run `raftkms cluster status --chain-id {{ $labels.chain }} -c /var/lib/raftkms/raftkms.toml` and check the ERROR column."
 
       - alert: RaftkmsSlowSignatures
         expr: histogram_quantile(0.99, sum by (job, chain, le) (rate(raftkms_signature_seconds_bucket[5m]))) > 0.5
@@ -236,7 +242,15 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.chain }}: another signer is using the key. Stop that signer permanently. Until you find that signer, stop signing in this cluster with `raftkms pause -c /var/lib/raftkms/raftkms.toml`."
+          summary: "{{ $labels.chain }}: another signer is using the key. Stop that signer permanently. Until you find that signer, stop signing in this cluster with `raftkms pause --chain-id {{ $labels.chain }} -c /var/lib/raftkms/raftkms.toml`."
+
+      # The cause of the pause is in the replicated ledger, so every member reports it. The range covers a restart of all members.
+      - alert: RaftkmsPausedForSecondSigner
+        expr: max by (job, chain, address) (last_over_time(raftkms_key_second_signer[5m])) == 1
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.chain }}: key {{ $labels.address }} is paused because another signer used it. Stop that signer permanently, and only then run `raftkms resume --chain-id {{ $labels.chain }} -c /var/lib/raftkms/raftkms.toml`."
 
       - alert: RaftkmsWrongChain
         expr: >-
@@ -246,7 +260,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }}: a validator node{{ with $labels.chain }} of {{ . }}{{ end }} is sending requests for a different chain. Run `raftkms cluster status -c /var/lib/raftkms/raftkms.toml` to see both chain ids, and correct raftkms.toml on that member."
+          summary: "{{ $labels.instance }}: a validator node{{ with $labels.chain }} of {{ . }}{{ end }} is sending requests for a different chain. Run `raftkms cluster status{{ with $labels.chain }} --chain-id {{ . }}{{ end }} -c /var/lib/raftkms/raftkms.toml` to see both chain ids, and correct raftkms.toml on that member."
 
       # Without a leader, a member may not know yet which keys are enrolled.
       - alert: RaftkmsKeyNotEnrolled
@@ -255,7 +269,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.chain }}: key {{ $labels.address }} is not enrolled and cannot sign. Run `raftkms cluster status -c /var/lib/raftkms/raftkms.toml` to see the next step."
+          summary: "{{ $labels.chain }}: key {{ $labels.address }} is not enrolled and cannot sign. Run `raftkms cluster status --chain-id {{ $labels.chain }} -c /var/lib/raftkms/raftkms.toml` to see the next step."
 
       # A sealed key was moved out on purpose, so its alert ends after six hours.
       - alert: RaftkmsKeyStopped
@@ -269,7 +283,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.chain }}: key {{ $labels.address }} is paused or sealed. If the key is paused, find out why before you run `raftkms resume`. If the key is sealed, remove it from raftkms.toml."
+          summary: "{{ $labels.chain }}: key {{ $labels.address }} is paused or sealed. If the key is paused, find out why before you run `raftkms resume --chain-id {{ $labels.chain }} -c /var/lib/raftkms/raftkms.toml`. If the key is sealed, remove it from raftkms.toml."
 
       # One hour is longer than typical host maintenance.
       - alert: RaftkmsDrained
@@ -315,7 +329,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "Relay {{ $labels.instance }} cannot get signatures for {{ $labels.chain }}. Run `raftkms cluster status -c /var/lib/raftkms/raftkms.toml` on a member to see the cause and the fix."
+          summary: "Relay {{ $labels.instance }} cannot get signatures for {{ $labels.chain }}. Run `raftkms cluster status --chain-id {{ $labels.chain }} -c /var/lib/raftkms/raftkms.toml` on a member to see the cause and the fix."
 
       - alert: RaftkmsRelayLinkDown
         expr: >-
@@ -327,7 +341,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "A validator node{{ with $labels.chain }} of {{ . }}{{ end }} is not sending requests to relay {{ $labels.instance }}. Run `raftkms cluster status -c /var/lib/raftkms/raftkms.toml` on a member to see the link and its error."
+          summary: "A validator node{{ with $labels.chain }} of {{ . }}{{ end }} is not sending requests to relay {{ $labels.instance }}. Run `raftkms cluster status{{ with $labels.chain }} --chain-id {{ . }}{{ end }} -c /var/lib/raftkms/raftkms.toml` on a member to see the link and its error."
 
       - alert: RaftkmsRelayCertificateExpires
         expr: raftkms_relay_certificate_seconds_left < 14 * 86400

@@ -25,7 +25,7 @@ tests:
               job: raftkms
               chain: one
             exp_annotations:
-              summary: "one: nothing has been signed for 3 minutes. Run `raftkms cluster status -c /var/lib/raftkms/raftkms.toml` to see the cause and the fix."
+              summary: "one: nothing has been signed for 3 minutes. Run `raftkms cluster status --chain-id one -c /var/lib/raftkms/raftkms.toml` to see the cause and the fix."
 
   - name: "not RaftkmsNotSigning: one chain signs, the key of another was moved out"
     interval: 15s
@@ -87,7 +87,7 @@ tests:
               job: raftkms
               chain: one
             exp_annotations:
-              summary: "one: nothing has been signed for 3 minutes. Run `raftkms cluster status -c /var/lib/raftkms/raftkms.toml` to see the cause and the fix."
+              summary: "one: nothing has been signed for 3 minutes. Run `raftkms cluster status --chain-id one -c /var/lib/raftkms/raftkms.toml` to see the cause and the fix."
       - alertname: RaftkmsNoMember
         eval_time: 20m
         exp_alerts:
@@ -131,7 +131,7 @@ tests:
               job: raftkms
               chain: one
             exp_annotations:
-              summary: "one: nothing has been signed for 3 minutes. Run `raftkms cluster status -c /var/lib/raftkms/raftkms.toml` to see the cause and the fix."
+              summary: "one: nothing has been signed for 3 minutes. Run `raftkms cluster status --chain-id one -c /var/lib/raftkms/raftkms.toml` to see the cause and the fix."
       - alertname: RaftkmsLinkDown
         eval_time: 10m
         exp_alerts: []
@@ -181,7 +181,7 @@ tests:
               job: raftkms
               chain: one
             exp_annotations:
-              summary: "one: every vote is being refused. Run `raftkms cluster status -c /var/lib/raftkms/raftkms.toml` to see the cause and the fix."
+              summary: "one: every vote is being refused. Run `raftkms cluster status --chain-id one -c /var/lib/raftkms/raftkms.toml` to see the cause and the fix."
 
   - name: "not RaftkmsVotesRefused: a second node lags, and the first is signed for"
     interval: 15s
@@ -213,7 +213,7 @@ tests:
               job: raftkms
               chain: one
             exp_annotations:
-              summary: "one: a proposal was refused, so the validator lost a block. To see why, run `raftkms cluster status -c /var/lib/raftkms/raftkms.toml` or search the log for `refused proposal`."
+              summary: "one: a proposal was refused, so the validator lost a block. To see why, run `raftkms cluster status --chain-id one -c /var/lib/raftkms/raftkms.toml` or search the log for `refused proposal`."
       - alertname: RaftkmsProposalRefused
         eval_time: 20m
         exp_alerts: []
@@ -237,7 +237,7 @@ tests:
               job: raftkms
               chain: one
             exp_annotations:
-              summary: "one: a request to sign raw bytes was refused, so the node cannot send its compact blocks. Run `raftkms cluster status -c /var/lib/raftkms/raftkms.toml` to see why."
+              summary: "one: a request to sign raw bytes was refused, so the node cannot send its compact blocks. Run `raftkms cluster status --chain-id one -c /var/lib/raftkms/raftkms.toml` to see why."
       - alertname: RaftkmsProposalRefused
         eval_time: 5m
         exp_alerts: []
@@ -256,7 +256,7 @@ tests:
               job: relay
               chain: one
             exp_annotations:
-              summary: "one: a request to sign raw bytes was refused, so the node cannot send its compact blocks. Run `raftkms cluster status -c /var/lib/raftkms/raftkms.toml` to see why."
+              summary: "one: a request to sign raw bytes was refused, so the node cannot send its compact blocks. Run `raftkms cluster status --chain-id one -c /var/lib/raftkms/raftkms.toml` to see why."
 
   - name: "RaftkmsMissingFromCommits: for one chain it lasts, for another it passes"
     interval: 15s
@@ -274,7 +274,7 @@ tests:
               job: raftkms
               chain: one
             exp_annotations:
-              summary: "one: votes or proposals are signed, but are missing from the commits. Run `raftkms cluster status -c /var/lib/raftkms/raftkms.toml` to see what to check."
+              summary: "one: votes or proposals are signed, but are missing from the commits. Run `raftkms cluster status --chain-id one -c /var/lib/raftkms/raftkms.toml` to see what to check."
 
   - name: "RaftkmsNetworkMismatch: one chain lacks its setting, another gets it"
     interval: 15s
@@ -292,7 +292,7 @@ tests:
               job: raftkms
               chain: one
             exp_annotations:
-              summary: "one is losing votes or proposals because of a network mismatch. Run `raftkms cluster status -c /var/lib/raftkms/raftkms.toml` to see which setting or upgrade the chain needs."
+              summary: "one is losing votes or proposals because of a network mismatch. Run `raftkms cluster status --chain-id one -c /var/lib/raftkms/raftkms.toml` to see which setting or upgrade the chain needs."
 
   - name: "RaftkmsNoLeader: nobody leads"
     interval: 15s
@@ -577,7 +577,7 @@ tests:
               instance: a:26680
               chain: one
             exp_annotations:
-              summary: "a:26680 cannot reach a validator node of one. Run `raftkms cluster status -c /var/lib/raftkms/raftkms.toml` and check the ERROR column."
+              summary: "a:26680 cannot reach a validator node of one. Run `raftkms cluster status --chain-id one -c /var/lib/raftkms/raftkms.toml` and check the ERROR column."
 
   - name: "not RaftkmsLinkDown: a link waits for its turn"
     interval: 15s
@@ -789,7 +789,55 @@ tests:
               job: raftkms
               chain: one
             exp_annotations:
-              summary: "one: another signer is using the key. Stop that signer permanently. Until you find that signer, stop signing in this cluster with `raftkms pause -c /var/lib/raftkms/raftkms.toml`."
+              summary: "one: another signer is using the key. Stop that signer permanently. Until you find that signer, stop signing in this cluster with `raftkms pause --chain-id one -c /var/lib/raftkms/raftkms.toml`."
+
+  - name: "RaftkmsPausedForSecondSigner: for hours and across a restart, until the key is resumed"
+    interval: 1m
+    input_series:
+      - series: 'raftkms_key_second_signer{job="raftkms",instance="a:26680",chain="one",address="AB12"}'
+        values: '1+0x9 stale _ _ 1+0x110 0+0x10'
+      - series: 'raftkms_key_second_signer{job="raftkms",instance="a:26680",chain="two",address="AB12"}'
+        values: '0+0x134'
+    alert_rule_test:
+      - alertname: RaftkmsPausedForSecondSigner
+        eval_time: 11m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: raftkms, chain: one, address: AB12}
+            exp_annotations:
+              summary: "one: key AB12 is paused because another signer used it. Stop that signer permanently, and only then run `raftkms resume --chain-id one -c /var/lib/raftkms/raftkms.toml`."
+      - alertname: RaftkmsPausedForSecondSigner
+        eval_time: 2h
+        exp_alerts:
+          - exp_labels: {severity: critical, job: raftkms, chain: one, address: AB12}
+            exp_annotations:
+              summary: "one: key AB12 is paused because another signer used it. Stop that signer permanently, and only then run `raftkms resume --chain-id one -c /var/lib/raftkms/raftkms.toml`."
+      - alertname: RaftkmsPausedForSecondSigner
+        eval_time: 2h5m
+        exp_alerts: []
+
+  - name: "RaftkmsNotSigning: for chains that have not returned from a recovery, not for new ones"
+    interval: 15s
+    input_series:
+      - series: 'raftkms_chain_state{job="raftkms",instance="a:26680",chain="one",state="mark_unconfirmed"}'
+        values: '1+0x40'
+      - series: 'raftkms_chain_state{job="raftkms",instance="a:26680",chain="two",state="key_unusable"}'
+        values: '1+0x40'
+      - series: 'raftkms_chain_state{job="raftkms",instance="a:26680",chain="three",state="prepared"}'
+        values: '1+0x40'
+      - series: 'raftkms_chain_state{job="raftkms",instance="a:26680",chain="four",state="not_enrolled"}'
+        values: '1+0x40'
+      - series: 'raftkms_key_enrolled{job="raftkms",instance="a:26680",chain="four",address="AB12"}'
+        values: '0+0x40'
+    alert_rule_test:
+      - alertname: RaftkmsNotSigning
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: raftkms, chain: one}
+            exp_annotations:
+              summary: "one: nothing has been signed for 3 minutes. Run `raftkms cluster status --chain-id one -c /var/lib/raftkms/raftkms.toml` to see the cause and the fix."
+          - exp_labels: {severity: critical, job: raftkms, chain: two}
+            exp_annotations:
+              summary: "two: nothing has been signed for 3 minutes. Run `raftkms cluster status --chain-id two -c /var/lib/raftkms/raftkms.toml` to see the cause and the fix."
 
   - name: "not RaftkmsCopiedKey: votes are late"
     interval: 15s
@@ -836,7 +884,7 @@ tests:
               instance: a:26680
               chain: one
             exp_annotations:
-              summary: "a:26680: a validator node of one is sending requests for a different chain. Run `raftkms cluster status -c /var/lib/raftkms/raftkms.toml` to see both chain ids, and correct raftkms.toml on that member."
+              summary: "a:26680: a validator node of one is sending requests for a different chain. Run `raftkms cluster status --chain-id one -c /var/lib/raftkms/raftkms.toml` to see both chain ids, and correct raftkms.toml on that member."
 
   - name: "not RaftkmsWrongChain: that was corrected long ago"
     interval: 15s
@@ -867,7 +915,7 @@ tests:
               chain: one
               address: AB12
             exp_annotations:
-              summary: "one: key AB12 is not enrolled and cannot sign. Run `raftkms cluster status -c /var/lib/raftkms/raftkms.toml` to see the next step."
+              summary: "one: key AB12 is not enrolled and cannot sign. Run `raftkms cluster status --chain-id one -c /var/lib/raftkms/raftkms.toml` to see the next step."
 
   - name: "not RaftkmsKeyNotEnrolled: there is no leader, and nobody knows"
     interval: 15s
@@ -898,7 +946,7 @@ tests:
               chain: one
               address: AB12
             exp_annotations:
-              summary: "one: key AB12 is paused or sealed. If the key is paused, find out why before you run `raftkms resume`. If the key is sealed, remove it from raftkms.toml."
+              summary: "one: key AB12 is paused or sealed. If the key is paused, find out why before you run `raftkms resume --chain-id one -c /var/lib/raftkms/raftkms.toml`. If the key is sealed, remove it from raftkms.toml."
 
   - name: "not RaftkmsKeyStopped: a pause of two minutes"
     interval: 15s
@@ -1060,7 +1108,7 @@ tests:
               chain: one
               instance: node:26679
             exp_annotations:
-              summary: "Relay node:26679 cannot get signatures for one. Run `raftkms cluster status -c /var/lib/raftkms/raftkms.toml` on a member to see the cause and the fix."
+              summary: "Relay node:26679 cannot get signatures for one. Run `raftkms cluster status --chain-id one -c /var/lib/raftkms/raftkms.toml` on a member to see the cause and the fix."
       - alertname: RaftkmsRelayNotReady
         eval_time: 2m
         exp_alerts: []
@@ -1090,7 +1138,7 @@ tests:
               chain: one
               instance: node:26679
             exp_annotations:
-              summary: "A validator node of one is not sending requests to relay node:26679. Run `raftkms cluster status -c /var/lib/raftkms/raftkms.toml` on a member to see the link and its error."
+              summary: "A validator node of one is not sending requests to relay node:26679. Run `raftkms cluster status --chain-id one -c /var/lib/raftkms/raftkms.toml` on a member to see the link and its error."
 
   - name: "RaftkmsRelayLinkDown"
     interval: 15s

@@ -118,10 +118,16 @@ final class MemberGauges {
     void ofKeys(ClusterMember member, Supplier<List<KeyId>> keys) {
         metrics.chains(() -> keys.get().stream().map(KeyId::chainId).toList());
         Map<MetricFamily, ToLongFunction<KeyState>> ofKey = Map.of(
-                MetricFamily.KEY_ENROLLED, state -> 1,
-                MetricFamily.KEY_PAUSED, state -> state.pause().isPresent() ? 1 : 0,
-                MetricFamily.KEY_SEALED, state -> state.sealed() ? 1 : 0,
-                MetricFamily.KEY_HEIGHT, state -> state.mark().height());
+                MetricFamily.KEY_ENROLLED,
+                state -> 1,
+                MetricFamily.KEY_PAUSED,
+                state -> state.pause().isPresent() ? 1 : 0,
+                MetricFamily.KEY_SECOND_SIGNER,
+                state -> state.pausedForSecondSigner() ? 1 : 0,
+                MetricFamily.KEY_SEALED,
+                state -> state.sealed() ? 1 : 0,
+                MetricFamily.KEY_HEIGHT,
+                state -> state.mark().height());
         ofKey.forEach((family, value) -> metrics.gauges(family, readings -> {
             LedgerState ledger = member.ledger();
             for (KeyId key : keys.get()) {

@@ -145,6 +145,12 @@ public enum MetricFamily {
             "chain",
             "address"),
     KEY_PAUSED(MetricType.GAUGE, "raftkms_key_paused", "1 if the key is paused", "chain", "address"),
+    KEY_SECOND_SIGNER(
+            MetricType.GAUGE,
+            "raftkms_key_second_signer",
+            "1 while the key is paused because another signer used it",
+            "chain",
+            "address"),
     KEY_SEALED(MetricType.GAUGE, "raftkms_key_sealed", "1 if the key is sealed", "chain", "address"),
     SHARES_THRESHOLD(
             MetricType.GAUGE,
