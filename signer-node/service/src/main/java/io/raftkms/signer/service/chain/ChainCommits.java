@@ -4,12 +4,13 @@ import io.raftkms.consensus.ledger.LedgerState;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
-import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.service.chain.ChainObservation.KeyObservation;
 import io.raftkms.signer.service.chain.CommitWatch.CommitCounts;
 import io.raftkms.signer.service.chain.HaltWatch.Progress;
 import io.raftkms.signer.service.chain.HaltWatch.Tip;
 import io.raftkms.signer.service.chain.WatchedKey.CommitResult;
+import io.raftkms.signer.service.chain.WatchedKey.Comparison;
+import io.raftkms.signer.service.plan.VoteFinding;
 import io.raftkms.signer.service.rpc.ChainRpc;
 import io.raftkms.signer.service.rpc.ChainSignatures;
 import io.raftkms.signer.service.rpc.Commit;
@@ -216,6 +217,8 @@ final class ChainCommits {
             compareUpTo(newest);
             beginRow(next);
         }
+        // The node may be pruned, or the chain may have begun above height 1.
+        next = Math.max(next, Math.min(status.earliest(), newest));
         for (WatchedKey key : List.copyOf(keys.values())) {
             search(key, searches.computeIfAbsent(key.key(), id -> new OlderBlocks(next, nanoTime)));
         }
@@ -259,17 +262,10 @@ final class ChainCommits {
         }
         Duration limit = SEARCH.multipliedBy(1L << Math.min(older.retry.failures(), 2));
         ChainSignatures.Search search = key.signatures().search(node, key.mark(), limit, nanoTime);
-        Optional<HeightRoundStep> found = search.highest();
-        if (found.filter(key::provesMarkTooLow).isPresent()) {
+        if (key.judge(search) != VoteFinding.NOTHING) {
             // Another member may have signed it as a leader that this one does not know of yet.
             remember(ledger.complete());
-            if (key.provesMarkTooLow(found.get())) {
-                if (search.onlyClaimed() && !key.believesClaims()) {
-                    key.noteClaim(found.get().height());
-                } else {
-                    raise(key, found.get().height());
-                }
-            }
+            act(key, key.judge(search), search.highest().orElseThrow().height());
         }
         Optional<String> trouble = search.trouble()
                 .or(() ->
@@ -289,10 +285,19 @@ final class ChainCommits {
         }
     }
 
-    private void raise(WatchedKey key, long height) throws IOException, InterruptedException {
+    private void act(WatchedKey key, VoteFinding finding, long height) throws IOException, InterruptedException {
         if (!keys.containsKey(key.key())) {
             return;
         }
+        switch (finding) {
+            case SECOND_SIGNER -> alarm(key).raise(height);
+            case ABOVE_MARK -> raise(key, height);
+            case UNPROVEN -> key.noteClaim(height);
+            case NOTHING -> {}
+        }
+    }
+
+    private void raise(WatchedKey key, long height) throws IOException, InterruptedException {
         ledger.raise(key.key(), height);
         LOG.warn(
                 "chain {}: the commit of block {} contains a signature from {} above the high-water mark {}, so"
@@ -308,22 +313,9 @@ final class ChainCommits {
         remember(ledger.applied());
         Map<WatchedKey, CommitResult> results = new LinkedHashMap<>();
         for (WatchedKey key : List.copyOf(keys.values())) {
-            results.put(key, certain(key, height, commit));
-        }
-        for (Map.Entry<WatchedKey, CommitResult> one : results.entrySet()) {
-            WatchedKey key = one.getKey();
-            boolean foreign = one.getValue() == CommitResult.FOREIGN;
-            if (!foreign && !key.provesMarkTooLow(commit)) {
-                continue;
-            }
-            if (!key.believesClaims() && key.signatures().isOnlyClaimed(commit)) {
-                key.noteClaim(height);
-                one.setValue(CommitResult.UNKNOWN);
-            } else if (foreign) {
-                alarm(key).raise(height);
-            } else {
-                raise(key, height);
-            }
+            Comparison comparison = certain(key, height, commit);
+            act(key, comparison.finding(), height);
+            results.put(key, comparison.result());
         }
         validators.follow(commit, addresses());
         results.forEach((key, result) -> {
@@ -341,13 +333,13 @@ final class ChainCommits {
      * Another member may have signed the vote as a leader that this one does not know of yet, or the key may have been
      * sealed for another signer. So before an alarm, or before a mark is raised, the ledger has to be complete.
      */
-    private CommitResult certain(WatchedKey key, long height, Commit commit) throws IOException, InterruptedException {
-        CommitResult first = key.compare(height, commit);
-        if (first != CommitResult.FOREIGN && !key.provesMarkTooLow(commit)) {
+    private Comparison certain(WatchedKey key, long height, Commit commit) throws IOException, InterruptedException {
+        Comparison first = key.compare(height, commit);
+        if (first.finding() == VoteFinding.NOTHING) {
             return first;
         }
         remember(ledger.complete());
-        return keys.containsKey(key.key()) ? key.compare(height, commit) : CommitResult.UNKNOWN;
+        return keys.containsKey(key.key()) ? key.compare(height, commit) : new Comparison(CommitResult.UNKNOWN);
     }
 
     private CopiedKeyAlarm alarm(WatchedKey key) {
@@ -409,7 +401,8 @@ final class ChainCommits {
     private List<String> describe() {
         List<String> lines = new ArrayList<>();
         alarms.values()
-                .forEach(alarm -> lines.add("ALARM: " + alarm.sentence() + ". " + MessageCode.COPIED_KEY.toDo()));
+                .forEach(
+                        alarm -> lines.add("ALARM: " + alarm.sentence() + ". " + MessageCode.COPIED_KEY.toDo(chainId)));
         keys.values().forEach(key -> key.warnings().forEach(text -> lines.add("WARNING: " + text)));
         if (settings.isOptional()) {
             // The observation still says why nothing is read.

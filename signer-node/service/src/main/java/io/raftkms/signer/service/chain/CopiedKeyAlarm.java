@@ -42,20 +42,25 @@ final class CopiedKeyAlarm {
         sentence = MessageCode.COPIED_KEY + " chain " + key.key().chainId() + ": the commit of block " + height
                 + " contains a signature from " + key.address() + " that this cluster did not create";
         if (begins) {
-            LOG.error("ALARM: {}. {}", sentence, MessageCode.COPIED_KEY.toDo());
+            LOG.error(
+                    "ALARM: {}. {}",
+                    sentence,
+                    MessageCode.COPIED_KEY.toDo(key.key().chainId()));
         }
-        try {
-            if (HeightRoundStep.endOf(height).compareTo(key.mark()) > 0) {
-                ledger.raise(key.key(), height);
-            }
-        } finally {
-            pause();
+        // The pause comes first: below a raised mark, a repeated comparison no longer finds the signature foreign.
+        pause();
+        if (HeightRoundStep.endOf(height).compareTo(key.mark()) > 0) {
+            ledger.raise(key.key(), height);
         }
     }
 
     private void pause() throws IOException, InterruptedException {
-        if (stops && !key.isPaused()) {
-            ledger.pause(key.key());
+        if (!stops || key.isPausedForSecondSigner()) {
+            return;
+        }
+        // Also if an operator has paused the key, so that the ledger records the cause.
+        ledger.pause(key.key());
+        if (!key.isPaused()) {
             LOG.warn(
                     "chain {}: key {} is paused on all members, because stop_on_foreign_signature is true",
                     key.key().chainId(),

@@ -130,8 +130,9 @@ public final class MarkConfirmations {
                         .filter(progress -> progress.kind() == Progress.Kind.BLOCKED)
                         .map(progress -> "WARNING: chain " + entry.getKey().chainId()
                                 + ": RPC cannot confirm the high-water mark: " + progress.sentence()));
-        Stream<String> copied =
-                alarms.values().stream().map(alarm -> "ALARM: " + alarm + ". " + MessageCode.COPIED_KEY.toDo());
+        Stream<String> copied = alarms.entrySet().stream()
+                .map(alarm -> "ALARM: " + alarm.getValue() + ". "
+                        + MessageCode.COPIED_KEY.toDo(alarm.getKey().chainId()));
         return Stream.concat(copied, blocked).toList();
     }
 

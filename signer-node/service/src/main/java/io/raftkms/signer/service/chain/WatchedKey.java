@@ -1,6 +1,7 @@
 package io.raftkms.signer.service.chain;
 
 import com.google.protobuf.ByteString;
+import io.raftkms.consensus.chain.RpcEvidence;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.consensus.rule.Pause;
@@ -9,6 +10,12 @@ import io.raftkms.protocol.signbytes.CanonicalMessage.CanonicalVote;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.signer.service.chain.ChainObservation.KeyObservation;
+import io.raftkms.signer.service.plan.Authorship;
+import io.raftkms.signer.service.plan.SecondSignerRule;
+import io.raftkms.signer.service.plan.SecondSignerRule.Facts;
+import io.raftkms.signer.service.plan.SecondSignerRule.Watch;
+import io.raftkms.signer.service.plan.SeenVote;
+import io.raftkms.signer.service.plan.VoteFinding;
 import io.raftkms.signer.service.rpc.ChainSignatures;
 import io.raftkms.signer.service.rpc.Commit;
 import io.raftkms.signer.service.rpc.ConsensusState;
@@ -20,6 +27,7 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -33,25 +41,16 @@ import org.slf4j.LoggerFactory;
  * <tr><td>no precommit of the key; the cluster signed one at the height<td>late
  * <tr><td>no precommit of the key; everything signed at the height is known<td>missing
  * <tr><td>exactly the vote that the cluster signed at the position<td>in time
- * <tr><td>another vote; everything signed at the position is known, its signature is valid, and it was made after the
- *     move-in<td>foreign
+ * <tr><td>{@link SecondSignerRule} finds a second signer<td>foreign
  * <tr><td>anything else<td>unknown
  * </table>
  *
- * <p>After a move-in, a node that lags shows the last votes of the stopped signer as if they were new. So a vote was made
- * after the move-in only if this cluster has signed at or below its height, or if the vote's own time is later than the
- * moment at which this member first saw the key ready to sign.
+ * <p>A node that lags shows the last votes of a stopped signer as if they were new. So the rule's watch begins again
+ * whenever another signer may just have been stopped.
  *
- * <p>A vote in an aggregate is {@linkplain ChainSignatures#isOnlyClaimed only the node's claim}. It counts as valid while the
- * mark is unconfirmed, when the node is trusted anyway. Afterwards it is only a warning, or else any RPC node could stop a
- * key that is in use. If votes have no time, a copy of the key that casts the same vote as the cluster cannot be seen.
+ * <p>If votes have no time, a copy of the key that casts the same vote as the cluster cannot be seen.
  */
 final class WatchedKey {
-    /**
-     * The number of blocks without an alarm when reading begins. They may contain votes that another signer made before
-     * it was stopped.
-     */
-    static final int SETTLING = 3;
 
     /** The clock of the stopped signer's node may be ahead of this member's. */
     static final Duration CLOCK_MARGIN = Duration.ofSeconds(5);
@@ -60,15 +59,16 @@ final class WatchedKey {
     private static final Logger LOG = LoggerFactory.getLogger(WatchedKey.class);
 
     private final KeyId key;
-    private final ChainSignatures signatures;
+    private final KeyVotes votes;
     private final SignedPrecommits signed = new SignedPrecommits();
     private final Attendance attendance;
     private final OwnProposals proposals;
     private final UncountedVotes uncounted;
     private final Clock clock;
-    private Instant movedIn;
-    private long firstSignedHeight = Long.MAX_VALUE;
-    private long certainFrom = NOT_BEGUN;
+    private Instant watchedSince;
+    private HeightRoundStep watchedAbove = HeightRoundStep.ZERO;
+    private OptionalLong signingFrom = OptionalLong.empty();
+    private long firstCompared = NOT_BEGUN;
     private Optional<KeyState> state = Optional.empty();
     /** The block of the last foreign vote that was not believed, until a hundred commits had none. */
     private Optional<Long> claimedAt = Optional.empty();
@@ -77,12 +77,12 @@ final class WatchedKey {
 
     WatchedKey(KeyId key, Clock clock) {
         this.key = key;
-        this.signatures = new ChainSignatures(key);
+        this.votes = new KeyVotes(key);
         this.attendance = new Attendance(key.chainId(), address());
         this.proposals = new OwnProposals(key.chainId(), address());
         this.uncounted = new UncountedVotes(address());
         this.clock = clock;
-        this.movedIn = clock.instant();
+        this.watchedSince = clock.instant();
     }
 
     KeyId key() {
@@ -91,11 +91,11 @@ final class WatchedKey {
 
     /** Upper-case hex, as in commits. */
     String address() {
-        return signatures.address();
+        return signatures().address();
     }
 
     ChainSignatures signatures() {
-        return signatures;
+        return votes.signatures();
     }
 
     /**
@@ -117,12 +117,12 @@ final class WatchedKey {
     }
 
     /** Looks for the key's votes at a height that the chain has been deciding for a while. */
-    void lookAtOpenHeight(long open, Optional<ValidatorSet> set, Optional<ConsensusState> votes) {
+    void lookAtOpenHeight(long open, Optional<ValidatorSet> set, Optional<ConsensusState> cast) {
         Optional<HeightRoundStep> lastVote = state.stream()
                 .flatMap(WatchedKey::signedHere)
                 .filter(at -> at.step() != Step.PROPOSAL)
                 .max(Comparator.naturalOrder());
-        uncounted.look(open, lastVote, set, votes);
+        uncounted.look(open, lastVote, set, cast);
     }
 
     /**
@@ -138,11 +138,6 @@ final class WatchedKey {
     Stream<String> warnings() {
         return Stream.of(attendance.warning(), proposals.warning(), claimedAt.map(this::claimWarning))
                 .flatMap(Optional::stream);
-    }
-
-    /** Whether the RPC node's word is enough to raise the mark or the alarm. */
-    boolean believesClaims() {
-        return state.flatMap(KeyState::doubt).isPresent();
     }
 
     /** Takes note of a foreign vote that is only the node's claim. */
@@ -164,12 +159,32 @@ final class WatchedKey {
     void remember(KeyState now) {
         signed.remember(now);
         proposals.remember(now);
-        state = Optional.of(now);
-        signedHere(now).findFirst().ifPresent(at -> firstSignedHeight = Math.min(firstSignedHeight, at.height()));
-        // An imported state brings at most one reservation. Until such a key is resumed, the old signer may run.
-        if (isPaused() && now.reservations().size() <= 1) {
-            movedIn = clock.instant();
+        if (state.map(before -> followsAnotherSigner(before, now)).orElse(true)) {
+            watchedSince = clock.instant();
+            watchedAbove = now.mark();
+            signingFrom = OptionalLong.empty();
+            firstCompared = NOT_BEGUN;
         }
+        state = Optional.of(now);
+        if (signingFrom.isEmpty()) {
+            signingFrom = signedHere(now)
+                    .filter(at -> at.compareTo(watchedAbove) > 0)
+                    .mapToLong(HeightRoundStep::height)
+                    .findFirst();
+        }
+    }
+
+    /** Whether the chain may still show votes that are older than this change, and that the ledger does not know. */
+    private static boolean followsAnotherSigner(KeyState before, KeyState now) {
+        // An imported state brings at most one reservation. Until such a key is resumed, the old signer may run.
+        boolean prepared = now.paused() && now.reservations().size() <= 1;
+        boolean resumed = before.pause().isPresent() && now.pause().isEmpty();
+        boolean distrusted = before.doubt().isEmpty() && now.doubt().isPresent();
+        return prepared
+                || resumed
+                || distrusted
+                || !before.seal().equals(now.seal())
+                || !before.lowering().equals(now.lowering());
     }
 
     /** The height of the newest signature that the cluster is known to have made; 0 if there is none. */
@@ -193,18 +208,24 @@ final class WatchedKey {
         return state.map(KeyState::reached).orElse(HeightRoundStep.ZERO);
     }
 
-    /**
-     * Whether a signature at this position tells that the mark is too low. After a lowering it does not: the operator
-     * knew that the old chain has signatures above the new mark.
-     */
-    boolean provesMarkTooLow(HeightRoundStep at) {
-        return at.compareTo(mark()) > 0
-                && state.filter(now -> now.lowering().isEmpty()).isPresent();
+    /** What the result of a search through older blocks proves. */
+    VoteFinding judge(ChainSignatures.Search search) {
+        return search.highest()
+                .map(at -> judge(SeenVote.found(at, search.onlyClaimed()), Optional.empty()))
+                .orElse(VoteFinding.NOTHING);
     }
 
-    /** Whether the commit has a signature of the key where the cluster could sign something else. */
-    boolean provesMarkTooLow(Commit commit) {
-        return signatures.above(mark(), commit).filter(this::provesMarkTooLow).isPresent();
+    /** @param vote not among the signatures that the cluster is known to have made */
+    private VoteFinding judge(SeenVote vote, Optional<Watch> watch) {
+        // The node is trusted while it can confirm the mark anyway.
+        boolean trustsNode = state.flatMap(KeyState::doubt).isPresent();
+        boolean lowered = state.flatMap(KeyState::lowering).isPresent();
+        Authorship author = signed.isCertain(vote.at()) ? Authorship.FOREIGN : Authorship.UNKNOWN;
+        return SecondSignerRule.judge(vote, author, new Facts(mark(), watch, trustsNode, lowered));
+    }
+
+    boolean isPausedForSecondSigner() {
+        return state.filter(KeyState::pausedForSecondSigner).isPresent();
     }
 
     boolean isPaused() {
@@ -214,23 +235,39 @@ final class WatchedKey {
 
     /** The next commit is the first one of a row. */
     void startRow() {
-        certainFrom = NOT_BEGUN;
+        firstCompared = NOT_BEGUN;
         claimedAt = Optional.empty();
         attendance.forget();
         proposals.forget();
     }
 
-    CommitResult compare(long height, Commit commit) {
-        if (certainFrom == NOT_BEGUN) {
-            certainFrom = height + SETTLING;
+    /** How a commit is counted, and what it proves about other signers. */
+    record Comparison(CommitResult result, VoteFinding finding) {
+        Comparison(CommitResult result) {
+            this(result, VoteFinding.NOTHING);
+        }
+    }
+
+    Comparison compare(long height, Commit commit) {
+        if (firstCompared == NOT_BEGUN) {
+            firstCompared = height;
         }
         if (!commit.signers().contains(address())) {
-            return absent(height);
+            return new Comparison(absent(height));
         }
-        return commit.precommits()
-                .get(address())
-                .map(found -> compare(height, found, commit))
-                .orElse(CommitResult.UNKNOWN);
+        // The usual case needs no check of the signature.
+        Optional<HeightRoundStep> own = commit.precommits().get(address()).flatMap(this::positionIfOwn);
+        if (own.filter(at -> at.compareTo(mark()) <= 0).isPresent()) {
+            return new Comparison(CommitResult.IN_TIME);
+        }
+        Optional<Watch> watch = own.isPresent()
+                ? Optional.empty()
+                : Optional.of(new Watch(new RpcEvidence(watchedSince.plus(CLOCK_MARGIN), firstCompared), signingFrom));
+        VoteFinding finding = votes.in(commit).map(vote -> judge(vote, watch)).orElse(VoteFinding.NOTHING);
+        if (finding == VoteFinding.SECOND_SIGNER) {
+            return new Comparison(CommitResult.FOREIGN, finding);
+        }
+        return new Comparison(own.isPresent() ? CommitResult.IN_TIME : CommitResult.UNKNOWN, finding);
     }
 
     private CommitResult absent(long height) {
@@ -240,20 +277,9 @@ final class WatchedKey {
         return signed.isComplete(height) ? CommitResult.MISSING : CommitResult.UNKNOWN;
     }
 
-    private CommitResult compare(long height, Precommit found, Commit commit) {
+    private Optional<HeightRoundStep> positionIfOwn(Precommit found) {
         CanonicalVote vote = found.vote(key.chainId());
-        Optional<HeightRoundStep> at = vote.at();
-        if (at.isEmpty()) {
-            return CommitResult.UNKNOWN;
-        }
-        if (signed.has(at.get(), vote.signBytes())) {
-            return CommitResult.IN_TIME;
-        }
-        boolean afterMoveIn = height >= firstSignedHeight || found.notBefore().isAfter(movedIn.plus(CLOCK_MARGIN));
-        boolean certain = height >= certainFrom && afterMoveIn && signed.isCertain(at.get());
-        boolean valid =
-                certain && signatures.above(HeightRoundStep.ZERO, commit).isPresent();
-        return valid ? CommitResult.FOREIGN : CommitResult.UNKNOWN;
+        return vote.at().filter(at -> signed.has(at, vote.signBytes()));
     }
 
     /** What a commit says about the vote of one key. */
@@ -324,12 +350,9 @@ final class WatchedKey {
             return knownAbove.height() < height;
         }
 
-        /**
-         * Whether a precommit at this position that is not known here was certainly signed by someone else. That is not
-         * certain once a mark was lowered, because a lowering can make the ledger forget signatures.
-         */
+        /** Whether every precommit at this position is known, apart from those that a lowering has forgotten. */
         boolean isCertain(HeightRoundStep at) {
-            return before.isPresent() && before.get().lowering().isEmpty() && at.compareTo(knownAbove) > 0;
+            return before.isPresent() && at.compareTo(knownAbove) > 0;
         }
 
         private static HeightRoundStep later(HeightRoundStep one, HeightRoundStep other) {

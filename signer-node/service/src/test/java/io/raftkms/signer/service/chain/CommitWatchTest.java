@@ -13,6 +13,8 @@ import io.raftkms.consensus.ledger.KeySelection;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.consensus.rule.KeyState;
+import io.raftkms.consensus.rule.KnownVersions;
 import io.raftkms.consensus.rule.Pause;
 import io.raftkms.consensus.rule.Reservation;
 import io.raftkms.protocol.files.ConsensusAddress;
@@ -25,6 +27,7 @@ import io.raftkms.signer.config.ChainSettings;
 import io.raftkms.signer.config.ChainSettings.CommitSettings;
 import io.raftkms.signer.config.KeyFormat;
 import io.raftkms.signer.service.api.ChainDefinition.RelayNode;
+import io.raftkms.signer.service.api.KeyReport;
 import io.raftkms.signer.service.metrics.SignerMetrics;
 import io.raftkms.signer.service.rpc.FakeNode;
 import io.raftkms.signer.signing.leader.Requests;
@@ -40,10 +43,15 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.slf4j.LoggerFactory;
 
 /** A leader with the real ledger, and a node whose blocks the test makes. The key is enrolled above block 99. */
@@ -51,8 +59,10 @@ import org.slf4j.LoggerFactory;
 class CommitWatchTest {
     private static final String CHAIN = "chain-1";
     private static final long FIRST = FakeNode.FIRST;
+    private static final int SETTLING = 3;
+
     /** The first block for which there can be an alarm. */
-    private static final long SETTLED = FIRST + WatchedKey.SETTLING;
+    private static final long SETTLED = FIRST + SETTLING;
     /** The member's clock; the votes of the tests are a minute older. */
     private static final Instant MOVED_IN = Requests.TIME.plusSeconds(60);
 
@@ -139,8 +149,8 @@ class CommitWatchTest {
         String sentence = "RK-2515 chain chain-1: the commit of block %d contains a signature from %s that this"
                 + " cluster did not create";
         assertThat(watch.warnings())
-                .containsExactly(
-                        "ALARM: " + sentence.formatted(SETTLED + 1, address) + ". " + MessageCode.COPIED_KEY.toDo());
+                .containsExactly("ALARM: " + sentence.formatted(SETTLED + 1, address) + ". "
+                        + MessageCode.COPIED_KEY.toDo(CHAIN));
         assertThat(lines.list)
                 .singleElement()
                 .satisfies(line -> assertThat(line.getLevel()).isEqualTo(Level.ERROR))
@@ -192,7 +202,7 @@ class CommitWatchTest {
         includeVoteOfACopy(SETTLED);
         node.isAt(SETTLED + 1);
         CompletableFuture<Void> look = CompletableFuture.runAsync(watch::check);
-        for (int entry = 1; entry <= 3; entry++) {
+        for (int entry = 1; entry <= 2; entry++) {
             int submitted = entry;
             await().until(() -> member.submitted.size() == submitted);
             if (entry == 1) {
@@ -267,6 +277,94 @@ class CommitWatchTest {
     }
 
     @Test
+    void afterALoweringOnlyANewVoteIsAnAlarm() {
+        member.commitAtOnce();
+        stops = true;
+        signUntil(FIRST + 6);
+        member.commit(new Command.Pause(new KeySelection.Every(), new Pause(OptionalLong.empty())));
+        member.commit(new Command.Lower(keyId, HeightRoundStep.endOf(FIRST), true, "the chain was restarted"));
+        member.commit(new Command.Resume(new KeySelection.Every()));
+        lookAt(FIRST);
+        reserve(precommit(FIRST + 1, 100));
+
+        lookAt(FIRST + 6);
+        assertThat(isPaused()).as("by its own votes on the abandoned chain").isFalse();
+        assertThat(mark().height()).isEqualTo(FIRST + 1);
+
+        include(precommit(FIRST + 6, 120));
+        lookAt(FIRST + 7);
+        assertThat(isPaused()).isTrue();
+        assertThat(mark()).isEqualTo(HeightRoundStep.endOf(FIRST + 6));
+    }
+
+    static Stream<Named<Function<KeyId, List<Command>>>> returns() {
+        Command pause = new Command.Pause(new KeySelection.Every(), new Pause(OptionalLong.empty(), true));
+        Enrolment.Floor floor = new Enrolment.Floor(HeightRoundStep.endOf(SETTLED), Optional.empty());
+        return Stream.of(
+                Named.of("resumed after an alarm", id -> List.of(pause, new Command.Resume(new KeySelection.Every()))),
+                Named.of(
+                        "moved out and back",
+                        id -> List.of(new Command.Seal(id), new Command.Unseal(id, floor, false, true))),
+                Named.of("imported again", id -> List.of(new Command.Raise(id, floor))),
+                Named.of("restored from a copy", id -> List.of(new Command.Distrust(id))));
+    }
+
+    @ParameterizedTest
+    @MethodSource("returns")
+    void keyThatReturnsIsPausedOnlyByAVoteFromAfterItsReturn(Function<KeyId, List<Command>> commands) {
+        signsWithAlarm();
+        commands.apply(keyId).forEach(member::commit);
+        for (long height = SETTLED; height < SETTLED + 8; height++) {
+            includeVoteOfACopy(height);
+        }
+
+        lookAt(SETTLED + 8);
+        assertThat(state().pause()).isEmpty();
+        assertThat(mark()).isEqualTo(HeightRoundStep.endOf(SETTLED + 7));
+
+        include(precommit(SETTLED + 8, 120));
+        lookAt(SETTLED + 9);
+        assertThat(state().pausedForSecondSigner()).isTrue();
+    }
+
+    @Test
+    void lastVotesOfARotatedKeyPauseNeitherKey() {
+        signsWithAlarm();
+        include(reserve(precommit(SETTLED, 120)));
+        member.commit(new Command.Rotate(keyId, new RecordedKey(2).publicKey(), false));
+
+        lookAt(SETTLED + 5);
+
+        assertThat(member.ledger().keys())
+                .hasSize(2)
+                .allMatch(one -> one.pause().isEmpty());
+    }
+
+    @Test
+    void operatorsPausesNeitherHideNorEraseTheCause() {
+        signsWithAlarm();
+        Command pause = new Command.Pause(new KeySelection.Every(), new Pause(OptionalLong.empty()));
+        member.commit(pause);
+        includeVoteOfACopy(SETTLED);
+        lookAt(SETTLED + 1);
+        member.commit(pause);
+        assertThat(KeyReport.of(state()).secondSigner()).isTrue();
+
+        member.commit(new Command.Resume(new KeySelection.Every()));
+        assertThat(KeyReport.of(state()).secondSigner()).isNull();
+    }
+
+    @Test
+    void readingContinuesAtTheOldestBlockThatTheNodeHas() {
+        lookAt(FIRST);
+        node.keepsFrom(5000);
+
+        lookAt(5004);
+
+        assertThat(metrics.text()).contains(total("missing", 4));
+    }
+
+    @Test
     void votesFromBeforeTheReadingBeganAreNoAlarm() {
         member.commitAtOnce();
         lookAt(FIRST);
@@ -275,7 +373,7 @@ class CommitWatchTest {
         }
         lookAt(SETTLED);
 
-        assertThat(metrics.text()).contains(total("unknown", WatchedKey.SETTLING), total("foreign", 0));
+        assertThat(metrics.text()).contains(total("unknown", SETTLING), total("foreign", 0));
         assertThat(watch.warnings()).isEmpty();
     }
 
@@ -382,7 +480,7 @@ class CommitWatchTest {
         member.commit(member.lastSubmitted());
 
         assertThat(look).succeedsWithin(Duration.ofSeconds(30));
-        assertThat(metrics.text()).contains(total("in_time", WatchedKey.SETTLING + 1), total("foreign", 0));
+        assertThat(metrics.text()).contains(total("in_time", SETTLING + 1), total("foreign", 0));
         assertThat(watch.warnings()).isEmpty();
     }
 
@@ -489,6 +587,19 @@ class CommitWatchTest {
             nanos.addAndGet(Duration.ofMinutes(2).toNanos());
         }
         return failing;
+    }
+
+    private void signsWithAlarm() {
+        member.commitAtOnce();
+        stops = true;
+        lookAt(FIRST);
+        signUntil(SETTLED);
+        member.commit(new Command.FinalizeUpgrade(KnownVersions.newest()));
+        lookAt(SETTLED);
+    }
+
+    private KeyState state() {
+        return member.ledger().key(keyId).orElseThrow();
     }
 
     private List<ChainSettings> chains() {

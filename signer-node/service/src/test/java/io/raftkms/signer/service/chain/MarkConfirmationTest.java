@@ -32,7 +32,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.ExecutorService;
@@ -350,6 +352,49 @@ class MarkConfirmationTest {
                 .singleElement()
                 .asString()
                 .contains("127.0.0.1:36657 behind relay host: " + AbsentRpc.WHY));
+    }
+
+    @Test
+    void fortyRecoveredChainsAreConfirmedByTwoBlocksEachWhileAnotherChainHangs() throws IOException {
+        Map<KeyId, FakeNode> nodes = new HashMap<>();
+        try {
+            node.hang();
+            recover(keyId, node);
+            for (int i = 0; i < 40; i++) {
+                KeyId id = new KeyId("recovered-" + i, key.publicKey());
+                FakeNode one = new FakeNode(
+                        id.chainId(), ConsensusAddress.of(key.publicKey()).hex());
+                nodes.put(id, one);
+                one.makes(0);
+                one.isAt(500);
+                one.times(MarkConfirmationTest::headerTime);
+                recover(id, one);
+            }
+            MarkConfirmations confirmations = confirmations();
+            member.commit(new Command.Resume(new KeySelection.Every()));
+
+            confirmations.check();
+            await().atMost(Duration.ofSeconds(25))
+                    .until(() -> nodes.values().stream().noneMatch(one -> one.read.isEmpty()));
+            nodes.values().forEach(one -> one.isAt(502));
+
+            await().atMost(Duration.ofSeconds(25))
+                    .untilAsserted(() -> assertThat(member.ledger().keys())
+                            .filteredOn(one -> one.doubt().isEmpty())
+                            .extracting(KeyState::mark)
+                            .hasSize(40)
+                            .containsOnly(HeightRoundStep.endOf(502)));
+            assertThat(state().lacksStateFile()).isTrue();
+        } finally {
+            nodes.values().forEach(FakeNode::close);
+        }
+    }
+
+    private void recover(KeyId id, FakeNode rpc) {
+        configured.add(new ChainSettings(
+                id.chainId(), new KeyFormat.Hex(), false, Optional.of(new CommitSettings(rpc.uri(), true))));
+        member.commit(
+                new Command.Enrol(id, new Enrolment.Floor(HeightRoundStep.endOf(500), Optional.empty()), true, true));
     }
 
     private MarkConfirmations behindRelay(int rpcPort) {

@@ -41,20 +41,22 @@ class RandomNoncesTest {
         KeyId key = new KeyId(CHAIN, Secp256k1.publicKey(type, SECRET).orElseThrow());
         WatchedKey watched = new WatchedKey(key, Clock.systemUTC());
         KeyState state = KeyState.enrolled(key, new Enrolment.NewChain(1));
-        long last = WatchedKey.SETTLING + 1;
+        long last = 4; // the first height at which a vote could raise the alarm
         for (long height = 1; height <= last; height++) {
             CanonicalVote vote = vote(height, TIME);
             state = state.reserved(new Reservation(vote.at().orElseThrow(), vote.signBytes()));
             watched.remember(state);
-            assertThat(watched.compare(height, commit(watched, height, TIME))).isEqualTo(CommitResult.IN_TIME);
+            assertThat(watched.compare(height, commit(watched, height, TIME)).result())
+                    .isEqualTo(CommitResult.IN_TIME);
         }
 
         Commit one = commit(watched, last, TIME);
         Commit again = commit(watched, last, TIME);
         assertThat(again).isNotEqualTo(one);
-        assertThat(watched.compare(last, one)).isEqualTo(CommitResult.IN_TIME);
-        assertThat(watched.compare(last, again)).isEqualTo(CommitResult.IN_TIME);
-        assertThat(watched.compare(last, commit(watched, last, TIME.plusSeconds(1))))
+        assertThat(watched.compare(last, one).result()).isEqualTo(CommitResult.IN_TIME);
+        assertThat(watched.compare(last, again).result()).isEqualTo(CommitResult.IN_TIME);
+        assertThat(watched.compare(last, commit(watched, last, TIME.plusSeconds(1)))
+                        .result())
                 .isEqualTo(CommitResult.FOREIGN);
     }
 

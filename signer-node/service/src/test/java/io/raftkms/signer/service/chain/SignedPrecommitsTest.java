@@ -67,13 +67,15 @@ class SignedPrecommitsTest {
     }
 
     @Test
-    void isNeverCertainOnceAMarkWasLowered() {
+    void beginsAgainAtALoweredMark() {
         sign(1);
         sign(2);
         state = state.lowered(new Lowering(9, precommit(2), precommit(1), true, "restarted"));
         signed.remember(state);
 
-        assertThat(signed.isCertain(precommit(2))).isFalse();
+        assertThat(signed.has(2)).isFalse();
+        assertThat(signed.isCertain(precommit(1))).isFalse();
+        assertThat(signed.isCertain(precommit(2))).isTrue();
     }
 
     private void sign(long height) {
