@@ -19,5 +19,18 @@ public enum Placeholder {
     ADDRESS,
     /** Of a member, a relay or a network. */
     NAME,
-    NUMBER
+    NUMBER,
+    PORT;
+
+    /** An argument that ends with a placeholder, such as {@code node:PORT}. */
+    public record Suffix(String known, Placeholder open) {
+        @Override
+        public String toString() {
+            return known + open;
+        }
+    }
+
+    public Suffix after(String known) {
+        return new Suffix(known, this);
+    }
 }

@@ -69,6 +69,7 @@ public record Remedy(
         return of(RemedyAction.UNJAIL, RemedyPlace.NODE, chainId);
     }
 
+    /** @param relay null if no member has heard of it */
     public static Remedy startRelay(String relay) {
         return of(RemedyAction.START_RELAY, RemedyPlace.RELAY, relay);
     }
@@ -95,6 +96,8 @@ public record Remedy(
                 all.add(word.toString());
                 if (word instanceof Placeholder placeholder) {
                     open.add(placeholder);
+                } else if (word instanceof Placeholder.Suffix suffix) {
+                    open.add(suffix.open());
                 }
             }
         }

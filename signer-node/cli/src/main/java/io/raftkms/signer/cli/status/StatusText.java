@@ -1,5 +1,6 @@
 package io.raftkms.signer.cli.status;
 
+import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.signer.cli.console.Table;
 import io.raftkms.signer.cli.console.Text;
 import io.raftkms.signer.service.api.KeyReport;
@@ -93,6 +94,11 @@ final class StatusText {
         report.answering().stream()
                 .filter(member -> member.facts().commits() != null)
                 .forEach(member -> lines.addAll(member.facts().commits()));
+        // The leader's own alarm ends with its process. The pause lasts.
+        report.keys().stream()
+                .filter(key -> key.secondSigner() != null)
+                .forEach(key -> lines.add("ALARM: " + MessageCode.COPIED_KEY + " key " + key.address() + " of chain "
+                        + key.chainId() + " is paused, because another signer has used it"));
         report.verdict().warnings().forEach(warning -> lines.add("WARNING: " + warning));
         for (ClusterReport.Member member : report.answering()) {
             MemberFacts facts = member.facts();
@@ -113,7 +119,7 @@ final class StatusText {
             lines.add("UNUSED: key " + key.address() + " is enrolled on chain " + key.chainId()
                     + ", but no reachable member has it. If the chain has ended or has a new id,"
                     + " retire the key on that chain:");
-            lines.add("  " + key.retirement("FILE"));
+            lines.add("  " + key.retirement());
         }
         return lines;
     }

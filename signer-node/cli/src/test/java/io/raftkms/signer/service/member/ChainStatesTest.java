@@ -9,9 +9,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.ledger.Answer;
 import io.raftkms.consensus.ledger.Command;
+import io.raftkms.consensus.ledger.KeySelection;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.rule.Guess;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.consensus.rule.KnownVersions;
+import io.raftkms.consensus.rule.Pause;
 import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.protocol.signbytes.BlockId;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
@@ -32,6 +35,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
@@ -85,7 +89,7 @@ class ChainStatesTest {
                 StatusScene.commands(scene.line(ChainState.NOT_ENROLLED).next()).get(0);
         assertThat(scene.status("").out()).startsWith("NOT READY: key of chain chain-1 is not enrolled: ");
 
-        scene.works(enrol.replace("state import", "state init --new-chain"));
+        scene.works(enrol + " --new-chain --no-wait");
 
         assertThat(scene.line(CHAIN, ChainState.WAITING_FOR_NODE, chain -> chain.reason() != null)
                         .next())
@@ -175,7 +179,7 @@ class ChainStatesTest {
                 StatusScene.commands(scene.line(ChainState.MOVED_OUT).next()).get(0);
         Path state =
                 Files.writeString(directory.resolve("state.json"), "{\"height\": \"9\", \"round\": 0, \"step\": 3}");
-        scene.works(back.replace("STATE-FILE", state.toString()) + " --old-signer-stopped");
+        scene.works(back.replace("STATE_FILE", state.toString()) + " --old-signer-stopped --no-wait");
         scene.startNode();
         scene.signsAgain(10, 12);
     }
@@ -197,6 +201,44 @@ class ChainStatesTest {
         scene.startNode();
         assertThat(scene.ask(5001, 0, Step.PREVOTE, BlockId.NIL)).isInstanceOf(SigningOutcome.Signed.class);
         scene.line(ChainState.SIGNING);
+    }
+
+    @Test
+    void haltGetsItsRestartAlthoughTheMemberHasForgottenTheRefusal() throws Exception {
+        FakeNode rpc = single().signing().rpc();
+        rpc.validatorsFrom(
+                1, Map.of(ConsensusAddress.of(scene.key().key().publicKey()).hex(), 4L, FakeNode.OTHER, 6L));
+        rpc.times(3, Instant.now(), Duration.ofMillis(1));
+        rpc.haltsAfter(3);
+        scene.works("pause -c " + scene.file("a"));
+        assertThat(scene.votes(4, 4)).isFalse();
+        scene.works("resume -c " + scene.file("a"));
+        scene.stop("a");
+        scene.setOnChain("rpc = \"" + rpc.uri() + "\"");
+        scene.start().startNode();
+
+        assertThat(scene.line(ChainState.HALTED).why().advice().remedies()).containsExactly(Remedy.restartNode(CHAIN));
+
+        assertThat(scene.votes(4, 4)).isTrue();
+        assertThat(scene.report("a").chain(CHAIN).orElseThrow().remedies()).isEmpty();
+    }
+
+    @Test
+    void pauseForASecondSignerKeepsItsAlarmAndItsStepsAcrossARestart() throws Exception {
+        single().signing()
+                .commit(new Command.Pause(
+                        new KeySelection.One(scene.key().key()), new Pause(OptionalLong.empty(), true)));
+        scene.stop("a");
+        scene.start();
+
+        ChainStatus chain = scene.line(ChainState.PAUSED);
+        assertThat(scene.status("").out()).contains("ALARM: RK-2515");
+        assertThat(chain.why().advice().remedies()).startsWith(Remedy.stopOtherSigner(CHAIN));
+        scene.follow(chain.next().replace("HEIGHT", "9"));
+
+        scene.startNode();
+        scene.signsAgain(10, 12);
+        assertThat(scene.status("").out()).doesNotContain("ALARM");
     }
 
     @Test
@@ -288,7 +330,7 @@ class ChainStatesTest {
         ChainStatus chain =
                 scene.line(CHAIN, ChainState.KEY_UNUSABLE, one -> one.cause().contains("by a, b, c"));
 
-        String accept = StatusScene.commands(chain.next()).get(0).replace("--height H", "--height 9");
+        String accept = StatusScene.commands(chain.next()).get(0).replace("--height HEIGHT", "--height 9");
         for (String member : List.of("a", "b", "c")) {
             scene.works(accept.replace(
                     scene.file("a").toString(), scene.file(member).toString()));

@@ -138,7 +138,7 @@ class DefinedChainsTest {
         members.stop(down);
         members.commit(new Command.Seal(key));
         soon().until(() -> links(SECOND) == 0);
-        assertThat(line(SECOND, ChainState.PREPARED).cause()).contains("sealed");
+        assertThat(line(SECOND, ChainState.MOVED_OUT).cause()).contains("sealed");
         define(definition(key, null, address(second), 3L).withRemoved(true));
         members.start(List.of(down));
 
@@ -192,7 +192,7 @@ class DefinedChainsTest {
         define(definition(key, null, address(second), null));
         enrol(key);
 
-        follow(line(SECOND, ChainState.KEY_UNUSABLE).next().replace("KEY-FILE", keyFile.toString()));
+        follow(line(SECOND, ChainState.KEY_UNUSABLE).next().replace("KEY_FILE", keyFile.toString()));
         connect(second);
         assertThat(signs(second)).isTrue();
         assertNothingIsRed(2);

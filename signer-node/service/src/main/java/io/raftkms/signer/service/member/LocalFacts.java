@@ -1,5 +1,6 @@
 package io.raftkms.signer.service.member;
 
+import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KnownVersions;
 import io.raftkms.signer.devices.StrayKeyFile;
@@ -7,6 +8,7 @@ import io.raftkms.signer.service.PeriodicCheck;
 import io.raftkms.signer.service.admin.SiteDrills;
 import io.raftkms.signer.service.admin.UpgradeCommands;
 import io.raftkms.signer.service.origin.FirstMarks;
+import io.raftkms.signer.service.origin.HomeOrigin;
 import io.raftkms.signer.service.report.ChainFacts;
 import io.raftkms.signer.service.report.ConfigurationPaths;
 import io.raftkms.signer.service.report.LinkFacts;
@@ -25,12 +27,14 @@ final class LocalFacts {
     private final Startup startup;
     private final MemberParts parts;
     private final String file;
+    private final List<HomeOrigin.Key> recovered;
     private volatile List<String> strayKeyFiles = List.of();
 
     LocalFacts(Startup startup, MemberParts parts) {
         this.startup = startup;
         this.parts = parts;
         this.file = startup.configuration().file().toAbsolutePath().toString();
+        this.recovered = FirstMarks.of(startup.configuration().home()).recovered();
     }
 
     /** Looks for key files that the configuration does not name, now and regularly. */
@@ -66,12 +70,13 @@ final class LocalFacts {
                         parts.chains().commits().observations(),
                         parts.cluster().shares().status().unacceptedLowerings(),
                         parts.keys().current().facts(),
-                        parts.keys().current().chains()));
+                        parts.keys().current().chains(),
+                        recovered));
     }
 
     /** The command that enrols a key, ready to be pasted. */
-    String enrollingCommand(KeyId key) {
-        return pasteable(FirstMarks.of(startup.configuration().home()).command(key));
+    Advice enrollingCommand(KeyId key) {
+        return FirstMarks.of(startup.configuration().home()).advice(key).at(file);
     }
 
     private MemberPlace place() {

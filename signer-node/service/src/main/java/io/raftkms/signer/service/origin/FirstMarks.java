@@ -1,7 +1,10 @@
 package io.raftkms.signer.service.origin;
 
+import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Placeholder;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.files.ConsensusAddress;
@@ -25,24 +28,19 @@ import java.util.OptionalLong;
  * <tr><td>made by {@code cluster grow} for this key<td>{@code state import} of what was handed over<td>other files, init
  * <tr><td>has sealed the key, and lost its data<td>{@code state import} of the next signer's file<td>its own export, init
  * <tr><td>has signed with the key, and lost its data<td>{@code state init --height}<td>marks that it may have passed
- * <tr><td>any other<td>{@code state import} or {@code state init}<td>nothing
+ * <tr><td>any other<td>{@code chain take-over}<td>nothing
  * </table>
  */
 public final class FirstMarks {
     /** For members whose home is not known. */
     public static final FirstMarks ANY = new FirstMarks(Optional.empty(), Optional.empty(), Optional.empty());
 
-    /** How a key gets its first mark if the home demands nothing else; the command's options follow. */
-    public static final String IMPORT =
-            "for a new key, use state init; otherwise add the stopped signer's state file to this command: raftkms"
-                    + " state import";
-
     /** How to choose a first mark without a state file. A margin above the newest block could keep a chain halted. */
     public static final String ABOVE =
             "where H is the chain's latest height, at least three blocks after the last signer was stopped";
 
     /** Advice for a key that has signed before, when no file says up to which height. */
-    public static final String WITHOUT_STATE_FILE = "raftkms state init --height H, " + ABOVE;
+    public static final String WITHOUT_STATE_FILE = Remedy.named("state init --height H") + ", " + ABOVE;
 
     private final Optional<HomeOrigin> origin;
     private final Optional<SignedHeights> signed;
@@ -69,32 +67,50 @@ public final class FirstMarks {
         }
     }
 
-    /** The command that enrols the key, with {@code FILE} for the configuration, and what to know about its files. */
-    public String command(KeyId key) {
-        String chain = " -c FILE --chain-id " + key.chainId();
+    /** The command that enrols the key, and what to know about its files. */
+    public Advice advice(KeyId key) {
+        String chain = key.chainId();
         if (unreadable.isPresent()) {
-            return "fix this first: " + unreadable.get();
+            return Advice.of("fix this first: " + unreadable.get());
         }
         if (madeFor(key, HomeOrigin.RECOVER)) {
-            return "raftkms state recover -c FILE recovery.json, using the file that cluster recover wrote next to"
-                    + " the home directories";
+            return Advice.of(Remedy.run("state recover").chain(chain));
         }
         if (madeFor(key, HomeOrigin.GROW)) {
-            return "raftkms state import" + chain + " " + handedOverFile(key)
-                    + ", using the state directory that cluster grow wrote next to the home directories";
+            return Advice.of(
+                    Remedy.run("state import").chain(chain).with(handedOverFile(key)),
+                    ", using the state directory that cluster grow wrote next to the home directories");
         }
         if (isHandedOver(key)) {
-            return "stop this member permanently, because the key was handed to another signer or cluster. To take"
-                    + " the key back, stop that signer and import its newest state file: raftkms state import"
-                    + chain;
+            return Advice.of(
+                    "stop this member permanently, because the key was handed to another signer or cluster. To take"
+                            + " the key back, stop that signer and import its newest state file: ",
+                    Remedy.run("state import")
+                            .chain(chain)
+                            .with(Placeholder.STATE_FILE)
+                            .asOptional());
         }
         OptionalLong upTo = signedUpTo(key);
         if (upTo.isEmpty()) {
-            return IMPORT + chain;
+            return Advice.of(Remedy.run("chain take-over").with(chain));
         }
         // The recorded height can be ahead of the chain, and a lower mark is refused.
-        return "raftkms state init" + chain + " --height H, " + ABOVE + ". If the chain's height is below "
-                + upTo.getAsLong() + ", use --height " + upTo.getAsLong();
+        return Advice.of(
+                Remedy.run("state init").chain(chain).with("--height", Placeholder.HEIGHT),
+                ", with the chain's latest height, at least three blocks after the last signer was stopped."
+                        + " If the chain's height is below " + upTo.getAsLong() + ", use --height " + upTo.getAsLong());
+    }
+
+    /** The sentence of {@link #advice}. */
+    public String command(KeyId key) {
+        return advice(key).sentence();
+    }
+
+    /** The keys of the lost cluster, if {@code cluster recover} made this home. */
+    public List<HomeOrigin.Key> recovered() {
+        return origin.filter(home -> home.madeBy().equals(HomeOrigin.RECOVER))
+                .map(HomeOrigin::keys)
+                .orElse(List.of());
     }
 
     /** Path of the key's state file, relative to the directory that {@code cluster grow} wrote. */
@@ -198,7 +214,7 @@ public final class FirstMarks {
                         + origin.orElseThrow().madeBy()
                         + " created this cluster. The mark must come from the earlier cluster, because any other"
                         + " mark could be too low",
-                "run " + command(key));
+                Advice.of("run ", advice(key)));
     }
 
     private CommandException sealedHere(KeyId key) {
@@ -206,7 +222,7 @@ public final class FirstMarks {
                 MessageCode.ENROLMENT_ELSEWHERE,
                 "the key of chain " + key.chainId() + " was handed to another signer or cluster (" + SignedHeights.FILE
                         + "), which may have signed at any height since then",
-                command(key));
+                advice(key));
     }
 
     private void requireAbove(KeyId key, HeightRoundStep mark) {
@@ -219,7 +235,7 @@ public final class FirstMarks {
                     "this member may have signed on chain " + key.chainId() + " up to height " + height.getAsLong()
                             + " before it lost its data (" + SignedHeights.FILE + "). If the key started at height "
                             + (closed + 1) + ", it could double-sign",
-                    "run " + command(key));
+                    Advice.of("run ", advice(key)));
         }
     }
 }

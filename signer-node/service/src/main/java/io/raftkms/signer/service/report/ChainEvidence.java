@@ -1,5 +1,6 @@
 package io.raftkms.signer.service.report;
 
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.signer.service.api.KeyReport;
 import io.raftkms.signer.service.chain.ChainObservation;
@@ -106,6 +107,10 @@ record ChainEvidence(
         return definition.isPresent();
     }
 
+    boolean isRecovering() {
+        return unsealed().stream().anyMatch(key -> key.recovering() != null);
+    }
+
     boolean isRemoved() {
         return definition.filter(DefinedChain::removed).isPresent();
     }
@@ -184,6 +189,23 @@ record ChainEvidence(
         return inUse().stream()
                 .flatMap(key -> observed.flatMap(chain -> chain.key(key.address())).stream())
                 .toList();
+    }
+
+    /**
+     * Whether the node got an answer to its last request. A refusal is forgotten when the member or relay that gave it
+     * restarts, so only a signature over the present connection proves that.
+     */
+    boolean isAnswered() {
+        return lastUnsigned().isEmpty() && links.stream().anyMatch(HeldLink::signedOnThisConnection);
+    }
+
+    /** The restart that makes a node repeat a refused request. It is optional unless the chain seems to be halted. */
+    Remedy restartIfWaiting() {
+        boolean waits = observed.map(ChainObservation::halted)
+                .orElseGet(() -> links.stream()
+                        .filter(HeldLink::admitted)
+                        .anyMatch(link -> link.quietMs() >= RequestTroubles.HALTED_MS));
+        return waits ? Remedy.restartNode(id) : Remedy.restartNode(id).asOptional();
     }
 
     /** The height that the chain cannot decide, if RPC shows a halt. */

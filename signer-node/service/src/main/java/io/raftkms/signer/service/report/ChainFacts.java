@@ -1,10 +1,15 @@
 package io.raftkms.signer.service.report;
 
 import io.raftkms.consensus.ledger.LedgerState;
+import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.protocol.ConsensusPublicKey;
+import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.protocol.network.Network;
 import io.raftkms.signer.config.ChainSettings;
+import io.raftkms.signer.service.api.RemedyReport;
 import io.raftkms.signer.service.chain.ChainObservation;
+import io.raftkms.signer.service.origin.HomeOrigin;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -21,6 +26,7 @@ import java.util.stream.Stream;
  *     operator accepts that
  * @param defined the chains that the cluster defines, also removed ones
  * @param traits of the chains that have any; null from releases without the setting {@code network}
+ * @param recovered the keys of a lost cluster whose marks are missing or still unconfirmed
  */
 public record ChainFacts(
         boolean confirmations,
@@ -28,16 +34,29 @@ public record ChainFacts(
         List<NotEnrolled> notEnrolled,
         List<String> unacceptedLowerings,
         List<DefinedChain> defined,
-        List<Traits> traits) {
+        List<Traits> traits,
+        List<Recovered> recovered) {
     /** For members of older releases, which report none of this. */
-    static final ChainFacts NONE = new ChainFacts(false, List.of(), List.of(), List.of(), List.of(), null);
+    static final ChainFacts NONE = new ChainFacts(false, List.of(), List.of(), List.of(), List.of(), null, List.of());
 
     public ChainFacts {
         defined = defined == null ? List.of() : defined;
+        recovered = recovered == null ? List.of() : recovered;
     }
 
+    /** @param address of the key, upper-case hex */
+    public record Recovered(String chainId, String address) {}
+
     /** @param next the command that this member's home allows for the enrolment */
-    public record NotEnrolled(String chainId, String next) {}
+    public record NotEnrolled(String chainId, String next, List<RemedyReport> remedies) {
+        static NotEnrolled of(KeyId key, Advice advice) {
+            return new NotEnrolled(key.chainId(), advice.sentence(), RemedyReport.of(advice));
+        }
+
+        Advice advice() {
+            return RemedyReport.advice(next, remedies);
+        }
+    }
 
     /**
      * @param network the name in the chain's setting; null if it has none
@@ -61,14 +80,15 @@ public record ChainFacts(
     public static ChainFacts of(
             LedgerState ledger,
             List<KeyId> configured,
-            Function<KeyId, String> enrolling,
+            Function<KeyId, Advice> enrolling,
             List<ChainObservation> observed,
             List<String> unacceptedLowerings,
             List<DefinedChain> defined,
-            List<ChainSettings> chains) {
+            List<ChainSettings> chains,
+            List<HomeOrigin.Key> ofLostCluster) {
         List<NotEnrolled> notEnrolled = configured.stream()
                 .filter(key -> ledger.key(key).isEmpty() && !DefinedChain.isIn(ledger, key.chainId()))
-                .map(key -> new NotEnrolled(key.chainId(), enrolling.apply(key)))
+                .map(key -> NotEnrolled.of(key, enrolling.apply(key)))
                 .toList();
         List<Traits> traits = chains.stream()
                 .map(chain -> new Traits(
@@ -77,6 +97,15 @@ public record ChainFacts(
                         chain.addressPrefix().orElse(null)))
                 .filter(one -> one.network() != null || one.addressPrefix() != null)
                 .toList();
-        return new ChainFacts(ledger.hasConfirmations(), observed, notEnrolled, unacceptedLowerings, defined, traits);
+        List<Recovered> recovered = ofLostCluster.stream()
+                .map(key -> new KeyId(key.chainId(), ConsensusPublicKey.ofHex(key.publicKey())))
+                .filter(key -> ledger.key(key)
+                        .map(state -> state.lacksStateFile() && state.seal().isEmpty())
+                        .orElse(true))
+                .map(key -> new Recovered(
+                        key.chainId(), ConsensusAddress.of(key.publicKey()).hex()))
+                .toList();
+        return new ChainFacts(
+                ledger.hasConfirmations(), observed, notEnrolled, unacceptedLowerings, defined, traits, recovered);
     }
 }

@@ -1,15 +1,17 @@
 package io.raftkms.signer.service.report;
 
+import io.raftkms.consensus.message.Advice;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.config.AddressPrefix;
 import io.raftkms.signer.service.api.KeyReport;
 import io.raftkms.signer.service.api.LedgerReport;
+import io.raftkms.signer.service.api.RemedyReport;
+import io.raftkms.signer.service.chain.ChainObservation;
 import io.raftkms.signer.service.chain.ChainObservation.KeyObservation;
-import io.raftkms.signer.signing.reason.HolderKind;
 import io.raftkms.signer.signing.reason.PositionText;
 import io.raftkms.signer.signing.reason.ReasonCode;
-import io.raftkms.signer.signing.reason.Situation.Holder;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -69,7 +71,7 @@ final class ChainJudge {
 
     ChainStatus status() {
         Optional<ChainTrouble> trouble = trouble();
-        Optional<NotReady> why = trouble.map(ChainTrouble::why);
+        Optional<NotReady> why = trouble.map(found -> found.why().in(report));
         Optional<KeyObservation> commits = chain.observedKeys().stream()
                 .filter(key -> key.blocksSeen() > 0)
                 .max(Comparator.comparing(KeyObservation::missed));
@@ -90,6 +92,7 @@ final class ChainJudge {
                 why.map(NotReady::headline).orElse(null),
                 why.map(NotReady::cause).orElse(null),
                 why.map(NotReady::next).orElse(null),
+                RemedyReport.of(why.map(NotReady::advice).orElse(Advice.NONE)),
                 chain.links().stream()
                         .filter(HeldLink::current)
                         .map(HeldLink::row)
@@ -157,7 +160,7 @@ final class ChainJudge {
                                         mismatch.why().headline(),
                                         mismatch.why().cause() + "; "
                                                 + also.why().headline(),
-                                        mismatch.why().next())))
+                                        mismatch.why().advice())))
                         .orElse(mismatch));
     }
 
@@ -176,20 +179,24 @@ final class ChainJudge {
     /** Whatever got the validator jailed must be fixed before it is unjailed, so that comes first in the advice. */
     private Optional<ChainTrouble> outsideTheSet(Optional<ChainTrouble> request) {
         Optional<ChainTrouble> first = request.or(nodes::absent);
-        String unjail =
-                "if the validator is jailed, send its unjail transaction. If the validator is inactive, it needs"
-                        + " more stake";
         return chain.observedKeys().stream()
                 .filter(key -> Boolean.FALSE.equals(key.inValidatorSet()))
                 .findFirst()
                 .map(key -> {
                     String headline =
                             "the validator of " + chain.id() + " is not in the validator set (jailed or inactive)";
+                    Advice unjail = chain.inUse().stream()
+                            .filter(one -> one.address().equals(key.address()))
+                            .findFirst()
+                            .map(requests::nextStep)
+                            .orElseThrow()
+                            .outsideTheSet(key.blocksSeen() > 0);
                     NotReady why = first.map(ChainTrouble::why)
                             .map(also -> new NotReady(
                                     headline,
                                     headline + ", and " + also.cause(),
-                                    unjail + ". Before you do either, fix the other problem: " + also.next()))
+                                    Advice.of(unjail.sentence() + ". Fix the other problem first: ", also.advice())
+                                            .then(unjail.remedies())))
                             .orElseGet(() -> new NotReady(headline, unjail));
                     return new ChainTrouble(
                             ChainState.NOT_IN_VALIDATOR_SET,
@@ -239,15 +246,19 @@ final class ChainJudge {
     private Optional<ChainTrouble> halted() {
         return chain.haltedAt().map(height -> {
             String headline = "chain " + chain.id() + " is halted at height " + height;
-            Optional<NotReady> unsigned =
-                    chain.signs() ? Optional.empty() : chain.lastUnsigned().map(nodes::notRepeated);
+            String unsigned = chain.lastUnsigned()
+                    .filter(link -> !chain.signs())
+                    .map(link -> ", and " + nodes.notRepeated(link).cause())
+                    .orElse("");
+            KeyReport key = chain.inUse().stream()
+                    .max(Comparator.comparing(one -> one.unconfirmed() != null))
+                    .orElseThrow();
             return ChainTrouble.outside(
                     ChainState.HALTED,
-                    unsigned.map(last -> new NotReady(headline, headline + ", and " + last.cause(), "restart the node"))
-                            .orElseGet(() -> new NotReady(
-                                    headline,
-                                    "the signer needs no action. Keep the node running. If the chain has halted for"
-                                            + " an upgrade, upgrade the node")));
+                    new NotReady(
+                            headline,
+                            headline + unsigned,
+                            requests.nextStep(key).halted(chain.isAnswered())));
         });
     }
 
@@ -261,10 +272,11 @@ final class ChainJudge {
                                 "votes of " + chain.id() + " are signed, but missing from the commits",
                                 "the last " + key.signedButMissingInARow() + " votes of " + chain.id()
                                         + " were signed, but are missing from the commits",
-                                "check the node's peers, clock and load, because its votes reach other validators"
-                                        + " too late or not at all; " + ifFork()
-                                        + ". To measure the signer's latency, run: raftkms doctor -c "
-                                        + ConfigurationPaths.ofSelf(report))));
+                                Advice.of(
+                                        "check the node's peers, clock and load, because its votes reach other validators"
+                                                + " too late or not at all; " + ifFork()
+                                                + ". To measure the signer's latency, run: ",
+                                        Remedy.run("doctor").asOptional()))));
     }
 
     /** A recent signature proves little while the chain makes blocks without the validator. */
@@ -284,7 +296,6 @@ final class ChainJudge {
     }
 
     private Optional<ChainTrouble> unconfirmed() {
-        Holder self = new Holder(HolderKind.THIS_MEMBER, report.self());
         return chain.inUse().stream()
                 .filter(key -> key.unconfirmed() != null && chain.lastUnsigned().isEmpty())
                 .findFirst()
@@ -293,7 +304,16 @@ final class ChainJudge {
                         new NotReady(
                                 "the mark of chain " + chain.id() + " is unconfirmed, and its node has not asked for a"
                                         + " vote recently",
-                                ReasonCode.UNCONFIRMED.advice(requests.situation(self)))));
+                                unconfirmed(key))));
+    }
+
+    /** Without RPC, only a new request shows the height at which a halted chain waits. */
+    private Advice unconfirmed(KeyReport key) {
+        Advice next = requests.nextStep(key).unconfirmed();
+        return next.remedies().isEmpty()
+                        && chain.observed().map(ChainObservation::halted).isEmpty()
+                ? Advice.of(next, ". " + NodeTroubles.IF_WAITING).then(chain.restartIfWaiting())
+                : next;
     }
 
     /** A member that is cut off has an old ledger, and the links of the others know better. */

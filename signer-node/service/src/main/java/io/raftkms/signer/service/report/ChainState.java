@@ -30,7 +30,7 @@ public enum ChainState {
     PAUSED("paused"),
     NOT_ENROLLED("not enrolled"),
     SIGNING("signing"),
-    /** The cluster defines the chain, and its key is not enrolled or is sealed. Nobody dials its node. */
+    /** The cluster defines the chain, and its key is not enrolled yet. Nobody dials its node. */
     PREPARED("prepared"),
     /** The key is enrolled, and no member has the chain in its configuration any more. */
     NOT_CONFIGURED("not configured"),

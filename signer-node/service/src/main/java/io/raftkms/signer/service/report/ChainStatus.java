@@ -2,6 +2,7 @@ package io.raftkms.signer.service.report;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import io.raftkms.signer.service.api.RemedyReport;
 import java.util.List;
 import java.util.Objects;
 
@@ -19,6 +20,7 @@ import java.util.Objects;
  * @param headline the cause in a few words; null while the chain signs
  * @param cause why the chain does not sign; null while it signs
  * @param next what to do, with the command last; null while the chain signs
+ * @param remedies the steps of {@code next}, in order
  * @param links those of the members and relays that answer
  * @param nextKey the address of the key of a pending rotation; else null, and absent from the JSON
  * @param network the name in the chain's setting; else null, and absent from the JSON
@@ -37,12 +39,14 @@ public record ChainStatus(
         String headline,
         String cause,
         String next,
+        List<RemedyReport> remedies,
         List<Link> links,
         @JsonInclude(JsonInclude.Include.NON_NULL) String nextKey,
         @JsonInclude(JsonInclude.Include.NON_NULL) String network,
         List<Address> addresses) {
     public ChainStatus {
         addresses = addresses == null ? List.of() : addresses;
+        remedies = remedies == null ? List.of() : remedies;
     }
 
     /**
@@ -103,6 +107,6 @@ public record ChainStatus(
 
     /** Only for a chain that does not sign. */
     public NotReady why() {
-        return new NotReady(headline, cause, next);
+        return new NotReady(headline, cause, RemedyReport.advice(next, remedies));
     }
 }

@@ -1,5 +1,7 @@
 package io.raftkms.signer.service.report;
 
+import io.raftkms.signer.service.api.RemedyReport;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -10,15 +12,23 @@ import java.util.Optional;
  * @param headline the cause in a few words; null if the cluster is healthy
  * @param cause null if the cluster is healthy
  * @param next what to do; null if the cluster is healthy
+ * @param remedies the steps of {@code next}
  */
-public record ClusterHealth(boolean healthy, String headline, String cause, String next) {
+public record ClusterHealth(boolean healthy, String headline, String cause, String next, List<RemedyReport> remedies) {
+    public ClusterHealth {
+        remedies = remedies == null ? List.of() : remedies;
+    }
+
     public static ClusterHealth of(Optional<NotReady> fault) {
-        return fault.map(why -> new ClusterHealth(false, why.headline(), why.cause(), why.next()))
-                .orElseGet(() -> new ClusterHealth(true, null, null, null));
+        return fault.map(why -> new ClusterHealth(
+                        false, why.headline(), why.cause(), why.next(), RemedyReport.of(why.advice())))
+                .orElseGet(() -> new ClusterHealth(true, null, null, null, List.of()));
     }
 
     /** Empty if the cluster is healthy. */
     public Optional<NotReady> fault() {
-        return healthy ? Optional.empty() : Optional.of(new NotReady(headline, cause, next));
+        return healthy
+                ? Optional.empty()
+                : Optional.of(new NotReady(headline, cause, RemedyReport.advice(next, remedies)));
     }
 }

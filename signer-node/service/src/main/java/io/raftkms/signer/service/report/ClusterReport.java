@@ -107,11 +107,13 @@ public record ClusterReport(
         return ChainSummary.of(this, chains());
     }
 
-    /** The first line of the status: empty for READY, if the cluster is healthy, and any chain can sign or all are prepared. */
+    /** The first line of the status: empty for READY, if the cluster is healthy, and any chain can sign or none is expected to. */
     public Optional<NotReady> unready() {
         List<ChainStatus> chains = chains();
-        boolean idle =
-                hasDefinedChains() && chains.stream().allMatch(chain -> chain.chainState() == ChainState.PREPARED);
+        boolean idle = hasDefinedChains()
+                && chains.stream()
+                        .allMatch(chain -> chain.chainState() == ChainState.PREPARED
+                                || chain.chainState() == ChainState.MOVED_OUT);
         return health.healthy() && (idle || chains.stream().anyMatch(this::isReady))
                 ? Optional.empty()
                 : Optional.of(ChainSummary.ofNone(this, chains));
@@ -133,6 +135,13 @@ public record ClusterReport(
     boolean hasDefinedChains() {
         return answering().stream()
                 .anyMatch(member -> !member.facts().chains().defined().isEmpty());
+    }
+
+    /** Whether the key comes from a lost cluster, and its mark is missing or still unconfirmed. */
+    boolean isRecovered(String chainId, String address) {
+        ChainFacts.Recovered key = new ChainFacts.Recovered(chainId, address);
+        return answering().stream()
+                .anyMatch(member -> member.facts().chains().recovered().contains(key));
     }
 
     /** How many members may fail; in the JSON too. */

@@ -1,5 +1,8 @@
 package io.raftkms.signer.service.report;
 
+import io.raftkms.consensus.message.Advice;
+import io.raftkms.consensus.message.Remedy;
+import io.raftkms.consensus.message.RemedyPlace;
 import io.raftkms.consensus.message.ShellWord;
 import java.util.Optional;
 
@@ -17,16 +20,30 @@ public final class ConfigurationPaths {
         return text == null || file == null ? text : text.replace("-c " + UNKNOWN, "-c " + ShellWord.of(file));
     }
 
-    /** The file of the member that was asked, as one word for a shell. */
+    /** Gives each command the file of the member on which it must run. */
+    static Advice complete(ClusterReport report, Advice advice) {
+        return advice.map(remedy -> {
+            if (!remedy.lacksConfiguration()) {
+                return remedy;
+            }
+            RemedyPlace place = remedy.host().place();
+            Optional<String> member = place == RemedyPlace.LEADER
+                    ? Optional.ofNullable(report.leader())
+                    : remedy.host().name();
+            return remedy.on(new Remedy.Host(place, member, of(report, member.orElse(report.self()))));
+        });
+    }
+
+    /** The file of the member that was asked, for a sentence. */
     static String ofSelf(ClusterReport report) {
-        return of(report, report.self());
+        return of(report, report.self()).orElse(UNKNOWN);
     }
 
     /**
-     * The file of a member, as one word for a shell. A member that does not answer is taken to have its home where
+     * The file of a member. A member that does not answer is taken to have its home where
      * {@code cluster init} puts it: at the same path on its own host, or beside this member's home on a shared host.
      */
-    static String of(ClusterReport report, String member) {
+    private static Optional<String> of(ClusterReport report, String member) {
         return reported(report, member)
                 .or(() -> reported(report, report.self()).map(own -> {
                     int slash = own.lastIndexOf('/');
@@ -34,9 +51,7 @@ public final class ConfigurationPaths {
                     return home.endsWith("/" + report.self())
                             ? home.substring(0, home.length() - report.self().length()) + member + own.substring(slash)
                             : own;
-                }))
-                .map(ShellWord::of)
-                .orElse(UNKNOWN);
+                }));
     }
 
     private static Optional<String> reported(ClusterReport report, String member) {

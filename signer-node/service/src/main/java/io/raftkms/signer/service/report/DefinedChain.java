@@ -1,7 +1,6 @@
 package io.raftkms.signer.service.report;
 
 import io.raftkms.consensus.ledger.LedgerState;
-import io.raftkms.consensus.message.ShellWord;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.files.ConsensusAddress;
@@ -79,10 +78,5 @@ public record DefinedChain(
     /** Whether the key is that of a prepared chain, from which nobody expects a signature. */
     public static boolean isPrepared(LedgerState ledger, KeyId key) {
         return isIn(ledger, key.chainId()) && !isTakenOver(ledger, key);
-    }
-
-    /** A command of the group {@code chain}, ready to be pasted. */
-    static String command(String name, String chainId, String configuration) {
-        return "raftkms chain " + name + " " + ShellWord.of(chainId) + " -c " + configuration;
     }
 }

@@ -1,55 +1,82 @@
 package io.raftkms.signer.service.report;
 
+import io.raftkms.consensus.message.Advice;
+import io.raftkms.consensus.message.Placeholder;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.signer.service.api.KeyReport;
+import io.raftkms.signer.service.plan.NextStep;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** What keeps a chain that the cluster defines from signing, where the remedy is a {@code chain} command. */
 record DefinedTroubles(ClusterReport report, ChainEvidence chain) {
-    /** The command that continues a prepared chain: first every member gets the key, then the chain is taken over. */
-    ChainTrouble prepared() {
-        String headline = "chain " + chain.id() + " is prepared";
-        String cause = headline + (chain.keys().isEmpty() ? "" : ", and its key is sealed");
+    /** Whether the chain's key has signed in a lost cluster, and is not enrolled here yet. */
+    boolean awaitsRecovery() {
+        return chain.keys().isEmpty()
+                && chain.definition()
+                        .filter(said -> report.isRecovered(chain.id(), said.address()))
+                        .isPresent();
+    }
+
+    /** For a chain without an unsealed key. Every member needs the key before the chain can come in. */
+    ChainTrouble notTakenOver() {
         List<String> lacking = without(chain.held());
-        // Only the leader's own socket unseals.
-        String member = chain.keys().isEmpty() ? report.self() : report.leader();
-        NotReady why = lacking.isEmpty()
-                ? new NotReady(headline, cause, on(member, "take-over"))
-                : new NotReady(
+        String missing = lacking.isEmpty() ? "" : "; its key is missing on " + String.join(", ", lacking);
+        Optional<Advice> supply = lacking.isEmpty()
+                ? Optional.empty()
+                : Optional.of(upgrade(lacking).or(() -> missingShares(lacking)).orElseGet(this::push));
+        if (!chain.keys().isEmpty()) {
+            String sealed = "key of chain " + chain.id() + " is sealed";
+            return ChainTrouble.blocking(
+                    ChainState.MOVED_OUT,
+                    new NotReady(sealed, sealed + missing, NextStep.movedOut(chain.id(), supply)));
+        }
+        boolean down = awaitsRecovery();
+        String headline = "chain " + chain.id() + (down ? " has not returned since the recovery" : " is prepared");
+        Advice enrol = down ? NextStep.recover(chain.id()) : NextStep.takeOver(chain.id());
+        return ChainTrouble.blocking(
+                down ? ChainState.NOT_ENROLLED : ChainState.PREPARED,
+                new NotReady(
                         headline,
-                        cause + "; its key is missing on " + String.join(", ", lacking),
-                        upgrade(lacking).or(() -> missingShares(lacking)).orElseGet(this::push));
-        return ChainTrouble.blocking(ChainState.PREPARED, why);
+                        headline + missing,
+                        supply.map(first -> first.then(enrol.remedies())).orElse(enrol)));
     }
 
     /** A share is never pushed. Before the first enrolment, the others are usually still with the old cosigners. */
-    private Optional<String> missingShares(List<String> lacking) {
+    private Optional<Advice> missingShares(List<String> lacking) {
         boolean shared = report.answering().stream()
                 .flatMap(member -> member.facts().shares().stream())
                 .anyMatch(share -> chain.held().stream()
                         .anyMatch(own -> own.key().publicKey().equals(share.publicKey())));
         return shared && chain.keys().isEmpty()
-                ? Optional.of("give each of these members its own share. If a share is lost, see raftkms chain push"
-                        + " --help. Otherwise add --from (the member's Horcrux home) or --key (its share file) to"
-                        + " this command: " + on(lacking.get(0), "add"))
+                ? Optional.of(Advice.of(
+                        "give each of these members its own share. If a share is lost, see "
+                                + Remedy.named("chain push --help")
+                                + ". Otherwise add --from (the member's Horcrux home) or --key (its share file) to"
+                                + " this command: ",
+                        on(lacking.get(0), Remedy.run("chain add").with(chain.id()))))
                 : Optional.empty();
     }
 
     /** A member without the next key of a pending rotation will not sign after the switch. */
-    Optional<String> lacksNextKey() {
+    Optional<Advice> lacksNextKey() {
         List<String> lacking = without(
                 chain.heldNext().stream().filter(own -> own.key().usable()).toList());
         if (chain.nextKey().isEmpty() || lacking.isEmpty()) {
             return Optional.empty();
         }
-        return Optional.of("chain " + chain.id() + " is rotating to key "
-                + chain.nextKey().get()
-                + ", which is missing or unusable on " + String.join(", ", lacking) + "; "
-                + holder(chain.heldNext())
-                        .map(name -> "complete the rotation: " + on(name, "rotate"))
-                        .orElseGet(() -> "run this command, adding --key with a backup of the key: "
-                                + on(report.self(), "rotate")));
+        return Optional.of(Advice.of(
+                "chain " + chain.id() + " is rotating to key "
+                        + chain.nextKey().get()
+                        + ", which is missing or unusable on " + String.join(", ", lacking) + "; ",
+                holder(chain.heldNext())
+                        .map(name -> Advice.of(
+                                "complete the rotation: ",
+                                on(name, Remedy.run("chain rotate").with(chain.id()))))
+                        .orElseGet(() -> Advice.of(
+                                "run this command with a backup of the key: ",
+                                Remedy.run("chain rotate").with(chain.id(), "--key", Placeholder.KEY_FILE)))));
     }
 
     /** The members that should hold keys and have none of these. */
@@ -74,21 +101,22 @@ record DefinedTroubles(ClusterReport report, ChainEvidence chain) {
         return ChainTrouble.blocking(
                 ChainState.NOT_CONFIGURED,
                 new NotReady(
-                        "chain " + chain.id() + " is removed, but its key is not sealed", on(report.self(), "remove")));
+                        "chain " + chain.id() + " is removed, but its key is not sealed",
+                        Advice.of(Remedy.run("chain remove").with(chain.id(), "--retire"))));
     }
 
     /** The advice for these members, which lack the key. */
-    String supply(List<String> lacking) {
+    Advice supply(List<String> lacking) {
         return upgrade(lacking).orElseGet(this::push);
     }
 
     /** A push does not help a member that is too old to accept the definition. */
-    private Optional<String> upgrade(List<String> lacking) {
-        return new NetworkTroubles(report, chain).upgradeOf(lacking);
+    private Optional<Advice> upgrade(List<String> lacking) {
+        return new NetworkTroubles(report, chain).upgradeOf(lacking).map(Advice::of);
     }
 
     /** The advice for members that lack the key. Only {@code chain add} reads a key from a file. */
-    String push() {
+    Advice push() {
         // The ledger has switched keys while the rotation was being cancelled.
         Optional<KeyReport> ahead = chain.unsealed().stream()
                 .filter(key -> chain.definition()
@@ -97,16 +125,17 @@ record DefinedTroubles(ClusterReport report, ChainEvidence chain) {
                         .isPresent())
                 .findFirst();
         if (ahead.isPresent()) {
-            return "the key in the definition is not the enrolled key. To correct the definition, run: "
-                    + on(report.self(), "rotate")
-                    + " --public-key " + ahead.get().publicKey();
+            return Advice.of(
+                    "the key in the definition is not the enrolled key. To correct the definition, run: ",
+                    Remedy.run("chain rotate")
+                            .with(chain.id(), "--public-key", ahead.get().publicKey()));
         }
         return holder(chain.held())
-                .map(name -> on(name, "push"))
-                .orElseGet(() -> "if the key is in a device or was split offline, add its table under [providers] on"
-                        + " every member and reload the members. Otherwise send the key again: "
-                        + on(report.self(), "add")
-                        + " --key KEY-FILE");
+                .map(name -> on(name, Remedy.run("chain push").with(chain.id())))
+                .orElseGet(() -> Advice.of(
+                        "if the key is in a device or was split offline, add its table under [providers] on"
+                                + " every member and reload the members. Otherwise send the key again: ",
+                        Remedy.run("chain add").with(chain.id(), "--key", Placeholder.KEY_FILE)));
     }
 
     /** A node on {@code noise://} admits one identity key, so members with another one can never serve it. */
@@ -128,8 +157,7 @@ record DefinedTroubles(ClusterReport report, ChainEvidence chain) {
                 + " members");
     }
 
-    private String on(String member, String command) {
-        return (member.equals(report.self()) ? "" : "on member " + member + ": ")
-                + DefinedChain.command(command, chain.id(), ConfigurationPaths.of(report, member));
+    private Advice on(String member, Remedy command) {
+        return Advice.of(member.equals(report.self()) ? "" : "on member " + member + ": ", command.onMember(member));
     }
 }

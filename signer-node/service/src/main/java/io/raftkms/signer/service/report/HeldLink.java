@@ -103,6 +103,23 @@ record HeldLink(Holder holder, String title, String holderHost, long heardMs, bo
                 .map(age -> age + heardMs);
     }
 
+    boolean signedOnThisConnection() {
+        // The age of the connection is rounded down to seconds.
+        return admitted()
+                && signedMs()
+                        .filter(age -> age < connectedMs() + TimeUnit.SECONDS.toMillis(1))
+                        .isPresent();
+    }
+
+    /** For how long the node has asked for no signature over this connection. */
+    long quietMs() {
+        return Stream.concat(signedMs().stream(), unsignedMs().stream()).reduce(connectedMs(), Math::min);
+    }
+
+    private long connectedMs() {
+        return TimeUnit.SECONDS.toMillis(link.sinceSeconds()) + heardMs;
+    }
+
     /** Whether the node asks here, and its last request was signed recently. */
     boolean signs() {
         return admitted()

@@ -1,8 +1,9 @@
 package io.raftkms.signer.service.report;
 
-import io.raftkms.consensus.message.ShellWord;
+import io.raftkms.consensus.message.Advice;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.signer.service.api.KeyReport;
-import io.raftkms.signer.service.origin.FirstMarks;
+import io.raftkms.signer.service.plan.NextStep;
 import io.raftkms.signer.signing.threshold.ShareStatus.ShareFacts;
 import java.util.List;
 import java.util.Optional;
@@ -11,13 +12,11 @@ import java.util.Optional;
 final class KeyTroubles {
     private final ClusterReport report;
     private final ChainEvidence chain;
-    private final String configuration;
     private final DefinedTroubles defined;
 
     KeyTroubles(ClusterReport report, ChainEvidence chain) {
         this.report = report;
         this.chain = chain;
-        this.configuration = ConfigurationPaths.ofSelf(report);
         this.defined = new DefinedTroubles(report, chain);
     }
 
@@ -39,26 +38,23 @@ final class KeyTroubles {
                         ChainState.NOT_CONFIGURED,
                         new NotReady(
                                 "no member has chain " + chain.id() + " in its configuration",
-                                "if the chain is still running, add it to the configuration of every member and"
-                                        + " reload the members. If the chain has ended or has a new id, retire its"
-                                        + " key: "
-                                        + key.retirement(configuration))));
+                                Advice.of(
+                                        "if the chain is still running, add it to the configuration of every member and"
+                                                + " reload the members. If the chain has ended or has a new id, retire its"
+                                                + " key: ",
+                                        key.retirement()))));
     }
 
     private NotReady movedOut() {
-        String back = "to sign here again, stop the other signer and import its newest state file: "
-                + command("state import") + " STATE-FILE";
         return new NotReady(
                 "key of chain " + chain.id() + " is sealed",
-                chain.held().isEmpty()
-                        ? "nothing to do"
-                        : "remove the chain from the configuration of every member. Alternatively, " + back);
+                chain.held().isEmpty() ? Advice.of("nothing to do") : NextStep.movedOutOfFile(chain.id()));
     }
 
     /** The first thing that stops a key of the chain. Only for a member that hears the leader: its ledger is current. */
     Optional<ChainTrouble> find() {
         if (chain.isDefined() && chain.unsealed().isEmpty()) {
-            return Optional.of(defined.prepared());
+            return Optional.of(defined.notTakenOver());
         }
         if (chain.inUse().isEmpty()) {
             return Optional.of(chain.unsealed().isEmpty() ? notEnrolled() : missing());
@@ -78,8 +74,10 @@ final class KeyTroubles {
                     ChainState.NOT_ENROLLED,
                     new NotReady(
                             "no member has a key for chain " + chain.id(),
-                            "add the chain and its key to the configuration of every member, then run on each"
-                                    + " member: raftkms reload -c " + configuration));
+                            Advice.of(
+                                    "add the chain and its key to the configuration of every member, then run on each"
+                                            + " member: ",
+                                    Remedy.run("reload").onEveryMember())));
         }
         String member = chain.held().stream()
                 .map(ChainEvidence.HeldKey::member)
@@ -87,34 +85,42 @@ final class KeyTroubles {
                 .findFirst()
                 .orElse(chain.held().get(0).member());
         // The member knows which command its home allows.
-        String next = report.answering().stream()
+        Advice next = report.answering().stream()
                 .filter(one -> one.name().equals(member))
                 .flatMap(one -> one.facts().chains().notEnrolled().stream())
                 .filter(key -> key.chainId().equals(chain.id()))
-                .map(ChainFacts.NotEnrolled::next)
+                .map(ChainFacts.NotEnrolled::advice)
                 .findFirst()
-                .orElse(FirstMarks.IMPORT + " -c " + ConfigurationPaths.of(report, member) + " --chain-id "
-                        + chain.id());
-        return ChainTrouble.blocking(ChainState.NOT_ENROLLED, NotReady.notEnrolled(chain.id(), on(member) + next));
+                .orElseGet(() -> NextStep.takeOver(chain.id()))
+                .map(remedy -> remedy.onMember(member));
+        return ChainTrouble.blocking(
+                ChainState.NOT_ENROLLED, NotReady.notEnrolled(chain.id(), Advice.of(on(member), next)));
     }
 
     private ChainTrouble missing() {
+        Advice supply = chain.isDefined()
+                ? defined.push()
+                : Advice.of(
+                        "install key " + chain.unsealed().get(0).address()
+                                + " on every member, then run on each member: ",
+                        Remedy.run("reload").onEveryMember());
         return ChainTrouble.blocking(
                 ChainState.KEY_UNUSABLE,
                 new NotReady(
                         "no reachable member has the key that is enrolled on chain " + chain.id(),
-                        chain.isDefined()
-                                ? defined.push()
-                                : "install key " + chain.unsealed().get(0).address()
-                                        + " on every member, then run on each member: raftkms reload -c "
-                                        + configuration));
+                        chain.isRecovering()
+                                ? supply.then(NextStep.recover(chain.id()).remedies())
+                                : supply));
     }
 
     private Optional<ChainTrouble> paused(KeyReport key) {
-        String which = chain.inUse().size() > 1 ? " --public-key " + key.publicKey() : "";
+        ChainState state = key.recovering() == null ? ChainState.PAUSED : ChainState.MARK_UNCONFIRMED;
         return NotReady.ofState(key)
-                .map(why ->
-                        ChainTrouble.blocking(ChainState.PAUSED, new NotReady(why.cause(), command("resume") + which)));
+                .map(why -> ChainTrouble.blocking(
+                        state,
+                        new NotReady(
+                                why.cause(),
+                                new RequestTroubles(report, chain).nextStep(key).paused())));
     }
 
     private Optional<ChainTrouble> unusable(KeyReport key) {
@@ -123,14 +129,17 @@ final class KeyTroubles {
             if (own.filter(MemberFacts.Key::usable).isPresent()) {
                 return Optional.empty();
             }
-            String file = ConfigurationPaths.of(report, leader.name());
-            String next = own.isPresent()
-                    ? startHolders(leader, key) + "read the log of member " + leader.name()
-                            + ", and test the key there: raftkms doctor -c " + file
+            Advice next = own.isPresent()
+                    ? Advice.of(
+                            startHolders(leader, key),
+                            "read the log of member " + leader.name() + ", and test the key there: ",
+                            Remedy.run("doctor").onLeader().asOptional())
                     : chain.isDefined()
                             ? defined.supply(List.of(leader.name()))
-                            : "add the chain and its key to the configuration of member " + leader.name()
-                                    + ", then run there: raftkms reload -c " + file;
+                            : Advice.of(
+                                    "add the chain and its key to the configuration of member " + leader.name()
+                                            + ", then run there: ",
+                                    Remedy.run("reload").onLeader());
             return Optional.of(ChainTrouble.blocking(
                     ChainState.KEY_UNUSABLE,
                     new NotReady("key of chain " + chain.id() + " does not sign on the leader", next)));
@@ -138,7 +147,7 @@ final class KeyTroubles {
     }
 
     /** The beginning of the advice if the leader lacks partners and some are unreachable; else empty. */
-    private String startHolders(ClusterReport.Member leader, KeyReport key) {
+    private Advice startHolders(ClusterReport.Member leader, KeyReport key) {
         List<String> down = report.voters().stream()
                 .filter(one -> one.facts() == null && !one.witness())
                 .map(ClusterReport.Member::name)
@@ -147,9 +156,10 @@ final class KeyTroubles {
         return leader.facts()
                 .share(key.publicKey())
                 .filter(share -> share.fitting().size() < share.threshold() && !down.isEmpty())
-                .map(share -> "a signature needs " + share.threshold() + " shares, so start " + String.join(", ", down)
-                        + ". If that does not help, ")
-                .orElse("");
+                .map(share -> Advice.of("a signature needs " + share.threshold() + " shares, so start "
+                                + String.join(", ", down) + ". If that does not help, ")
+                        .then(down.stream().map(Remedy::startMember).toList()))
+                .orElse(Advice.NONE);
     }
 
     /** The advice has no height: operators must bring their own, since the leader may have written the ledger's. */
@@ -173,6 +183,7 @@ final class KeyTroubles {
             return Optional.empty();
         }
         String first = withholding.contains(report.self()) ? report.self() : withholding.get(0);
+        Remedy accept = NextStep.acceptLowering(chain.id());
         String headline = "the lowered mark of chain " + chain.id() + " is not accepted";
         return Optional.of(ChainTrouble.blocking(
                 ChainState.KEY_UNUSABLE,
@@ -180,18 +191,18 @@ final class KeyTroubles {
                         headline,
                         headline + " by " + String.join(", ", withholding)
                                 + ", so too few members provide a signature share",
-                        "accept the mark only if you lowered it yourself. To accept it, replace H with the height"
-                                + " that you chose, and run this on each of these members: "
-                                + on(first) + "raftkms cluster shares accept-lowering -c "
-                                + ConfigurationPaths.of(report, first) + " --chain-id "
-                                + ShellWord.of(chain.id()) + " --height H")));
+                        Advice.of(
+                                        "accept the mark only if you lowered it yourself. To accept it, replace HEIGHT with the height"
+                                                + " that you chose, and run this on each of these members: "
+                                                + on(first),
+                                        accept.onMember(first))
+                                .then(withholding.stream()
+                                        .filter(name -> !name.equals(first))
+                                        .map(accept::onMember)
+                                        .toList()))));
     }
 
     private String on(String member) {
         return member.equals(report.self()) ? "" : "on member " + member + ": ";
-    }
-
-    private String command(String name) {
-        return "raftkms " + name + " -c " + configuration + " --chain-id " + ShellWord.of(chain.id());
     }
 }

@@ -1,9 +1,10 @@
 package io.raftkms.signer.service.report;
 
 import io.raftkms.consensus.ledger.LedgerState;
+import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.CommandException.Failure;
 import io.raftkms.consensus.message.MessageCode;
-import io.raftkms.consensus.message.ShellWord;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.protocol.ConsensusPublicKey;
@@ -58,7 +59,9 @@ public final class LackingKey {
             return Failure.of(
                     MessageCode.CONFIGURATION_NO_KEY,
                     "key " + shown + " is enrolled on chain " + chain + ", but this member does not have it",
-                    "on a member that has the key, run: raftkms chain push " + ShellWord.of(chain));
+                    Advice.of(
+                            "on a member that has the key, run: ",
+                            Remedy.local("chain push").with(chain)));
         }
         String strangers = own.stream()
                 .filter(key -> key.chainId().equals(chain))
@@ -69,12 +72,14 @@ public final class LackingKey {
             return Failure.of(
                     MessageCode.CONFIGURATION_NO_KEY,
                     "key " + shown + " is enrolled on chain " + chain + ", but this member does not have it",
-                    "add the key's table under [providers] on this member and run raftkms reload -c FILE");
+                    Advice.of("add the key's table under [providers] on this member and run ", Remedy.run("reload")));
         }
         return Failure.of(
                 MessageCode.KEY_NOT_ENROLLED,
                 "this member's key for chain " + chain + " is " + strangers + ", but the enrolled key is " + shown,
-                "install the enrolled key on this member (raftkms softsign show prints a file's public key) and"
-                        + " run raftkms reload -c FILE");
+                Advice.of(
+                        "install the enrolled key on this member (" + Remedy.named("softsign show")
+                                + " prints a file's public key) and" + " run ",
+                        Remedy.run("reload")));
     }
 }

@@ -50,7 +50,8 @@ public record MembersReport(String self, String leader, List<ClusterReport.Membe
                                 ? null
                                 : chains.traits().stream()
                                         .filter(chain -> wanted.test(chain.chainId()))
-                                        .toList()));
+                                        .toList(),
+                        chains.recovered()));
     }
 
     /** The members that have answered. */

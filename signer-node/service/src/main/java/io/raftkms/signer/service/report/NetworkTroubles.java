@@ -1,5 +1,7 @@
 package io.raftkms.signer.service.report;
 
+import io.raftkms.consensus.message.Advice;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.protocol.network.Network;
 import io.raftkms.signer.config.NetworkSetting;
 import io.raftkms.signer.service.report.ClusterReport.Member;
@@ -77,7 +79,7 @@ final class NetworkTroubles {
     }
 
     /** One sentence for each mismatch that the chain's line does not show. */
-    List<String> warnings() {
+    List<Advice> warnings() {
         List<NotReady> all = mismatches().map(Mismatch::why).toList();
         if (all.isEmpty()) {
             return List.of();
@@ -85,7 +87,7 @@ final class NetworkTroubles {
         ChainStatus line = new ChainJudge(report, chain).status();
         return all.stream()
                 .filter(why -> !line.retired() && !why.headline().equals(line.headline()))
-                .map(why -> why.cause() + "; " + why.next())
+                .map(why -> Advice.of(why.cause() + "; ", why.advice()))
                 .toList();
     }
 
@@ -188,7 +190,7 @@ final class NetworkTroubles {
                 new NotReady(headline, headline + where + ", because " + need.sign(), advice(need, lacking)), acute));
     }
 
-    private String advice(Need need, List<Member> lacking) {
+    private Advice advice(Need need, List<Member> lacking) {
         List<String> steps = new ArrayList<>();
         if (need.onlyById()) {
             steps.add("if the chain runs upstream CometBFT, use "
@@ -198,15 +200,28 @@ final class NetworkTroubles {
             steps.add("if the chain is waiting for the refused vote, restart the node afterwards");
         }
         String aside = steps.isEmpty() ? "" : " (" + String.join("; ", steps) + ")";
+        List<Remedy> restart = chain.lastUnsigned().isPresent() ? List.of(chain.restartIfWaiting()) : List.of();
         if (chain.isDefined()) {
-            return "set the network" + aside + ": "
-                    + DefinedChain.command("set", chain.id(), ConfigurationPaths.ofSelf(report)) + " --network "
-                    + need.network().name();
+            return Advice.of(
+                            "set the network" + aside + ": ",
+                            Remedy.run("chain set")
+                                    .with(
+                                            chain.id(),
+                                            "--network",
+                                            need.network().name()))
+                    .then(restart);
         }
-        return "set " + NetworkSetting.line(need.network()) + " in the chain's [[chain]] table on " + names(lacking)
-                + aside
-                + ", then run " + (lacking.size() == 1 ? "there" : "on each") + ": raftkms reload -c "
-                + ConfigurationPaths.of(report, lacking.get(0).name());
+        List<Remedy> reloads = lacking.stream()
+                .map(member -> Remedy.run("reload").onMember(member.name()))
+                .toList();
+        return Advice.of(
+                        "set " + NetworkSetting.line(need.network()) + " in the chain's [[chain]] table on "
+                                + names(lacking)
+                                + aside
+                                + ", then run " + (lacking.size() == 1 ? "there" : "on each") + ": ",
+                        reloads.get(0))
+                .then(reloads.subList(1, reloads.size()))
+                .then(restart);
     }
 
     /** An older member rejects a definition with the setting, so it has neither the key nor a link. */

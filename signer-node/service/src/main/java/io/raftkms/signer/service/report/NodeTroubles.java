@@ -1,5 +1,8 @@
 package io.raftkms.signer.service.report;
 
+import io.raftkms.consensus.message.Advice;
+import io.raftkms.consensus.message.Placeholder;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.signer.service.api.KeyReport;
 import io.raftkms.signer.signing.reason.ReasonCode;
 import java.util.Comparator;
@@ -10,6 +13,8 @@ import java.util.stream.Collectors;
 
 /** Why no node asks for the votes of a chain, as far as the links show it. */
 final class NodeTroubles {
+    static final String IF_WAITING = "If the chain is halted and waiting for this validator, restart the node";
+
     private final ClusterReport report;
     private final ChainEvidence chain;
     private final RequestTroubles requests;
@@ -37,7 +42,8 @@ final class NodeTroubles {
             return Optional.of(waiting(new NotReady(
                     nobody,
                     nobody + ": " + StatusWarnings.silence(link.holder().name(), link.holderHost(), link.heardMs()),
-                    "start the relay on that host, or open the members' peer ports to the relay")));
+                    Advice.of("start the relay on that host, or open the members' peer ports to the relay")
+                            .then(Remedy.startRelay(link.holder().name())))));
         }
         Optional<HeldLink> hanging = current.stream()
                 .filter(link -> link.link().reasons().error().equals(Optional.of(ReasonCode.NODE_SILENT)))
@@ -49,8 +55,10 @@ final class NodeTroubles {
                         .filter(link -> link.link().reasons().error().isPresent())
                         .findFirst())
                 .map(this::failed)
-                .or(() -> Optional.of(
-                        waiting(new NotReady(nobody, "start the node, or check its priv_validator_laddr"))));
+                .or(() -> Optional.of(waiting(new NotReady(
+                        nobody,
+                        ReasonCode.NODE_NOT_LISTENING.advice(
+                                requests.situation(current.get(0).holder()))))));
     }
 
     private NotReady noLink() {
@@ -58,20 +66,29 @@ final class NodeTroubles {
         if (chain.isDefined()) {
             return new NotReady(
                     "no member or relay has a link to a node of " + chain.id(),
-                    "start the node's relay. If the chain has no node yet, add --relay or --validator to this"
-                            + " command: "
-                            + DefinedChain.command("set", chain.id(), file) + " --validator tcp://HOST:PORT");
+                    Advice.of(
+                                    "start the node's relay. If the chain has no node yet, add --relay or --validator to this"
+                                            + " command: ",
+                                    Remedy.run("chain set")
+                                            .with(chain.id(), "--validator", Placeholder.ADDRESS)
+                                            .asOptional())
+                            .after(Remedy.startRelay(null)));
         }
-        String direct = "add a [[validator]] table for the node to " + file + " and run: raftkms reload -c " + file;
+        Advice direct = Advice.of(
+                "add a [[validator]] table for the node to " + file + " and run: ",
+                Remedy.run("reload").asOptional());
         String relays =
                 report.relays().stream().map(RelayReport::name).distinct().collect(Collectors.joining(" or "));
         return new NotReady(
                 "no member or relay has a link to a node of " + chain.id(),
                 relays.isEmpty()
-                        ? "start the node's relay, or " + direct
-                        : "start the node's relay, or add the chain to the relay.toml of relay " + relays
-                                + " and to its certificate (raftkms cluster relay renew). If you use no relay, "
-                                + direct);
+                        ? Advice.of("start the node's relay, or ", direct).after(Remedy.startRelay(null))
+                        : Advice.of(
+                                        "start the node's relay, or add the chain to the relay.toml of relay " + relays
+                                                + " and to its certificate (" + Remedy.named("cluster relay renew")
+                                                + "). If you use no relay, ",
+                                        direct)
+                                .after(Remedy.startRelay(null)));
     }
 
     private ChainTrouble failed(HeldLink link) {
@@ -94,12 +111,16 @@ final class NodeTroubles {
                 ? new NotReady(
                         headline,
                         headline + ": it may be connected to another signer",
-                        "permanently stop any other signer for this node, such as an old tmkms. If there is no other"
-                                + " signer, restart the node")
+                        Advice.of(
+                                        "permanently stop any other signer for this node, such as an old tmkms. If there is no other"
+                                                + " signer, restart the node")
+                                .then(Remedy.stopOtherSigner(chain.id()))
+                                .then(Remedy.restartNode(chain.id())))
                 : new NotReady(
                         headline,
                         headline + ": it may still be waiting for " + silent + ", which this member cannot reach",
-                        "wait a few seconds; if this persists, restart the node");
+                        Advice.of("wait a few seconds; if this persists, restart the node")
+                                .then(Remedy.restartNode(chain.id())));
     }
 
     /** Why a connected node has no recent signature. */
@@ -115,25 +136,37 @@ final class NodeTroubles {
                 && link.signedMs().isEmpty()) {
             return waiting(new NotReady(
                     connected + "has not asked for a vote yet",
-                    "wait for the next block; if this persists, check catching_up in the node's /status"));
+                    Advice.of("wait for the next block; if this persists, check catching_up in the node's /status. "
+                                    + IF_WAITING)
+                            .then(chain.restartIfWaiting())));
         }
         return waiting(new NotReady(
                 connected + "is not requesting votes",
                 chain.observed().map(seen -> seen.halted()).isPresent()
-                        ? "check catching_up in the node's /status"
-                        : "check the node's /status to see whether the node is catching_up, the chain is halted,"
-                                + " or the validator is jailed; "
-                                + (chain.isDefined()
-                                        ? chain.observed()
-                                                        .map(seen -> seen.trouble())
-                                                        .map(why -> "RPC cannot be read (" + why + "); ")
-                                                        .orElse("")
-                                                + "set rpc so that the status can show the exact cause: "
-                                                + DefinedChain.command(
-                                                        "set", chain.id(), ConfigurationPaths.ofSelf(report))
-                                                + " --rpc URL"
-                                        : "set rpc in the chain's [[chain]] table so that the status can show the"
-                                                + " exact cause")));
+                        ? Advice.of("check catching_up in the node's /status")
+                        : idleWithoutRpc()));
+    }
+
+    private Advice idleWithoutRpc() {
+        Advice check = Advice.of("check the node's /status to see whether the node is catching_up, the chain is halted,"
+                + " or the validator is jailed");
+        if (!chain.isAnswered()) {
+            check = Advice.of(check, ". " + IF_WAITING).then(chain.restartIfWaiting());
+        }
+        if (!chain.isDefined()) {
+            return Advice.of(
+                    check, "; set rpc in the chain's [[chain]] table so that the status can show the exact cause");
+        }
+        String unreadable = chain.observed()
+                .map(seen -> seen.trouble())
+                .map(why -> "RPC cannot be read (" + why + "); ")
+                .orElse("");
+        return Advice.of(
+                check,
+                "; " + unreadable + "set rpc so that the status can show the exact cause: ",
+                Remedy.run("chain set")
+                        .with(chain.id(), "--rpc", Placeholder.URL)
+                        .asOptional());
     }
 
     /** The cause of the last failure has ended, but the node repeats a request only after a restart. */
@@ -145,8 +178,10 @@ final class NodeTroubles {
                 headline
                         + at
                         + link.unsigned().map(last -> ": " + last.sentence()).orElse("; the cause has been resolved"),
-                "if the chain is halted and waiting for that vote, restart the node. Otherwise wait for the next"
-                        + " block");
+                Advice.of(
+                                "if the chain is halted and waiting for that vote, restart the node. Otherwise wait for the next"
+                                        + " block")
+                        .then(chain.restartIfWaiting()));
     }
 
     /** Links do not say which key they sign with, so with several keys on a chain only the marks show an idle one. */

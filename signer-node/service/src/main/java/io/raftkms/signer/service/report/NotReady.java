@@ -3,11 +3,15 @@ package io.raftkms.signer.service.report;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings;
 import io.raftkms.consensus.ledger.LedgerState;
+import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.CommandException.Failure;
+import io.raftkms.consensus.message.Placeholder;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.names.SocketAddressText;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.signer.service.api.KeyReport;
+import io.raftkms.signer.service.plan.NextStep;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -19,27 +23,48 @@ import java.util.stream.Collectors;
  *
  * @param headline the cause in a few words, without details that change from one request to the next
  * @param cause the whole cause
- * @param next a command, or what to look at; a command comes last
+ * @param advice a command, or what to look at; a command comes last
  */
-public record NotReady(String headline, String cause, String next) {
-    public static final String ADD_A_CHAIN = "to add a chain, see: raftkms chain add --help";
+public record NotReady(String headline, String cause, Advice advice) {
+    public static final String ADD_A_CHAIN = "to add a chain, see: " + Remedy.named("chain add --help");
     private static final String PAUSED = "paused";
     private static final String NO_LEADER = "no leader";
-    private static final String START =
-            "start the stopped members (systemctl start raftkms, or raftkms start -c FILE as the member's user)";
+    private static final Advice START = Advice.of(
+            "start the stopped members (systemctl start raftkms, or ",
+            Remedy.run("start").asOptional(),
+            " as the member's user)");
+    private static final Remedy DOCTOR = Remedy.run("doctor").asOptional();
+
+    /** For advice without a remedy. */
+    public NotReady(String headline, String cause, String next) {
+        this(headline, cause, next == null ? Advice.NONE : Advice.of(next));
+    }
+
+    public NotReady(String cause, Advice advice) {
+        this(cause, cause, advice);
+    }
 
     /** For a cause that is short enough to be its own headline. */
     public NotReady(String cause, String next) {
         this(cause, cause, next);
     }
 
-    public String line() {
-        return "NOT READY: " + cause + ": " + next;
+    public String next() {
+        return advice.sentence();
     }
 
-    /** The same, with this configuration file in its commands; see {@link ConfigurationPaths#fill}. */
+    public String line() {
+        return "NOT READY: " + cause + ": " + next();
+    }
+
+    /** The same, with this configuration file in its commands, unless it is null. */
     public NotReady on(String configuration) {
-        return new NotReady(headline, cause, ConfigurationPaths.fill(next, configuration));
+        return configuration == null ? this : new NotReady(headline, cause, advice.at(configuration));
+    }
+
+    /** The same, with the files of the report's members in its commands. */
+    NotReady in(ClusterReport report) {
+        return new NotReady(headline, cause, ConfigurationPaths.complete(report, advice));
     }
 
     /** @param missing the members whose hello is still missing, with reasons */
@@ -51,10 +76,13 @@ public record NotReady(String headline, String cause, String next) {
     public static NotReady toBeAdded(MemberSettings.Member joiner) {
         return new NotReady(
                 "waiting to be added to the cluster",
-                "raftkms cluster add (or replace OLD) '" + joiner.id() + "="
-                        + SocketAddressText.bracketed(joiner.host()) + ":" + joiner.raftPort() + ","
-                        + joiner.peerPort() + "'" + (joiner.listener() ? " --listener" : "")
-                        + " -c FILE on an existing member");
+                Advice.of(
+                        Remedy.local("cluster add")
+                                .with(joiner.id() + "=" + SocketAddressText.bracketed(joiner.host()) + ":"
+                                        + joiner.raftPort() + "," + joiner.peerPort())
+                                .withIf(joiner.listener(), "--listener")
+                                .with("-c", Placeholder.FILE),
+                        " on an existing member. To replace a member, write \"replace OLD\" instead of \"add\""));
     }
 
     /** Checked before every other cause: otherwise the advice would be to enrol the wrong key. */
@@ -62,7 +90,7 @@ public record NotReady(String headline, String cause, String next) {
         return new NotReady(
                 "this member lacks an enrolled key",
                 failure.code() + " " + failure.detail(),
-                failure.toDo().orElse(failure.code().toDo()));
+                failure.adviceOrGeneral());
     }
 
     /**
@@ -74,7 +102,7 @@ public record NotReady(String headline, String cause, String next) {
             LedgerState ledger,
             List<KeyId> configured,
             Optional<MemberFacts> ofLeader,
-            Function<KeyId, String> enrolling) {
+            Function<KeyId, Advice> enrolling) {
         // A cluster whose chains are all prepared or removed has nothing to fix.
         if (configured.isEmpty() && ledger.definitions().isEmpty()) {
             return Optional.of(new NotReady("no key is configured", ADD_A_CHAIN));
@@ -98,7 +126,10 @@ public record NotReady(String headline, String cause, String next) {
     public static NotReady witnessLeads(MemberId witness) {
         return new NotReady(
                 "the witness " + witness.name() + " is the leader, but has no key",
-                "try again in a moment; if this persists, run raftkms start -c FILE on a member with the key");
+                Advice.of(
+                        "try again in a moment; if this persists, run ",
+                        Remedy.run("start").asOptional(),
+                        " on a member with the key"));
     }
 
     /**
@@ -115,8 +146,9 @@ public record NotReady(String headline, String cause, String next) {
         if (leader.isPresent()) {
             return new NotReady(
                     NO_LEADER + " is reachable from this member, although " + leader.get() + " leads the others",
-                    "open the Raft ports between this member and the others. To test the ports, run: raftkms doctor"
-                            + " -c FILE");
+                    Advice.of(
+                            "open the Raft ports between this member and the others. To test the ports, run: ",
+                            DOCTOR));
         }
         String cause = members.stream()
                 .map(one -> one.name() + " (" + one.address() + ")")
@@ -127,14 +159,20 @@ public record NotReady(String headline, String cause, String next) {
                 .map(ClusterReport.Member::name)
                 .sorted()
                 .toList();
-        String next = !asked
+        Advice next = !asked
                 ? START
                 : silent.isEmpty()
-                        ? "all members are running, so try again in a moment. If this persists, open the Raft ports"
-                                + " between the members. To test the ports, run: raftkms doctor -c FILE"
+                        ? Advice.of(
+                                "all members are running, so try again in a moment. If this persists, open the Raft ports"
+                                        + " between the members. To test the ports, run: ",
+                                DOCTOR)
                         : SiteWarnings.drill(members)
                                 .flatMap(drill -> duringDrill(drill, silent))
-                                .orElse(START + ": no answer from " + String.join(", ", silent));
+                                .map(Advice::of)
+                                .orElseGet(() -> Advice.of(START, ": no answer from " + String.join(", ", silent))
+                                        .then(silent.stream()
+                                                .map(Remedy::startMember)
+                                                .toList()));
         return new NotReady(NO_LEADER, cause, next);
     }
 
@@ -160,7 +198,7 @@ public record NotReady(String headline, String cause, String next) {
             KeyId key,
             Optional<KeyState> state,
             Optional<Set<MemberFacts.Key>> ofLeader,
-            Function<KeyId, String> enrolling) {
+            Function<KeyId, Advice> enrolling) {
         String chain = key.chainId();
         if (state.isEmpty()) {
             return Optional.of(notEnrolled(chain, enrolling.apply(key)));
@@ -172,7 +210,7 @@ public record NotReady(String headline, String cause, String next) {
     }
 
     /** @param command enrols the key */
-    static NotReady notEnrolled(String chain, String command) {
+    static NotReady notEnrolled(String chain, Advice command) {
         return new NotReady("key of chain " + chain + " is not enrolled", command);
     }
 
@@ -181,7 +219,7 @@ public record NotReady(String headline, String cause, String next) {
      * chain is probably mistyped. To enrol the key would then not help.
      */
     public static Optional<NotReady> mistyped(
-            LedgerState ledger, List<KeyId> configured, Function<KeyId, String> enrolling) {
+            LedgerState ledger, List<KeyId> configured, Function<KeyId, Advice> enrolling) {
         Set<KeyId> own = Set.copyOf(configured);
         List<KeyState> lacking = ledger.keys().stream()
                 .filter(other -> !other.sealed() && !own.contains(other.key()))
@@ -198,25 +236,36 @@ public record NotReady(String headline, String cause, String next) {
                 return Optional.of(new NotReady(
                         plain.headline(),
                         plain.cause() + ", but the same key is enrolled on chain " + meant.get(),
-                        "if " + key.chainId() + " is mistyped, correct it in raftkms.toml and run raftkms reload"
-                                + " -c FILE; if it is a different chain, " + plain.next()));
+                        Advice.of(
+                                "if " + key.chainId() + " is mistyped, correct it in raftkms.toml and run ",
+                                Remedy.run("reload").asOptional(),
+                                "; if it is a different chain, ",
+                                plain.advice())));
             }
         }
         return Optional.empty();
+    }
+
+    private static String pause(KeyReport key) {
+        if (key.secondSigner() != null) {
+            return " is paused, because another signer has used it";
+        }
+        return key.recovering() != null ? " has not returned since the recovery" : " is paused";
     }
 
     /** Why an enrolled key signs nothing now; empty if it does. */
     static Optional<NotReady> ofState(KeyReport key) {
         String chain = key.chainId();
         if (key.state().equals(KeyReport.SEALED)) {
-            return Optional.of(new NotReady("key of chain " + chain + " is sealed", "raftkms state show -c FILE"));
+            return Optional.of(new NotReady(
+                    "key of chain " + chain + " is sealed",
+                    Advice.of(Remedy.run("state show").asOptional())));
         }
         // A pause that begins at a later height does not hold anything back yet.
         boolean paused = key.state().equals(PAUSED)
                 && (key.pausedFrom() == null || key.pausedFrom() <= key.mark().height() + 1);
         return paused
-                ? Optional.of(new NotReady(
-                        "key of chain " + chain + " is paused", "raftkms resume -c FILE --chain-id " + chain))
+                ? Optional.of(new NotReady("key of chain " + chain + pause(key), NextStep.afterPause(key)))
                 : Optional.empty();
     }
 }

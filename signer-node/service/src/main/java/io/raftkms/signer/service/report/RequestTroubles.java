@@ -1,15 +1,19 @@
 package io.raftkms.signer.service.report;
 
-import io.raftkms.consensus.message.ShellWord;
+import io.raftkms.consensus.message.Advice;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.signer.service.api.KeyReport;
 import io.raftkms.signer.service.api.LedgerReport;
 import io.raftkms.signer.service.chain.ChainObservation;
+import io.raftkms.signer.service.plan.NextStep;
 import io.raftkms.signer.signing.link.UnsignedRequests;
 import io.raftkms.signer.signing.reason.HolderKind;
 import io.raftkms.signer.signing.reason.ReasonCode;
 import io.raftkms.signer.signing.reason.RpcSituation;
 import io.raftkms.signer.signing.reason.Situation;
 import io.raftkms.signer.signing.reason.Situation.Holder;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -26,7 +30,7 @@ final class RequestTroubles {
     /** A node asks again within seconds for what was not answered. */
     private static final long RETRIED_MS = TimeUnit.SECONDS.toMillis(30);
     /** Without RPC, a chain counts as halted if its node has asked for nothing for this long after a refusal. */
-    private static final long HALTED_MS = TimeUnit.SECONDS.toMillis(10);
+    static final long HALTED_MS = TimeUnit.SECONDS.toMillis(10);
 
     private final ClusterReport report;
     private final ChainEvidence chain;
@@ -64,9 +68,7 @@ final class RequestTroubles {
         NotReady why = new NotReady(
                 refused + ": " + code.summary(),
                 refused + by + ": " + request.sentence() + silence,
-                ofGuess(request)
-                        .or(() -> ofMissingStateFile(code, halted))
-                        .orElseGet(() -> request.advice(situation(link.holder(), halted))));
+                ofGuess(request).orElseGet(() -> advice(request, link.holder())));
         return Optional.of(new ChainTrouble(state, !lost, Optional.of(code), why));
     }
 
@@ -89,21 +91,42 @@ final class RequestTroubles {
         return Optional.of(new ChainTrouble(ChainState.UNANSWERED, false, Optional.of(code), why));
     }
 
-    /** A key that was taken over without a state file cannot be raised onto a halted height. */
-    private Optional<String> ofMissingStateFile(ReasonCode code, OptionalLong halted) {
+    /** What to do about a refusal. */
+    Advice advice(UnsignedRequests request, Holder holder) {
+        Situation situation = situation(holder, haltedAt(request)).about(request.request());
+        // A link does not say which key it signs with, but a refusal names the key's mark.
         return chain.inUse().stream()
-                .filter(key -> code == ReasonCode.UNCONFIRMED && halted.isPresent() && chain.isDefined())
-                .filter(key -> key.withoutStateFile() != null)
-                .findFirst()
-                .map(key -> "do the following only if the chain is waiting for this validator at height "
-                        + halted.getAsLong()
-                        + ". Run this command with the old signer's state file, and then restart the node: "
-                        + DefinedChain.command("take-over", chain.id(), ConfigurationPaths.ofSelf(report))
-                        + " --chain-waits --state STATE-FILE");
+                .max(Comparator.comparing(key ->
+                        situation.request().mark().equals(Optional.of(key.mark().position()))))
+                .map(key -> nextStep(key, situation).afterRefusal(request.reasonCode()))
+                .orElseGet(() -> request.advice(situation));
+    }
+
+    /** The planner's table for a key, by the ledger and RPC alone. */
+    NextStep nextStep(KeyReport key) {
+        OptionalLong halted = chain.haltedAt().map(OptionalLong::of).orElseGet(OptionalLong::empty);
+        return nextStep(key, situation(new Holder(HolderKind.THIS_MEMBER, report.self()), halted));
+    }
+
+    private NextStep nextStep(KeyReport key, Situation situation) {
+        return new NextStep(
+                key,
+                situation,
+                chain.haltedAt()
+                        .map(open -> open - 1)
+                        .or(() -> chain.observed()
+                                .filter(seen -> seen.trouble() == null)
+                                .map(ChainObservation::height)
+                                .filter(height -> height > 0)),
+                report.isRecovered(chain.id(), key.address()),
+                report.leading()
+                        .flatMap(leader -> leader.facts().share(key.publicKey()))
+                        .isPresent(),
+                chain.inUse().size() > 1);
     }
 
     /** Only the member that made a guess can know that it signed nothing from it. */
-    private Optional<String> ofGuess(UnsignedRequests request) {
+    private Optional<Advice> ofGuess(UnsignedRequests request) {
         if (request.reasonCode() != ReasonCode.GUESSED) {
             return Optional.empty();
         }
@@ -114,18 +137,30 @@ final class RequestTroubles {
                 .map(member -> {
                     boolean runs = report.answering().stream()
                             .anyMatch(one -> one.name().equals(member));
-                    String file = ConfigurationPaths.of(report, member);
-                    String transfer = member.equals(report.leader())
-                            ? ""
-                            : "raftkms cluster transfer -c " + file + " --to " + member + " && ";
-                    return "the next vote is not affected. If the chain is waiting for this vote, "
-                            + (runs
-                                    ? "wait a few seconds until member " + member + " has returned its guess"
-                                    : "start member " + member + ", which returns its guess")
-                            + ". Then restart the node. If the guess remains, run this on member " + member
-                            + " before you restart the node: "
-                            + transfer + "raftkms state free -c " + file + " --chain-id "
-                            + ShellWord.of(chain.id());
+                    Advice transfer = member.equals(report.leader())
+                            ? Advice.NONE
+                            : Advice.of(
+                                    Remedy.run("cluster transfer")
+                                            .with("--to", member)
+                                            .onMember(member)
+                                            .asOptional(),
+                                    " && ");
+                    Advice advice = Advice.of(
+                                    "the next vote is not affected. If the chain is waiting for this vote, "
+                                            + (runs
+                                                    ? "wait a few seconds until member " + member
+                                                            + " has returned its guess"
+                                                    : "start member " + member + ", which returns its guess")
+                                            + ". Then restart the node. If the guess remains, run this on member "
+                                            + member
+                                            + " before you restart the node: ",
+                                    transfer,
+                                    Remedy.run("state free")
+                                            .chain(chain.id())
+                                            .onMember(member)
+                                            .asOptional())
+                            .then(chain.restartIfWaiting());
+                    return runs ? advice : advice.after(Remedy.startMember(member));
                 });
     }
 

@@ -1,5 +1,7 @@
 package io.raftkms.signer.service.report;
 
+import io.raftkms.consensus.message.Advice;
+import io.raftkms.signer.service.api.RemedyReport;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -14,9 +16,19 @@ import java.util.stream.Stream;
  * @param cause the whole cause for the first chain that does not sign; null while votes are signed
  * @param next the command that helps, or what to look at; null while votes are signed
  * @param warnings what is wrong on single members or links although votes are signed, one sentence each
+ * @param warningRemedies the steps of those warnings that have any
  */
-public record SigningVerdict(boolean signing, String headline, String cause, String next, List<String> warnings) {
+public record SigningVerdict(
+        boolean signing,
+        String headline,
+        String cause,
+        String next,
+        List<String> warnings,
+        List<WarningRemedies> warningRemedies) {
     private static final int MOST_CHAINS = 3;
+
+    /** @param warning one of {@link #warnings} */
+    public record WarningRemedies(String warning, List<RemedyReport> remedies) {}
 
     /** {@code SIGNING: CHAIN at POSITION}, or {@code NOT SIGNING: CAUSE: COMMAND}. */
     public String sentence() {
@@ -32,10 +44,15 @@ public record SigningVerdict(boolean signing, String headline, String cause, Str
         Optional<NotReady> trouble = expected.isEmpty()
                 ? Optional.of(ChainSummary.ofNone(report, report.chains()))
                 : expected.stream().filter(chain -> !chain.signs()).findFirst().map(ChainStatus::why);
-        List<String> warnings = StatusWarnings.of(report, chains);
-        return trouble.map(why ->
-                        new SigningVerdict(false, "NOT SIGNING: " + why.headline(), why.cause(), why.next(), warnings))
-                .orElseGet(() -> new SigningVerdict(true, positions(expected), null, null, warnings));
+        List<Advice> found = StatusWarnings.of(report, chains);
+        List<String> warnings = found.stream().map(Advice::sentence).toList();
+        List<WarningRemedies> remedies = found.stream()
+                .filter(warning -> !warning.remedies().isEmpty())
+                .map(warning -> new WarningRemedies(warning.sentence(), RemedyReport.of(warning)))
+                .toList();
+        return trouble.map(why -> new SigningVerdict(
+                        false, "NOT SIGNING: " + why.headline(), why.cause(), why.next(), warnings, remedies))
+                .orElseGet(() -> new SigningVerdict(true, positions(expected), null, null, warnings, remedies));
     }
 
     /** Why votes are lost although the cluster is ready for them; empty if none are, or none were asked for. */
@@ -47,7 +64,7 @@ public record SigningVerdict(boolean signing, String headline, String cause, Str
                         .flatMap(Optional::stream)
                         .filter(trouble -> !trouble.canSign() && isExpected(report, chain, chains)))
                 .findFirst()
-                .map(ChainTrouble::why);
+                .map(trouble -> trouble.why().in(report));
     }
 
     /**
@@ -56,7 +73,8 @@ public record SigningVerdict(boolean signing, String headline, String cause, Str
      */
     private static boolean isExpected(ClusterReport report, ChainEvidence chain, List<ChainEvidence> all) {
         if (chain.isDefined()) {
-            return !chain.isRemoved() && !chain.unsealed().isEmpty();
+            return !chain.isRemoved()
+                    && (!chain.unsealed().isEmpty() || new DefinedTroubles(report, chain).awaitsRecovery());
         }
         if (chain.keys().stream().anyMatch(chain::isHeld)) {
             return true;

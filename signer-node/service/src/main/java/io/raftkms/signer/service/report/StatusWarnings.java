@@ -1,5 +1,7 @@
 package io.raftkms.signer.service.report;
 
+import io.raftkms.consensus.message.Advice;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.tls.RelayIdentity;
 import io.raftkms.signer.service.api.KeyReport;
 import io.raftkms.signer.service.report.ChainEvidence.HeldKey;
@@ -21,7 +23,7 @@ final class StatusWarnings {
     private final ClusterReport report;
     private final List<ChainEvidence> chains;
     private final Tolerance tolerance;
-    private final List<String> warnings = new ArrayList<>();
+    private final List<Advice> warnings = new ArrayList<>();
 
     private StatusWarnings(ClusterReport report, List<ChainEvidence> chains) {
         this.report = report;
@@ -30,13 +32,15 @@ final class StatusWarnings {
     }
 
     /** One sentence for each warning. */
-    static List<String> of(ClusterReport report, List<ChainEvidence> chains) {
+    static List<Advice> of(ClusterReport report, List<ChainEvidence> chains) {
         StatusWarnings found = new StatusWarnings(report, chains);
         report.answering().forEach(found::ofMember);
         report.relays().forEach(found::ofRelay);
         chains.forEach(found::ofChain);
-        found.warnings.addAll(SiteWarnings.of(report));
-        return List.copyOf(found.warnings);
+        SiteWarnings.of(report).forEach(warning -> found.warnings.add(Advice.of(warning)));
+        return found.warnings.stream()
+                .map(warning -> ConfigurationPaths.complete(report, warning))
+                .toList();
     }
 
     /**
@@ -65,13 +69,12 @@ final class StatusWarnings {
 
     private void ofMember(ClusterReport.Member member) {
         String name = member.name();
-        String file = ConfigurationPaths.of(report, name);
         Optional<String> leader =
                 Optional.ofNullable(report.leader()).or(() -> report.leading().map(ClusterReport.Member::name));
         if (leader.isPresent() && "".equals(member.facts().follows())) {
-            warnings.add("member " + name + " is running but has no contact with the leader " + leader.get()
+            warnings.add(Advice.of("member " + name + " is running but has no contact with the leader " + leader.get()
                     + ": open the Raft ports in both directions between " + member.address()
-                    + " and the other members");
+                    + " and the other members"));
         }
         List<String> mistyped = chains.stream()
                 .filter(chain ->
@@ -79,9 +82,10 @@ final class StatusWarnings {
                 .filter(chain -> isMistyped(chain, chains))
                 .map(ChainEvidence::id)
                 .toList();
-        mistyped.forEach(chain -> warnings.add("member " + name + ": no key is enrolled on chain " + chain
-                + ". If the chain id is mistyped, correct it in that member's raftkms.toml and run there: raftkms"
-                + " reload -c " + file));
+        mistyped.forEach(chain -> warnings.add(Advice.of(
+                "member " + name + ": no key is enrolled on chain " + chain
+                        + ". If the chain id is mistyped, correct it in that member's raftkms.toml and run there: ",
+                Remedy.run("reload").onMember(name))));
         if (!mistyped.isEmpty() || member.role().equals("listener") || member.witness()) {
             return;
         }
@@ -92,18 +96,20 @@ final class StatusWarnings {
                             .isEmpty());
             boolean holds = chain.held().stream().anyMatch(own -> own.member().equals(name));
             if (lacks && chain.isDefined() && !holds) {
-                warnings.add("member " + name + " cannot sign for chain " + chain.id() + ": it lacks the enrolled key: "
-                        + new DefinedTroubles(report, chain).supply(List.of(name)));
+                warnings.add(Advice.of(
+                        "member " + name + " cannot sign for chain " + chain.id() + ": it lacks the enrolled key: ",
+                        new DefinedTroubles(report, chain).supply(List.of(name))));
             } else if (lacks) {
-                warnings.add(
+                warnings.add(Advice.of(
                         "member " + name + " cannot sign for chain " + chain.id() + ": it lacks the enrolled key, or"
-                                + " the key does not work. Test the key on that member: raftkms doctor -c " + file);
+                                + " the key does not work. Test the key on that member: ",
+                        Remedy.run("doctor").onMember(name).asOptional()));
             } else if (needed(chain)
                     .flatMap(key -> tolerance.holders(key.publicKey()).stream())
                     .anyMatch(key -> tolerance.lacksShare(name, key))) {
                 // The member's own test of the key may be older than the others' shares.
-                warnings.add("member " + name + " cannot sign for chain " + chain.id()
-                        + ": it has no share that matches the other members' shares");
+                warnings.add(Advice.of("member " + name + " cannot sign for chain " + chain.id()
+                        + ": it has no share that matches the other members' shares"));
             }
         }
     }
@@ -119,24 +125,25 @@ final class StatusWarnings {
     private void ofRelay(RelayReport relay) {
         if (relay.reachable()) {
             relay.warnings()
-                    .forEach(warning -> warnings.add("relay " + relay.name()
+                    .forEach(warning -> warnings.add(Advice.of("relay " + relay.name()
                             + (relay.title().equals(RelayIdentity.commonName(relay.name()))
                                     ? ""
                                     : " on " + relay.host())
-                            + ": " + warning));
+                            + ": " + warning)));
         } else {
-            warnings.add(silence(relay.name(), relay.host(), relay.heardMs()));
+            warnings.add(Advice.of(silence(relay.name(), relay.host(), relay.heardMs()))
+                    .then(Remedy.startRelay(relay.name())));
         }
     }
 
     private void ofChain(ChainEvidence chain) {
         chain.definedOn().forEach((member, said) -> {
             if (said.fault() != null) {
-                warnings.add("chain " + chain.id() + " on member " + member + ": " + said.fault());
+                warnings.add(Advice.of("chain " + chain.id() + " on member " + member + ": " + said.fault()));
             }
         });
         DefinedTroubles defined = new DefinedTroubles(report, chain);
-        defined.differentIdentities().ifPresent(warnings::add);
+        defined.differentIdentities().map(Advice::of).ifPresent(warnings::add);
         defined.lacksNextKey().ifPresent(warnings::add);
         NetworkTroubles networks = new NetworkTroubles(report, chain);
         warnings.addAll(networks.warnings());
@@ -146,24 +153,26 @@ final class StatusWarnings {
                                 .allMatch(key -> chain.heldBy(own.member(), key.publicKey())
                                         .isPresent()));
         if (secondKey) {
-            warnings.add("another key of chain " + chain.id()
-                    + " is configured, but not enrolled. To identify the key, run: raftkms doctor -c "
-                    + ConfigurationPaths.ofSelf(report));
+            warnings.add(Advice.of(
+                    "another key of chain " + chain.id()
+                            + " is configured, but not enrolled. To identify the key, run: ",
+                    Remedy.run("doctor").asOptional()));
         }
         RequestTroubles requests = new RequestTroubles(report, chain);
         for (HeldLink link : chain.links()) {
             String node = "node " + link.link().validator() + " of " + chain.id();
             if (link.signs() && link.link().answers().late() >= RequestTroubles.LOST) {
-                warnings.add("the last " + link.link().answers().late() + " signatures for " + node
-                        + " took more than a second each, and may have missed their blocks. To measure the disk's"
-                        + " speed, run this on the leader's host: raftkms doctor -c "
-                        + ConfigurationPaths.of(report, String.valueOf(report.leader())));
+                warnings.add(Advice.of(
+                        "the last " + link.link().answers().late() + " signatures for " + node
+                                + " took more than a second each, and may have missed their blocks. To measure the disk's"
+                                + " speed, run this on the leader's host: ",
+                        Remedy.run("doctor").onLeader().asOptional()));
             }
             link.unsigned()
                     .filter(last -> last.refused() && last.inRow() >= RequestTroubles.LOST)
                     .filter(last -> link.admitted() && chain.signs())
-                    .ifPresent(last -> warnings.add(link.holder() + " refuses the votes of " + node
-                            + ", while another node's votes are signed: " + last.sentence()));
+                    .ifPresent(last -> warnings.add(Advice.of(link.holder() + " refuses the votes of " + node
+                            + ", while another node's votes are signed: " + last.sentence())));
             // The votes between them are signed, so the chain's line does not show these.
             if (link.signs()) {
                 UnsignedRequests proposal = link.link().reasons().proposal();
@@ -186,8 +195,11 @@ final class StatusWarnings {
         if (last != null
                 && last.refused()
                 && (last.inRow() >= RequestTroubles.LOST || last.agoMs() < HeldLink.QUIET_MS)) {
-            warnings.add("the last " + what + " of " + link.link().chainId() + " was refused: " + last.sentence() + ": "
-                    + last.advice(requests.situation(link.holder())));
+            warnings.add(Advice.of(
+                    "the last " + what + " of " + link.link().chainId() + " was refused: " + last.sentence() + ": ",
+                    last.reasonCode() == ReasonCode.PAUSED
+                            ? requests.advice(last, link.holder())
+                            : last.advice(requests.situation(link.holder()))));
         }
     }
 }

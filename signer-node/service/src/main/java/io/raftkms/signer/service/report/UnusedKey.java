@@ -1,9 +1,8 @@
 package io.raftkms.signer.service.report;
 
 import io.raftkms.consensus.ledger.LedgerState;
-import io.raftkms.consensus.message.ShellWord;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.signer.service.api.KeyReport;
-import io.raftkms.signer.service.origin.FirstMarks;
 import java.util.List;
 
 /**
@@ -20,19 +19,18 @@ public record UnusedKey(String chainId, String publicKey, String address) {
             return List.of();
         }
         return ledger.keys().stream()
-                .filter(key ->
-                        !key.sealed() && !DefinedChain.isIn(ledger, key.key().chainId()))
+                .filter(key -> !key.sealed()
+                        && !key.pausedForRecovery()
+                        && !DefinedChain.isIn(ledger, key.key().chainId()))
                 .map(KeyReport::of)
                 .filter(key -> members.stream().noneMatch(member -> has(member, key) || serves(member, key.chainId())))
                 .map(key -> new UnusedKey(key.chainId(), key.publicKey(), key.address()))
                 .toList();
     }
 
-    /** The command that seals the key and writes its last state to the current directory. */
-    public String retirement(String configuration) {
-        return "raftkms state export -c " + configuration + " --chain-id " + ShellWord.of(chainId)
-                + " --public-key " + publicKey + " --final --format bundle --out "
-                + FirstMarks.stateFile(chainId, address) + ".json";
+    /** The command that seals the key for good. */
+    public Remedy retirement() {
+        return Remedy.run("chain remove").with(chainId, "--public-key", publicKey, "--retire");
     }
 
     /** A link to a node of the chain shows that the chain goes on. */

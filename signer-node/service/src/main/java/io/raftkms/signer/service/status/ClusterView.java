@@ -7,6 +7,7 @@ import io.raftkms.consensus.MemberSettings;
 import io.raftkms.consensus.RaftRole;
 import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.consensus.ledger.LedgerState;
+import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.rule.KeyId;
@@ -70,7 +71,7 @@ public final class ClusterView {
                 othersHaveMoreKeys,
                 leaderless,
                 Optional.empty(),
-                FirstMarks.ANY::command);
+                FirstMarks.ANY::advice);
     }
 
     /**
@@ -88,7 +89,7 @@ public final class ClusterView {
             BooleanSupplier othersHaveMoreKeys,
             Duration leaderless,
             Optional<MemberSettings.Member> joiner,
-            Function<KeyId, String> enrolling) {
+            Function<KeyId, Advice> enrolling) {
         this.member = member;
         this.clusterId = clusterId;
         this.ownFacts = ownFacts;

@@ -7,6 +7,7 @@ import io.raftkms.consensus.MemberSettings;
 import io.raftkms.consensus.RaftRole;
 import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.consensus.ledger.LedgerState;
+import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.CommandException.Failure;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.signer.service.report.ClusterReport;
@@ -34,7 +35,7 @@ record MemberReadiness(
         Supplier<List<KeyId>> configuredKeys,
         BooleanSupplier othersHaveMoreKeys,
         Optional<MemberSettings.Member> joiner,
-        Function<KeyId, String> enrolling) {
+        Function<KeyId, Advice> enrolling) {
     /**
      * @param health why the cluster is not healthy
      * @param vote why a vote on one of the chains would not be signed

@@ -40,7 +40,7 @@ class FirstMarksTest {
 
         marks.requireFile(KEY, AT, Optional.empty());
         marks.requireInit(KEY, new Enrolment.NewChain(1));
-        assertThat(marks.command(KEY)).endsWith("raftkms state import -c FILE --chain-id chain-1");
+        assertThat(marks.command(KEY)).endsWith("raftkms chain take-over chain-1 -c FILE");
         assertThat(marks.acceptsStateFilesOf("chain-1")).isTrue();
     }
 

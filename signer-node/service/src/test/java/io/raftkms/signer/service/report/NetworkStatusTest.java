@@ -215,7 +215,7 @@ class NetworkStatusTest {
         set("berachain");
         links.put("a", linkWith("admitted", null, LinkReasons.NONE, 20_000L));
         assertThat(line().chainState()).isEqualTo(ChainState.HALTED);
-        assertThat(line().next()).isEqualTo("restart the node");
+        assertThat(line().next()).startsWith("restart the node");
 
         set("greenfield");
         links.put("a", linkWith("admitted", null, new LinkReasons(null, null, null, null, "berachain"), 20_000L));
@@ -391,7 +391,8 @@ class NetworkStatusTest {
                         ? List.of(new DefinedChain(
                                 chain, false, null, null, address().hex(), null))
                         : List.of(),
-                older.contains(name) ? null : List.of(new ChainFacts.Traits(chain, settings.get(name), prefix)));
+                older.contains(name) ? null : List.of(new ChainFacts.Traits(chain, settings.get(name), prefix)),
+                List.of());
         LinkFacts usual = leads ? link("admitted", 500L, null, null) : link("parked", null, null, null);
         MemberFacts facts = new MemberFacts(
                 "0.1.0",

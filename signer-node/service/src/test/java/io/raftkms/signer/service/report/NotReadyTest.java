@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkms.consensus.MemberSettings;
 import io.raftkms.consensus.ledger.Command;
+import io.raftkms.consensus.message.Advice;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
@@ -121,9 +123,7 @@ class NotReadyTest {
 
         // on-host.sh parses this part of the line.
         assertThat(notReady().line()).startsWith("NOT READY: key of chain chain-1 is not enrolled:");
-        assertThat(notReady().next())
-                .contains("state init")
-                .endsWith("raftkms state import -c FILE --chain-id chain-1");
+        assertThat(notReady().next()).endsWith("raftkms chain take-over chain-1 -c FILE");
     }
 
     /** To enrol it on a chain that does not exist would help nobody. */
@@ -136,17 +136,18 @@ class NotReadyTest {
         assertThat(notReady().cause()).containsSubsequence("chian-1", "not enrolled", "chain-1");
         assertThat(notReady().next())
                 .containsSubsequence("chian-1", "raftkms.toml", "raftkms reload -c FILE")
-                .endsWith("raftkms state import -c FILE --chain-id chian-1");
+                .endsWith("raftkms chain take-over chian-1 -c FILE");
     }
 
     @Test
     void keyThatTheHomeTakesOverFromAnotherClusterNamesThatCommand() {
         member.lead(1);
-        ClusterView view = view(Optional.empty(), key -> "raftkms state recover -c FILE recovery.json");
+        ClusterView view = view(
+                Optional.empty(), key -> Advice.of(Remedy.run("state recover").with("recovery.json")));
 
         NotReady why = view.notReady().orElseThrow();
         assertThat(why.cause()).contains("chain-1", "is not enrolled");
-        assertThat(why.next()).isEqualTo("raftkms state recover -c FILE recovery.json");
+        assertThat(why.next()).isEqualTo("raftkms state recover recovery.json -c FILE");
     }
 
     @Test
@@ -237,10 +238,10 @@ class NotReadyTest {
     }
 
     private ClusterView view(Optional<MemberSettings.Member> joiner) {
-        return view(joiner, FirstMarks.ANY::command);
+        return view(joiner, FirstMarks.ANY::advice);
     }
 
-    private ClusterView view(Optional<MemberSettings.Member> joiner, Function<KeyId, String> enrolling) {
+    private ClusterView view(Optional<MemberSettings.Member> joiner, Function<KeyId, Advice> enrolling) {
         return new ClusterView(
                 member,
                 "cluster",

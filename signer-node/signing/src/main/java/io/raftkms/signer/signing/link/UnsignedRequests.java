@@ -1,6 +1,7 @@
 package io.raftkms.signer.signing.link;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.raftkms.consensus.message.Advice;
 import io.raftkms.signer.signing.link.LinkReasons.RequestKind;
 import io.raftkms.signer.signing.reason.PositionText;
 import io.raftkms.signer.signing.reason.ReasonCode;
@@ -60,7 +61,7 @@ public record UnsignedRequests(
     }
 
     /** Returns the advice for the operator about this request. */
-    public String advice(Situation situation) {
+    public Advice advice(Situation situation) {
         return reasonCode().advice(situation.about(request()));
     }
 }

@@ -1,14 +1,17 @@
 package io.raftkms.signer.signing.reason;
 
+import io.raftkms.consensus.message.Advice;
+import io.raftkms.consensus.message.Placeholder;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.rule.RefusalReason;
 import io.raftkms.protocol.network.Network;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.signing.reason.Situation.Holder;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -27,19 +30,28 @@ public enum ReasonCode {
     NOT_ENROLLED(
             "the key is not enrolled",
             "key is not enrolled on chain %s",
-            s -> "enroll the key with raftkms state import, or with raftkms state init if the key has never signed on "
-                    + s.chainId() + " (docs/operate/chains/import-state.md)"),
+            s -> Advice.of(
+                    "take the chain over: ", Remedy.run("chain take-over").with(s.chainId()))),
     SEALED(
             "the key is sealed",
             "key is sealed on chain %s because it was handed over to another signer or cluster",
-            s -> "if another signer now uses the key, remove the chain from the configuration; to use the key here"
-                    + " again, stop that signer and import its latest state file with raftkms state import"),
-    PAUSED("the key is paused", "key is paused on chain %s", s -> s.chainCommand("resume")),
+            s -> Advice.of(
+                    "if another signer now uses the key, remove the chain from the configuration; to use the key here"
+                            + " again, stop that signer and import its latest state file: ",
+                    Remedy.run("chain take-over")
+                            .with(s.chainId(), "--state", Placeholder.STATE_FILE)
+                            .onLeader()
+                            .asOptional())),
+    PAUSED(
+            "the key is paused",
+            "key is paused on chain %s",
+            s -> Advice.of(Remedy.run("resume").chain(s.chainId()))),
     CONFLICT(
             "the request conflicts with an earlier signature",
             "conflicting data: different bytes were already signed at this height, round and step",
-            s -> "check whether a second node uses the key; to see which node sent the request, run: "
-                    + s.command("audit conflicts")),
+            s -> Advice.of(
+                    "check whether a second node uses the key; to see which node sent the request, run: ",
+                    Remedy.run("audit conflicts").asOptional())),
     HEIGHT_REGRESSION("the node asks for a height below the mark", "height regression", ReasonCode::belowMark),
     ROUND_REGRESSION("the node asks for a round below the mark", "round regression", ReasonCode::belowMark),
     STEP_REGRESSION("the node asks for a step below the mark", "step regression", ReasonCode::belowMark),
@@ -58,9 +70,11 @@ public enum ReasonCode {
     GUESSED(
             "a previous leader may have signed a different vote at this position",
             "another vote was reserved at this position by a previous leader and may have been signed",
-            s -> "the refusal does not affect the next vote; act only if the chain is halted and waiting for this"
-                    + " vote; in that case, run this command and then restart the node: "
-                    + s.chainCommand("state free")),
+            s -> Advice.of(
+                            "the refusal does not affect the next vote; act only if the chain is halted and waiting for this"
+                                    + " vote; in that case, run this command and then restart the node: ",
+                            Remedy.run("state free").chain(s.chainId()))
+                    .then(Remedy.restartNode(s.chainId()))),
 
     // Refusals by a link, or by one member.
     WRONG_CHAIN(
@@ -70,12 +84,13 @@ public enum ReasonCode {
     INVALID_REQUEST(
             "the request is invalid",
             "the request is invalid: %s",
-            s -> "check that the node runs a supported version of CometBFT; the log of " + s.holder()
-                    + " lists each refused request"),
+            s -> Advice.of("check that the node runs a supported version of CometBFT; the log of " + s.holder()
+                    + " lists each refused request")),
     ABOVE_MAX_HEIGHT(
             "the node asks for a height above max_height",
             "height %s is above max_height %s",
-            s -> s.inLinkTable("to keep signing on this chain, raise or remove max_height", "--max-height HEIGHT")),
+            s -> s.inLinkTable(
+                    "to keep signing on this chain, raise or remove max_height", "--max-height", Placeholder.HEIGHT)),
     WRONG_NETWORK(
             "the chain's network setting does not match the node",
             "chain %s has a node of the %s network, but %s is not configured with network = \"%s\"",
@@ -87,27 +102,29 @@ public enum ReasonCode {
     RAW_BYTES_TOO_EARLY(
             "the node asks to sign raw bytes for a height far above the mark",
             "the raw bytes of %s belong to a height far above the last signed height, %s",
-            s -> "nothing to do if the node has missed blocks; its next vote will advance the mark, and raftkms will"
-                    + " then sign raw bytes again; if the node has missed no blocks, check whether the node is"
-                    + " compromised"),
+            s -> Advice.of(
+                    "nothing to do if the node has missed blocks; its next vote will advance the mark, and raftkms will"
+                            + " then sign raw bytes again; if the node has missed no blocks, check whether the node is"
+                            + " compromised")),
     UPGRADE_NOT_FINAL(
             "this chain needs a newer Raft log format than the cluster uses",
             "the votes of %s need log entries of version %s, but this cluster still writes an older version",
-            s -> "upgrade all members, then run: " + s.command("cluster finalize-upgrade")),
+            s -> Advice.of("upgrade all members, then run: ", Remedy.run("cluster finalize-upgrade"))),
     KEY_CANNOT_SIGN(
             "the key cannot sign this kind or size of message",
             "%s",
-            s -> "move the key to a provider that can sign these messages (docs/operate/keys/README.md)"),
+            s -> Advice.of("move the key to a provider that can sign these messages (docs/operate/keys/README.md)")),
     LEADER_TOO_OLD(
             "the leader runs a release that cannot sign raw bytes",
             "the leader, %s, runs an older release, which does not sign raw bytes",
-            s -> "upgrade all members"),
+            s -> Advice.of("upgrade all members")),
     RELAY_REVOKED(
             "the members refuse the relay",
             "%s",
-            s -> "if the relay is revoked, create a replacement with a different name, and assign the chain to the"
-                    + " replacement (docs/operate/relays/renew.md); if the relay is not admitted yet, or the chain"
-                    + " is not assigned to it, finish the steps in docs/operate/relays/set-up.md"),
+            s -> Advice.of(
+                    "if the relay is revoked, create a replacement with a different name, and assign the chain to the"
+                            + " replacement (docs/operate/relays/renew.md); if the relay is not admitted yet, or the chain"
+                            + " is not assigned to it, finish the steps in docs/operate/relays/set-up.md")),
     RELAY_LACKS_CHAIN(
             "the relay's certificate does not list the chain",
             "the certificate of relay %s does not list chain %s",
@@ -115,23 +132,26 @@ public enum ReasonCode {
     RELAY_PORT_IN_USE(
             "two chains use the same port on the relay's host",
             "%s is already used by the node of chain %s",
-            s -> "give the node of " + s.chainId()
-                    + " a different port in its priv_validator_laddr, then set the same port with raftkms"
-                    + " chain set --relay; alternatively, free the port if the other chain no longer needs"
+            s -> Advice.of("give the node of " + s.chainId() + " a different port in its " + s.signerSetting()
+                    + ", then set the same port with " + Remedy.named("chain set --relay")
+                    + "; alternatively, free the port if the other chain no longer needs"
                     + " it; to do so, delete the other chain's [[validator]] table from the relay.toml of "
-                    + s.holder()),
+                    + s.holder())),
     RELAY_MISCONFIGURED(
             "the relay cannot use part of its configuration or an identity key",
             "%s",
-            s -> "fix the error in the identity key file or in the relay.toml of " + s.holder()
-                    + ", then reload the relay"),
+            s -> Advice.of("fix the error in the identity key file or in the relay.toml of " + s.holder()
+                    + ", then reload the relay")),
     KEY_NOT_CONFIGURED(
             "the members do not have the key that the relay asks for",
             "no member that answers has %s on chain %s",
-            s -> "if the chain has a new id, set that id in the relay.toml of " + s.holder()
-                    + " and renew the relay's certificate with raftkms cluster relay renew; if the id has"
-                    + " not changed, add the chain and its key to every member's configuration, then run on"
-                    + " each member: " + s.command("reload")),
+            s -> Advice.of(
+                    "if the chain has a new id, set that id in the relay.toml of " + s.holder()
+                            + " and renew the relay's certificate with " + Remedy.named("cluster relay renew")
+                            + "; if the id has"
+                            + " not changed, add the chain and its key to every member's configuration, then run on"
+                            + " each member: ",
+                    Remedy.run("reload").onEveryMember())),
     SEVERAL_KEYS(
             "the relay does not know which key its node uses",
             "chain %s has %s keys",
@@ -141,70 +161,87 @@ public enum ReasonCode {
     NO_LEADER(
             "the cluster has no leader",
             "no leader %s",
-            s -> "start a majority of the members; if they are already running, test their ports: "
-                    + s.command("doctor")),
+            s -> Advice.of(
+                    "start a majority of the members; if they are already running, test their ports: ",
+                    Remedy.run("doctor").asOptional())),
     LEADER_UNREACHABLE(
             "the leader is unreachable",
             "call to the leader failed: %s",
-            s -> "allow the other members to connect to the leader's peer port; to test the ports, run: "
-                    + s.command("doctor")),
+            s -> Advice.of(
+                    "allow the other members to connect to the leader's peer port; to test the ports, run: ",
+                    Remedy.run("doctor").asOptional())),
     MEMBERS_UNREACHABLE(
             "the relay cannot reach any member",
             "no member answers%s",
-            s -> "start the members, or allow connections to their peer ports from " + s.holder()),
+            s -> Advice.of("start the members, or allow connections to their peer ports from " + s.holder())),
     NOT_COMMITTED(
             "the leader cannot commit the request",
             "%s",
-            s -> "check that a majority of the members are running, and test their disks and ports: "
-                    + s.command("doctor")),
+            s -> Advice.of(
+                    "check that a majority of the members are running, and test their disks and ports: ",
+                    Remedy.run("doctor").asOptional())),
     KEY_UNUSABLE("the leader has no usable key", "this member has no usable key for chain %s", ReasonCode::testKey),
     KEY_FAILED("the key failed to sign", "the key gave no signature: %s", ReasonCode::testKey),
     TOO_LATE(
             "the leader takes too long",
             "no time was left to sign",
-            s -> "test the disk and the network by running this command on the leader: " + s.command("doctor")),
+            s -> Advice.of(
+                    "test the disk and the network by running this command on the leader: ",
+                    Remedy.run("doctor").asOptional().onLeader())),
     DISK_FAILED(
             "the leader cannot write to its disk",
             "the record of guesses could not be written: %s",
-            s -> "check the disk by running this command on the leader: " + s.command("doctor")),
+            s -> Advice.of(
+                    "check the disk by running this command on the leader: ",
+                    Remedy.run("doctor").asOptional().onLeader())),
     BAD_PEER_MESSAGE(
             "a member or relay sent an invalid message",
             "%s",
-            s -> "run the same release on all members and relays; if the releases already match, " + reportDefect(s)),
+            s -> Advice.of(
+                    "run the same release on all members and relays; if the releases already match, ",
+                    reportDefect(s))),
     NOT_AWAITED(
             "the connection closed before the response was ready",
             "%s no longer waits for the response",
-            s -> "nothing to do: the node retries the request or already has a response from another member"),
+            s -> Advice.of(
+                    "nothing to do: the node retries the request or already has a response from another member")),
 
     // Why a link has no connection. A request that was outstanding at that moment has the same reason.
-    NODE_NOT_LISTENING("the node is not listening", "%s", s -> "start the node, or check its priv_validator_laddr"),
+    NODE_NOT_LISTENING(
+            "the node is not listening",
+            "%s",
+            s -> Advice.of("start the node, or check its " + s.signerSetting()).then(Remedy.startNode(s.chainId()))),
     UNKNOWN_HOST("the node's host name cannot be resolved", "%s", s -> s.inLinkTable("fix the host name of the node")),
     NODE_UNREACHABLE(
             "the node is unreachable",
             "%s",
-            s -> "check that the node's host is running, and that " + s.holder()
-                    + " is allowed to connect to the node's priv_validator_laddr"),
+            s -> Advice.of("check that the node's host is running, and that " + s.holder()
+                            + " is allowed to connect to the node's " + s.signerSetting())
+                    .then(Remedy.startNode(s.chainId()))),
     NODE_CLOSED(
             "the node closed the connection",
             "the validator node closed the connection",
-            s -> "start the node if it has exited, and check its log for the cause"),
+            s -> Advice.of("start the node if it has exited, and check its log for the cause")
+                    .then(Remedy.startNode(s.chainId()))),
     NO_HANDSHAKE(
             "the node closed the connection without a handshake",
             "the validator node closed the connection without a handshake; if its priv_validator_laddr is noise://,"
                     + " addr must be noise://NODE-ID@host:port",
-            s -> s.inLinkTable("if the node is running, check its priv_validator_laddr and set a matching addr")),
+            s -> s.inLinkTable("if the node is running, check its " + s.signerSetting() + " and set a matching addr")),
     CONNECTION_LOST(
             "the connection to the node was lost",
             "connection lost: %s",
-            s -> "start the node if it has exited; otherwise check the network between the node and " + s.holder()),
+            s -> Advice.of("start the node if it has exited; otherwise check the network between the node and "
+                            + s.holder())
+                    .then(Remedy.startNode(s.chainId()))),
     NODE_SILENT(
             "the node is connected but sends nothing",
             "no data from the validator node for %s s",
-            s -> "if the node has hung, restart the node"),
+            s -> Advice.of("if the node has hung, restart the node").then(Remedy.restartNode(s.chainId()))),
     WRONG_PORT(
             "addr does not point to the node's remote signer port",
             "%s",
-            s -> s.inLinkTable("check the node's priv_validator_laddr and set a matching addr")),
+            s -> s.inLinkTable("check the node's " + s.signerSetting() + " and set a matching addr")),
     WRONG_NODE(
             "the node or the signer has an unexpected id",
             "%s",
@@ -213,12 +250,14 @@ public enum ReasonCode {
     PROTOCOL_VIOLATION(
             "the node violates the protocol",
             "%s",
-            s -> "check that addr points to the node's priv_validator_laddr, and that the node runs a supported"
-                    + " version of CometBFT"),
+            s -> Advice.of("check that addr points to the node's " + s.signerSetting()
+                    + ", and that the node runs a supported" + " version of CometBFT")),
     KEY_WITHHELD(
             "the configured key is not the enrolled key",
             "this member's key for chain %s is not the enrolled key, so the member does not offer it to the node",
-            s -> "replace the configured key with the enrolled key, then run on that member: " + s.command("reload")),
+            s -> Advice.of(
+                    "replace the configured key with the enrolled key, then run on that member: ",
+                    Remedy.run("reload").onMember(s.holder().name()))),
     STEPPED_DOWN(
             "the member is no longer the leader", "this member is no longer the leader", ReasonCode::anotherTakesOver),
     OTHER_IS_NEARER(
@@ -235,15 +274,15 @@ public enum ReasonCode {
             "another member runs a different raftkms version and sent an error that this version"
                     + " does not recognize",
             "%s",
-            s -> "read the log of " + s.holder());
+            s -> Advice.of("read the log of " + s.holder()));
 
     private final String summary;
     private final String sentence;
 
     @SuppressWarnings("ImmutableEnumChecker") // the functions have no state
-    private final Function<Situation, String> advice;
+    private final Function<Situation, Advice> advice;
 
-    ReasonCode(String summary, String sentence, Function<Situation, String> advice) {
+    ReasonCode(String summary, String sentence, Function<Situation, Advice> advice) {
         this.summary = summary;
         this.sentence = sentence;
         this.advice = advice;
@@ -289,7 +328,7 @@ public enum ReasonCode {
     }
 
     /** Returns the advice for the operator. If there is a command to paste, it comes last. */
-    public String advice(Situation situation) {
+    public Advice advice(Situation situation) {
         return advice.apply(situation);
     }
 
@@ -298,57 +337,66 @@ public enum ReasonCode {
      *
      * @param byNodeInOldLog whether the node's requests are sufficient even if the log version is below 4
      */
-    private static String confirming(String what, boolean byNodeInOldLog, Situation s) {
+    private static Advice confirming(String what, boolean byNodeInOldLog, Situation s) {
         if (s.haltedAt().isPresent()) {
             long height = s.haltedAt().getAsLong();
-            return "act only if the chain is waiting for this validator at height "
-                    + height + " and the key has never signed"
-                    + " at that height; in that case, run this command and then restart the node: "
-                    + s.chainCommand("state raise")
-                    + " --height " + (height - 1) + " --chain-waits";
+            return Advice.of(
+                            "act only if the chain is waiting for this validator at height " + height
+                                    + " and the key has never signed"
+                                    + " at that height; in that case, run this command and then restart the node: ",
+                            Remedy.run("state raise").chain(s.chainId()).with("--height", height - 1, "--chain-waits"))
+                    .then(Remedy.restartNode(s.chainId()));
         }
-        String byNode = "nothing to do: " + what + " will be confirmed when the node requests precommits for two blocks"
-                + " in a row";
+        Advice byNode = Advice.of("nothing to do: " + what
+                + " will be confirmed when the node requests precommits for two blocks" + " in a row");
         return switch (s.rpc()) {
-            case CONFIRMS -> "nothing to do: the chain's RPC will confirm " + what + " in about two blocks";
+            case CONFIRMS -> Advice.of("nothing to do: the chain's RPC will confirm " + what + " in about two blocks");
             case NEEDS_UPGRADE ->
-                "to let the chain's RPC confirm " + what + ", upgrade all members and then run: "
-                        + s.command("cluster finalize-upgrade");
+                Advice.of(
+                        "to let the chain's RPC confirm " + what + ", upgrade all members and then run: ",
+                        Remedy.run("cluster finalize-upgrade"));
             case NONE ->
                 s.request().onlyNil()
-                        ? "the node votes for nil, which does not confirm " + what + "; run this command with the URL"
-                                + " of a node's RPC endpoint: " + s.chainCommand("state confirm") + " --rpc URL"
+                        ? Advice.of(
+                                "the node votes for nil, which does not confirm " + what
+                                        + "; run this command with the URL" + " of a node's RPC endpoint: ",
+                                Remedy.run("state confirm").chain(s.chainId()).with("--rpc", Placeholder.URL))
                         : byNode;
             case NONE_AND_OLD_LOG ->
                 byNodeInOldLog && !s.request().onlyNil()
                         ? byNode
-                        : "the chain can confirm " + what + " only after the cluster upgrade is finalized; upgrade"
-                                + " all members, then run: "
-                                + s.command("cluster finalize-upgrade");
+                        : Advice.of(
+                                "the chain can confirm " + what
+                                        + " only after the cluster upgrade is finalized; upgrade"
+                                        + " all members, then run: ",
+                                Remedy.run("cluster finalize-upgrade"));
         };
     }
 
-    private static String setNetwork(Situation s) {
+    private static Advice setNetwork(Situation s) {
         return s.network().isPresent()
                 ? s.inChainTable(
                         "network = \"" + s.network().get() + "\"",
-                        "--network " + s.network().get())
-                : "look up the node's network in docs/reference/networks.md; "
-                        + s.inChainTable("network", "--network NAME");
+                        "--network",
+                        s.network().get())
+                : Advice.of(
+                        "look up the node's network in docs/reference/networks.md; ",
+                        s.inChainTable("network", "--network", Placeholder.NAME));
     }
 
-    private static String allowRawBytes(Situation s) {
+    private static Advice allowRawBytes(Situation s) {
         if (s.network().isPresent()) {
             return setNetwork(s);
         }
-        return "if " + s.chainId() + " is a " + Network.ofRawBytes().title() + " chain, "
-                + s.inChainTable(
-                        "raw_bytes = true", "--network " + Network.ofRawBytes().name());
+        return Advice.of(
+                "if " + s.chainId() + " is a " + Network.ofRawBytes().title() + " chain, ",
+                s.inChainTable(
+                        "raw_bytes = true", "--network", Network.ofRawBytes().name()));
     }
 
-    private static String belowMark(Situation s) {
+    private static Advice belowMark(Situation s) {
         if (s.request().mark().isEmpty() || s.request().asked().isEmpty()) {
-            return "let the node catch up with the chain; signing resumes above the mark";
+            return Advice.of("let the node catch up with the chain; signing resumes above the mark");
         }
         HeightRoundStep mark = s.request().mark().get();
         HeightRoundStep asked = s.request().asked().get();
@@ -356,48 +404,54 @@ public enum ReasonCode {
         if (asked.height() == mark.height() && !wholeHeight) {
             // A node that restarts during a long halt begins again at round 0. The height is not lost.
             return asked.round() < mark.round()
-                    ? "nothing to do: signing resumes at this height when the node reaches round " + mark.round()
-                    : "nothing to do: signing resumes at this height when the node moves past the " + mark.step()
-                            + " step";
+                    ? Advice.of(
+                            "nothing to do: signing resumes at this height when the node reaches round " + mark.round())
+                    : Advice.of("nothing to do: signing resumes at this height when the node moves past the "
+                            + mark.step() + " step");
         }
         String resumes = "signing resumes at height " + (wholeHeight ? mark.height() + 1 : mark.height());
         return s.haltedAt().isPresent()
-                ? resumes + ", so the chain must reach that height without this validator; lower the mark only if the"
-                        + " chain was restarted at a lower height (docs/operate/chains/lower-mark.md)"
-                : "let the node catch up with the chain; " + resumes;
+                ? Advice.of(resumes
+                        + ", so the chain must reach that height without this validator; lower the mark only if the"
+                        + " chain was restarted at a lower height (docs/operate/chains/lower-mark.md)")
+                : Advice.of("let the node catch up with the chain; " + resumes);
     }
 
-    private static String forAnotherChain(Situation s) {
+    private static Advice forAnotherChain(Situation s) {
         if (s.holder().kind() != HolderKind.RELAY) {
             return s.inLinkTable("fix the chain id or the node's address");
         }
         String chain = s.request().otherChain().orElse("ID");
-        return "if the node is on the correct chain, set chain_id = \""
-                + chain + "\" in the relay.toml of " + s.holder()
-                + "; if the relay's certificate does not list that chain, " + renewing(s.holder(), chain);
+        return Advice.of(
+                "if the node is on the correct chain, set chain_id = \"" + chain + "\" in the relay.toml of "
+                        + s.holder() + "; if the relay's certificate does not list that chain, ",
+                renewing(s.holder(), chain));
     }
 
     /** The CA is kept offline, so no member knows its path. The new certificate keeps the relay's other chains. */
-    private static String renewing(Holder relay, String chainId) {
-        String chains = Stream.concat(relay.chains().stream(), Stream.of(chainId))
+    private static Advice renewing(Holder relay, String chainId) {
+        List<String> chains = Stream.concat(relay.chains().stream(), Stream.of(chainId))
                 .distinct()
-                .map(chain -> " --chain-id " + chain)
-                .collect(Collectors.joining());
-        return "issue a new certificate, copy the resulting renewed/tls directory to the relay's home, and restart"
-                + " the relay; to issue the certificate, run this command in the directory that contains the"
-                + " cluster's ca/ directory: raftkms cluster relay renew " + relay.name()
-                + " --ca ca --out renewed" + chains;
+                .flatMap(chain -> Stream.of("--chain-id", chain))
+                .toList();
+        return Advice.of(
+                "issue a new certificate, copy the resulting renewed/tls directory to the relay's home, and restart"
+                        + " the relay; to issue the certificate, run this command in the directory that contains the"
+                        + " cluster's ca/ directory: ",
+                Remedy.local("cluster relay renew").with(relay.name(), "--ca", "ca", "--out", "renewed", chains));
     }
 
-    private static String testKey(Situation s) {
-        return "read the leader's log, and test the key by running this command on the leader: " + s.command("doctor");
+    private static Advice testKey(Situation s) {
+        return Advice.of(
+                "read the leader's log, and test the key by running this command on the leader: ",
+                Remedy.run("doctor").asOptional().onLeader());
     }
 
-    private static String anotherTakesOver(Situation unused) {
-        return "nothing to do: the node switches to another member";
+    private static Advice anotherTakesOver(Situation unused) {
+        return Advice.of("nothing to do: the node switches to another member");
     }
 
-    private static String reportDefect(Situation s) {
-        return "report this as a bug, and include the logs of the leader and of " + s.holder();
+    private static Advice reportDefect(Situation s) {
+        return Advice.of("report this as a bug, and include the logs of the leader and of " + s.holder());
     }
 }

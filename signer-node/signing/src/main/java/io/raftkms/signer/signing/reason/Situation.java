@@ -1,5 +1,9 @@
 package io.raftkms.signer.signing.reason;
 
+import io.raftkms.consensus.message.Advice;
+import io.raftkms.consensus.message.Placeholder;
+import io.raftkms.consensus.message.Remedy;
+import io.raftkms.protocol.network.Network;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import java.util.List;
 import java.util.Optional;
@@ -8,7 +12,7 @@ import java.util.OptionalLong;
 /**
  * The facts from which {@link ReasonCode#advice} is built.
  *
- * @param configuration the configuration file of the member that gives the advice, ready to be pasted into a shell
+ * @param configuration the configuration file of the member that gives the advice
  * @param holder the process that holds the link
  * @param haltedAt the height that the chain is trying to decide, if the chain is halted. A halt is detected through
  *     RPC, or because the node was refused and has not asked since
@@ -75,19 +79,14 @@ public record Situation(
         return new Situation(chainId, configuration, holder, rpc, haltedAt, request, defined, Optional.of(name));
     }
 
-    /** A command for the member that gives the advice. */
-    String command(String name) {
-        return "raftkms " + name + " -c " + configuration;
-    }
-
-    /** Like {@link #command}, for this chain. */
-    String chainCommand(String name) {
-        return command(name) + " --chain-id " + chainId;
-    }
-
     /** The command that changes the definition of the chain. */
-    String chainSet(String options) {
-        return command("chain set " + chainId) + " " + options;
+    Remedy chainSet() {
+        return Remedy.run("chain set").with(chainId);
+    }
+
+    /** What the node's configuration calls the address on which it waits for its signer. */
+    public String signerSetting() {
+        return Network.ofNode(network.flatMap(Network::named), chainId).signerSettingName();
     }
 
     /**
@@ -95,31 +94,33 @@ public record Situation(
      *
      * @param options the options for {@code chain set}, used if the chain is defined in the cluster
      */
-    String inChainTable(String setting, String options) {
+    Advice inChainTable(String setting, Object... options) {
         return defined
-                ? "run: " + chainSet(options)
-                : "set " + setting + " in the [[chain]] table on every member, then run on each member: "
-                        + command("reload");
+                ? Advice.of("run: ", chainSet().with(options))
+                : Advice.of(
+                        "set " + setting + " in the [[chain]] table on every member, then run on each member: ",
+                        Remedy.run("reload").onEveryMember());
     }
 
     /** Returns instructions for changing the node's address and applying the change. */
-    String inLinkTable(String change) {
-        return inLinkTable(
-                change,
-                holder.kind() == HolderKind.RELAY ? "--relay " + holder.name() + ":PORT" : "--validator ADDRESS");
+    Advice inLinkTable(String change) {
+        return holder.kind() == HolderKind.RELAY
+                ? inLinkTable(change, "--relay", Placeholder.PORT.after(holder.name() + ":"))
+                : inLinkTable(change, "--validator", Placeholder.ADDRESS);
     }
 
     /** @param options the options for {@code chain set}, used if the chain is defined in the cluster */
-    String inLinkTable(String change, String options) {
+    Advice inLinkTable(String change, Object... options) {
         if (defined) {
-            return change.replaceFirst(",$", "") + ": " + chainSet(options);
+            return Advice.of(change.replaceFirst(",$", "") + ": ", chainSet().with(options));
         }
-        return change
-                + switch (holder.kind()) {
-                    case THIS_MEMBER -> " in " + configuration + ", then run: " + command("reload");
-                    case OTHER_MEMBER ->
-                        " in the raftkms.toml of " + holder + ", then run raftkms reload on that" + " member";
-                    case RELAY -> " in the relay.toml of " + holder + ", then restart the relay";
-                };
+        return switch (holder.kind()) {
+            case THIS_MEMBER -> Advice.of(change + " in " + configuration + ", then run: ", Remedy.run("reload"));
+            case OTHER_MEMBER ->
+                Advice.of(
+                        change + " in the raftkms.toml of " + holder + ", then run on that member: ",
+                        Remedy.run("reload").onMember(holder.name()));
+            case RELAY -> Advice.of(change + " in the relay.toml of " + holder + ", then restart the relay");
+        };
     }
 }

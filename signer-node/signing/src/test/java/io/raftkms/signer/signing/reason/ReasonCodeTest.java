@@ -33,8 +33,8 @@ class ReasonCodeTest {
                 .isNotBlank()
                 .doesNotContain("raftkms", "%");
         for (Situation situation : allSituations()) {
-            String advice = code.advice(situation);
-            assertThat(advice).isNotBlank().doesNotContain("FILE", "null", "2147483647");
+            String advice = sentence(code, situation);
+            assertThat(advice).isNotBlank().doesNotContain(" FILE", "null", "2147483647");
             if (advice.contains("state raise")) {
                 assertThat(situation.haltedAt()).isEqualTo(HALTED);
                 assertThat(advice)
@@ -63,15 +63,15 @@ class ReasonCodeTest {
     void confirmationNeedsAnOperatorOnlyIfNeitherRpcNorTheNodeGivesIt(ReasonCode code) {
         HeightRoundStep mark = HeightRoundStep.endOf(20);
 
-        assertThat(code.advice(situation(MEMBER, RpcSituation.CONFIRMS, RUNS, mark, true)))
+        assertThat(sentence(code, situation(MEMBER, RpcSituation.CONFIRMS, RUNS, mark, true)))
                 .startsWith("nothing to do");
-        assertThat(code.advice(situation(MEMBER, RpcSituation.NONE, RUNS, mark, false)))
+        assertThat(sentence(code, situation(MEMBER, RpcSituation.NONE, RUNS, mark, false)))
                 .startsWith("nothing to do");
-        assertThat(code.advice(situation(MEMBER, RpcSituation.NONE, RUNS, mark, true)))
+        assertThat(sentence(code, situation(MEMBER, RpcSituation.NONE, RUNS, mark, true)))
                 .endsWith("raftkms state confirm -c " + FILE + " --chain-id one --rpc URL");
-        assertThat(code.advice(situation(MEMBER, RpcSituation.NEEDS_UPGRADE, RUNS, mark, true)))
+        assertThat(sentence(code, situation(MEMBER, RpcSituation.NEEDS_UPGRADE, RUNS, mark, true)))
                 .endsWith("raftkms cluster finalize-upgrade -c " + FILE);
-        assertThat(code.advice(situation(MEMBER, RpcSituation.CONFIRMS, HALTED, mark, false)))
+        assertThat(sentence(code, situation(MEMBER, RpcSituation.CONFIRMS, HALTED, mark, false)))
                 .endsWith("--chain-waits");
     }
 
@@ -79,22 +79,23 @@ class ReasonCodeTest {
     void nodeConfirmsAMarkButNoJumpInAnOldLog() {
         Situation old = situation(MEMBER, RpcSituation.NONE_AND_OLD_LOG, RUNS, HeightRoundStep.endOf(20), false);
 
-        assertThat(ReasonCode.UNCONFIRMED.advice(old)).startsWith("nothing to do");
-        assertThat(ReasonCode.BEYOND_JUMP_LIMIT.advice(old)).endsWith("raftkms cluster finalize-upgrade -c " + FILE);
+        assertThat(sentence(ReasonCode.UNCONFIRMED, old)).startsWith("nothing to do");
+        assertThat(sentence(ReasonCode.BEYOND_JUMP_LIMIT, old)).endsWith("raftkms cluster finalize-upgrade -c " + FILE);
     }
 
     @Test
     void nodeThatRestartsAtRoundZeroOfALongHaltHasNotLostTheHeight() {
         HeightRoundStep mark = new HeightRoundStep(500, 7, Step.PREVOTE);
 
-        assertThat(ReasonCode.ROUND_REGRESSION.advice(situation(MEMBER, RpcSituation.CONFIRMS, HALTED, mark, false)))
+        assertThat(sentence(ReasonCode.ROUND_REGRESSION, situation(MEMBER, RpcSituation.CONFIRMS, HALTED, mark, false)))
                 .startsWith("nothing to do")
                 .contains("this height", "round 7");
     }
 
     @Test
     void markAtTheEndOfTheAskedHeightHasClosedIt() {
-        assertThat(ReasonCode.ROUND_REGRESSION.advice(
+        assertThat(sentence(
+                        ReasonCode.ROUND_REGRESSION,
                         situation(MEMBER, RpcSituation.NONE, RUNS, HeightRoundStep.endOf(500), false)))
                 .endsWith("signing resumes at height 501");
     }
@@ -103,7 +104,7 @@ class ReasonCodeTest {
     void newCertificateOfARelayKeepsItsOtherChains() {
         Holder relay = new Holder(HolderKind.RELAY, "node", List.of("one", "other"));
 
-        assertThat(ReasonCode.WRONG_CHAIN.advice(situation(relay, RpcSituation.NONE, RUNS, ASKED, false)))
+        assertThat(sentence(ReasonCode.WRONG_CHAIN, situation(relay, RpcSituation.NONE, RUNS, ASKED, false)))
                 .contains("relay.toml")
                 .endsWith(
                         "cluster relay renew node --ca ca --out renewed --chain-id one --chain-id other --chain-id two");
@@ -114,14 +115,20 @@ class ReasonCodeTest {
     void adviceNamesTheNetworkThatTheNodeHasShown(ReasonCode code) {
         Situation shown = new Situation("one", FILE, MEMBER, RpcSituation.NONE, RUNS).ofNetwork("greenfield");
 
-        assertThat(code.advice(shown)).contains("network = \"greenfield\"").endsWith("raftkms reload -c " + FILE);
-        assertThat(code.advice(shown.ofDefinedChain()))
+        assertThat(sentence(code, shown)).contains("network = \"greenfield\"").endsWith("raftkms reload -c " + FILE);
+        assertThat(sentence(code, shown.ofDefinedChain()))
                 .endsWith("raftkms chain set one -c " + FILE + " --network greenfield");
     }
 
     @Test
     void codeOfANewerReleaseIsUnknown() {
         assertThat(ReasonCode.ofWord("not_invented_yet")).isEqualTo(ReasonCode.UNKNOWN);
+    }
+
+    private static String sentence(ReasonCode code, Situation situation) {
+        return code.advice(situation)
+                .map(remedy -> remedy.lacksConfiguration() ? remedy.at(FILE) : remedy)
+                .sentence();
     }
 
     private static List<Situation> allSituations() {

@@ -100,7 +100,12 @@ class ReasonsPageTest {
         page.append("\n## %s\n\n%s\n\n| Code | Meaning | What to do |\n|---|---|---|\n".formatted(title, effect));
         for (ReasonCode code : EnumSet.range(first, last)) {
             page.append("| `%s` | %s | %s |\n"
-                    .formatted(code.word(), markdown(code.summary()), markdown(code.advice(example(code)))));
+                    .formatted(
+                            code.word(),
+                            markdown(code.summary()),
+                            markdown(code.advice(example(code))
+                                    .map(remedy -> remedy.lacksConfiguration() ? remedy.at(CONFIGURATION) : remedy)
+                                    .sentence())));
         }
     }
 
