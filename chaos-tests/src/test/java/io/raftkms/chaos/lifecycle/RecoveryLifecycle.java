@@ -81,17 +81,22 @@ class RecoveryLifecycle {
             Workplace.remove(lost.homes().resolve(name));
         }
         shell.unit(survivor.process().pid());
-        collect();
-        String recover = withChain(block(LOST_MAJORITY, "recover"));
-        assertThat(shell.attempt(work, recover).exitCode())
+        Files.copy(lost.homes().resolve("ca/ca.pem"), shell.machine("a").resolve("ca.pem"));
+        String recover = block(LOST_MAJORITY, "recover");
+        assertThat(shell.attempt(shell.machine("a"), recover).exitCode())
                 .as("while a answers")
                 .isEqualTo(UNSAFE);
         shell.run(shell.machine("a"), block(LOST_MAJORITY, "stop"));
         assertThat(survivor.isAlive()).as("a is left").isFalse();
+        shell.run(shell.machine("a"), recover);
+        assertThat(validator.program().refusedStart(survivor.configuration()).errors())
+                .contains("RK-2101");
 
-        Workplace.remove(work.resolve("old-a"));
-        collect();
-        aNewClusterSignsAbove(SIGNED + 1000, shell.run(work, recover));
+        Files.move(shell.machine("a").resolve("new"), work.resolve("new"));
+        startNewMembers();
+        assertThat(onTheLeader(block(LOST_MAJORITY, "return") + " --yes --height " + CHAIN + "=1000"))
+                .contains("resumed");
+        signsOnlyAbove(1000);
     }
 
     @Test
@@ -106,7 +111,8 @@ class RecoveryLifecycle {
                 "--out",
                 work.resolve("bundle.json").toString());
         assertThat(shell.run(work, block(FROM_BUNDLE, "verify"))).contains(CHAIN);
-        String recover = ofOldMembers(lost, withChain(block(FROM_BUNDLE, "recover")));
+        Files.createDirectory(work.resolve("backups"));
+        String recover = ofOldMembers(lost, withChain(block(FROM_BUNDLE, "recover")) + " --margin 250000");
         assertThat(shell.attempt(work, recover).exitCode())
                 .as("while they answer")
                 .isEqualTo(UNSAFE);
@@ -124,13 +130,6 @@ class RecoveryLifecycle {
         Files.createSymbolicLink(
                 shell.machine("a").resolve(HOME), cluster.homes().resolve("a"));
         return cluster;
-    }
-
-    /** tar exits with 1 if a running member changes a file while tar reads it. */
-    private void collect() throws Exception {
-        Program.Outcome packed = shell.attempt(shell.machine("a"), block(LOST_MAJORITY, "pack"));
-        assertThat(packed.exitCode()).as(packed.errors()).isIn(0, 1);
-        shell.run(work, block(LOST_MAJORITY, "collect"));
     }
 
     private void replacePerPage(TestCluster cluster, Member old) throws Exception {
@@ -160,16 +159,14 @@ class RecoveryLifecycle {
         return line.group(1);
     }
 
-    /** Follows the page after {@code cluster recover} has created the homes of d, e and f. */
+    /** Continues after {@code cluster recover --margin} has created the homes of d, e and f. */
     private void aNewClusterSignsAbove(int floor, String printed) throws Exception {
         assertThat(printed).contains("height " + floor + " ", "(fence) every old member");
-        shell.run(work, block(LOST_MAJORITY, "copy-homes"));
         startNewMembers();
-        anOldStateFileIsRefused();
-        onTheLeader(block(LOST_MAJORITY, "define"));
-        assertThat(onTheLeader(block(LOST_MAJORITY, "show"))).contains("paused", String.valueOf(floor));
-        assertThat(onTheLeader(block(LOST_MAJORITY, "enroll"))).contains("already");
-        onTheLeader(block(LOST_MAJORITY, "resume"));
+        assertThat(onTheLeader(block(LOST_MAJORITY, "return") + " " + HOME + "/recovery.json"))
+                .contains("paused", String.valueOf(floor));
+        assertThat(onTheLeader(block(LOST_MAJORITY, "return"))).contains("already");
+        onTheLeader("raftkms resume -c " + HOME + "/raftkms.toml --chain-id " + CHAIN);
         signsOnlyAbove(floor);
     }
 
@@ -200,11 +197,13 @@ class RecoveryLifecycle {
     }
 
     private void startNewMembers() throws Exception {
+        shell.run(work, block(LOST_MAJORITY, "copy-homes"));
         for (String name : List.of("d", "e", "f")) {
             Path configuration = shell.machine(name).resolve(HOME).resolve("raftkms.toml");
             List<String> command = validator.program().serving("start", "-c", configuration.toString());
             started.add(ChildProcess.start(name, command, directory.resolve(name + ".log")));
         }
+        anOldStateFileIsRefused();
     }
 
     /** Runs a block on the leader that any member names. A new cluster needs a moment to elect it. */
@@ -244,7 +243,7 @@ class RecoveryLifecycle {
     }
 
     private String withChain(String recover) {
-        return recover + " " + block(LOST_MAJORITY, "chain-options");
+        return recover + " " + block(FROM_BUNDLE, "chain-options");
     }
 
     /** Returns a block of a page, with the paths and addresses of this test. */

@@ -13,8 +13,8 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
 /**
- * The identity of a member, from {@code identity.json}. The file is written once when the member is created, read at
- * every start and never changed.
+ * The identity of a member, from {@code identity.json}. The file is written when the member is created, and read at
+ * every start. Only a recovery changes it.
  *
  * @param clusterId 1-64 printable ASCII characters without spaces
  * @param joins whether the member was created to join a running cluster; it is then never one of the members that form
@@ -22,6 +22,8 @@ import java.nio.file.Path;
  */
 public record Identity(String clusterId, MemberId member, boolean joins) {
     private static final int FORMAT = 1;
+    /** Every release refuses to start with a format that it does not know, so this one also stops older programs. */
+    private static final int RETIRED = 0;
 
     public Identity(String clusterId, MemberId member) {
         this(clusterId, member, false);
@@ -40,7 +42,12 @@ public record Identity(String clusterId, MemberId member, boolean joins) {
      * @throws java.nio.file.FileAlreadyExistsException if an identity file already exists; it is left unchanged
      */
     public void create(DataDirectory directory) throws IOException {
-        DurableFiles.create(directory.identity(), encode());
+        DurableFiles.create(directory.identity(), encode(FORMAT));
+    }
+
+    /** Makes the member permanently unable to start. Its data can still be inspected. The caller holds the lock. */
+    public static void retire(DataDirectory directory) throws IOException, MemberFaultException {
+        DurableFiles.replace(directory.identity(), read(directory, true).encode(RETIRED));
     }
 
     /**
@@ -50,9 +57,22 @@ public record Identity(String clusterId, MemberId member, boolean joins) {
      *     MessageCode#FORMAT_VERSION_UNKNOWN}
      */
     public static Identity read(DataDirectory directory) throws MemberFaultException {
+        return read(directory, false);
+    }
+
+    static Identity read(DataDirectory directory, boolean alsoRetired) throws MemberFaultException {
         Path file = directory.identity();
         try {
-            return decode(Files.readAllBytes(file));
+            byte[] bytes = Files.readAllBytes(file);
+            boolean retired = CheckedJson.decode(bytes).path("format").asInt(FORMAT) == RETIRED;
+            if (retired && !alsoRetired) {
+                throw new MemberFaultException(
+                        MessageCode.IDENTITY_MISMATCH,
+                        "The identity file " + file
+                                + " belongs to a member that was retired when its cluster was recovered."
+                                + " This home can never start again. Use a home of the new cluster.");
+            }
+            return decode(bytes, retired ? RETIRED : FORMAT);
         } catch (NoSuchFileException e) {
             throw new MemberFaultException(
                     MessageCode.IDENTITY_MISSING,
@@ -98,9 +118,9 @@ public record Identity(String clusterId, MemberId member, boolean joins) {
                         + "directory that was copied from another member.");
     }
 
-    private byte[] encode() {
+    private byte[] encode(int format) {
         return CheckedJson.encode(CheckedJson.object()
-                .put("format", FORMAT)
+                .put("format", format)
                 .put("cluster", clusterId)
                 .put("member", member.name())
                 .put("nonce", member.nonce())
@@ -108,7 +128,11 @@ public record Identity(String clusterId, MemberId member, boolean joins) {
     }
 
     static Identity decode(byte[] bytes) throws DamagedFileException {
-        Fields fields = new Fields(CheckedJson.decode(bytes), FORMAT);
+        return decode(bytes, FORMAT);
+    }
+
+    private static Identity decode(byte[] bytes, int format) throws DamagedFileException {
+        Fields fields = new Fields(CheckedJson.decode(bytes), format);
         try {
             return new Identity(
                     fields.text("cluster"),

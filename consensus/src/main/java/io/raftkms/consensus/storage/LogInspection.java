@@ -156,6 +156,18 @@ public record LogInspection(Path directory, Optional<Long> holder, List<Segment>
         return List.copyOf(known.values());
     }
 
+    /** Whether the newest membership in a data directory names this member as a listener. */
+    public static boolean isListener(Path data, MemberId member) throws IOException {
+        for (RaftFiles files : StateInspection.groups(new DataDirectory(data))) {
+            if (newest(files).stream()
+                    .flatMap(group -> group.getListenersList().stream())
+                    .anyMatch(peer -> peer.getId().toStringUtf8().equals(member.toString()))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /**
      * Reads the newest membership from the membership file and from the log, because after a crash either can be newer.
      */

@@ -123,7 +123,7 @@ public record StateInspection(
 
     private static Found<Identity> identity(DataDirectory directory) {
         try {
-            return Found.of(Identity.read(directory));
+            return Found.of(Identity.read(directory, true));
         } catch (MemberFaultException e) {
             return e.fault() == MessageCode.IDENTITY_MISSING ? Found.missing() : Found.damaged(e.getMessage());
         }

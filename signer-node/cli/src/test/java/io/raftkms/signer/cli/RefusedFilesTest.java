@@ -6,9 +6,9 @@ import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.ledger.LedgerState;
 import io.raftkms.signer.cli.home.CertificateAuthority;
 import io.raftkms.signer.cli.home.Credential;
-import io.raftkms.signer.cli.recovery.KeyFloor;
-import io.raftkms.signer.cli.recovery.RecoveryFile;
-import io.raftkms.signer.cli.recovery.RecoveryRecord;
+import io.raftkms.signer.service.api.KeyFloor;
+import io.raftkms.signer.service.api.RecoveryFile;
+import io.raftkms.signer.service.api.RecoveryRecord;
 import io.raftkms.signer.service.export.Bundle;
 import io.raftkms.signer.service.export.SignedBundle;
 import io.raftkms.signer.service.export.StatementSigner;
@@ -64,7 +64,8 @@ class RefusedFilesTest {
                 false,
                 List.of(),
                 List.of(),
-                List.of(new KeyFloor("chain-1", "ed25519", "aa", "7/0/prevote", "old/a", 57, true, false, null)),
+                List.of(new KeyFloor(
+                        "chain-1", "ed25519", "aa", "7/0/prevote", "old/a", 57, true, false, null, null, null)),
                 List.of());
         String text = new String(RecoveryFile.encode(record), StandardCharsets.UTF_8);
         Files.writeString(directory.resolve("recovery.json"), text.replace("57", "56"));

@@ -2,7 +2,6 @@ package io.raftkms.signer.fuzz;
 
 import io.raftkms.signer.cli.growth.Growth;
 import io.raftkms.signer.cli.growth.HandoverKeys;
-import io.raftkms.signer.cli.recovery.RecoveryFile;
 import io.raftkms.signer.config.ConfigurationFile;
 import io.raftkms.signer.service.api.AddMemberRequest;
 import io.raftkms.signer.service.api.AdminJson;
@@ -15,6 +14,7 @@ import io.raftkms.signer.service.api.LowerRequest;
 import io.raftkms.signer.service.api.PauseRequest;
 import io.raftkms.signer.service.api.RaiseRequest;
 import io.raftkms.signer.service.api.RecoverRequest;
+import io.raftkms.signer.service.api.RecoveryFile;
 import io.raftkms.signer.service.api.RemoveMemberRequest;
 import io.raftkms.signer.service.api.ResumeRequest;
 import io.raftkms.signer.service.api.TransferRequest;
@@ -73,7 +73,7 @@ final class OperatorDecoders {
                         "recoveryFile",
                         "recovery.json",
                         bytes -> Refusal.orResult(IllegalArgumentException.class, () -> RecoveryFile.decode(bytes)),
-                        "signer.cli.recovery.RecoveryFile"));
+                        "signer.service.api.RecoveryFile"));
     }
 
     private static void configuration(Path file) {

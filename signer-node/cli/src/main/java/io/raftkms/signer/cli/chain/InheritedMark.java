@@ -1,8 +1,8 @@
 package io.raftkms.signer.cli.chain;
 
 import io.raftkms.signer.cli.console.Text;
-import io.raftkms.signer.cli.recovery.RecoveryFile;
 import io.raftkms.signer.service.api.ChainDefinition;
+import io.raftkms.signer.service.api.RecoveryFile;
 import io.raftkms.signer.service.origin.FirstMarks;
 import io.raftkms.signer.service.origin.HomeOrigin;
 import java.io.IOException;

@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Date;
 import java.util.List;
+import java.util.Optional;
 import org.bouncycastle.asn1.ASN1Encoding;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x500.X500NameBuilder;
@@ -153,12 +154,13 @@ public final class CertificateAuthority {
     }
 
     /**
-     * Makes the key of a relay, with a self-signed certificate. The certificate never expires, because it grants nothing:
+     * Makes a self-signed certificate for a new or an existing key of a relay.
+     * The certificate never expires, because it grants nothing:
      * the admission of its key does.
      */
-    static Credential selfSignedRelay(String clusterId, String relay, SecureRandom random) {
+    static Credential selfSignedRelay(String clusterId, String relay, Optional<KeyPair> existing, SecureRandom random) {
         try {
-            KeyPair pair = keyPair(random);
+            KeyPair pair = existing.isPresent() ? existing.get() : keyPair(random);
             X500Name subject = name(clusterId, RelayIdentity.commonName(relay));
             JcaX509v3CertificateBuilder builder = new JcaX509v3CertificateBuilder(
                     subject,

@@ -39,6 +39,7 @@ public final class ClusterHomes {
 
     private final Clock clock;
     private final SecureRandom random;
+    private final Additions additions;
 
     /**
      * Describes a member whose home is to be made.
@@ -78,7 +79,18 @@ public final class ClusterHomes {
         void write(MemberPlan member, Path home) throws IOException;
     }
 
+    /** Further files, which replace those of the same name. */
+    public interface Additions {
+        /** Called once, when the directory is known to be usable and still has no home. Paths are relative to it. */
+        Map<Path, byte[]> files();
+    }
+
     public ClusterHomes(Clock clock, SecureRandom random) {
+        this(clock, random, Map::of);
+    }
+
+    public ClusterHomes(Clock clock, SecureRandom random, Additions additions) {
+        this.additions = additions;
         this.clock = clock;
         this.random = random;
     }
@@ -217,6 +229,7 @@ public final class ClusterHomes {
                 CertificateAuthority.create(plan.clusterId(), clock, random, plan.caValidity());
         String fingerprint = authority.credential().fingerprint();
         try (StagedDirectory staged = new StagedDirectory(directory, random)) {
+            Map<Path, byte[]> further = additions.files();
             Path ca = staged.path().resolve(CA_DIRECTORY);
             NewFiles.createDirectory(ca);
             AuthorityDirectory.write(ca, authority, authority.credential().certificatePem());
@@ -246,6 +259,12 @@ public final class ClusterHomes {
                 NewFiles.writeSecret(
                         staged.path().resolve(beside.get().name()),
                         beside.get().content().apply(fingerprint));
+            }
+            for (Map.Entry<Path, byte[]> file : further.entrySet()) {
+                Path target = staged.path().resolve(file.getKey());
+                NewFiles.createDirectory(target.getParent());
+                Files.deleteIfExists(target);
+                NewFiles.writeSecret(target, file.getValue());
             }
             staged.publish();
         }

@@ -32,7 +32,7 @@ public record Credential(X509Certificate certificate, PrivateKey key) {
     }
 
     /** Whether the key belongs to the certificate. */
-    boolean fits() {
+    public boolean fits() {
         byte[] probe = "raftkms probe".getBytes(StandardCharsets.US_ASCII);
         try {
             Signature signing = Signature.getInstance("SHA256withECDSA");

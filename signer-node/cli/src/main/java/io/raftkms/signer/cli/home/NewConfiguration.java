@@ -49,6 +49,9 @@ public final class NewConfiguration {
     private static final Pattern ANCHOR_ELSEWHERE = Pattern.compile(
             "(?m)(^\\s*\\[\\s*audit\\s*].*\\R(?:(?!\\s*\\[).*\\R)*?)\\s*anchor\\s*=\\s*[\"'](?:/|\\.\\./).*(?:\\R|\\z)");
 
+    /** Begins each line of a table that a recovery has turned off. */
+    static final String KEY_MISSING = "# key missing: ";
+
     private NewConfiguration() {}
 
     /** @param format of the file with the whole key; empty if the member has a share instead */
@@ -241,7 +244,9 @@ public final class NewConfiguration {
                 String table = header.group(1);
                 keeps = !OF_ONE_HOST.contains(table) && !(keyless && OF_SIGNING.contains(table));
             }
-            if (keeps && !OLD_STATE.matcher(line).matches()) {
+            if (line.startsWith(KEY_MISSING)
+                    ? !keyless
+                    : keeps && !OLD_STATE.matcher(line).matches()) {
                 toml.append(line).append('\n');
             }
         }

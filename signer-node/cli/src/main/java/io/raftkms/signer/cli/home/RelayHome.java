@@ -9,9 +9,12 @@ import io.raftkms.signer.config.RelayConfiguration;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.security.KeyPair;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** Writes the home of a relay, or new TLS files for one: everything, or nothing. A relay's home has no consensus key. */
@@ -60,7 +63,7 @@ public final class RelayHome {
     public static RelayIdentity writeWithOwnKey(
             String name, List<SocketAddressText> members, PinnedAuthorities pinned, SecureRandom random, Path directory)
             throws IOException {
-        Credential own = CertificateAuthority.selfSignedRelay(pinned.clusterId(), name, random);
+        Credential own = CertificateAuthority.selfSignedRelay(pinned.clusterId(), name, Optional.empty(), random);
         try (StagedDirectory staged = new StagedDirectory(directory, random)) {
             writeSettings(staged.path(), name, members, List.of(), random);
             writeTls(staged.path(), pem(pinned), own);
@@ -72,6 +75,25 @@ public final class RelayHome {
     /** Makes an existing home trust exactly these authorities. */
     public static void replaceAuthorities(Path home, PinnedAuthorities pinned) throws IOException {
         DurableFiles.replace(home.resolve(RelayConfiguration.CA), pem(pinned).getBytes(StandardCharsets.US_ASCII));
+    }
+
+    /** A self-signed certificate for the same key, so that its admission stays valid in a recovered cluster. */
+    public static Credential forCluster(String clusterId, String name, Credential old, SecureRandom random) {
+        return CertificateAuthority.selfSignedRelay(
+                clusterId, name, Optional.of(new KeyPair(old.certificate().getPublicKey(), old.key())), random);
+    }
+
+    /** Replaces the key of an existing home, and then its certificate. */
+    public static void replaceCredential(Path home, Credential relay) throws IOException {
+        byte[] key = relay.keyPem();
+        try {
+            DurableFiles.replace(home.resolve(RelayConfiguration.CERTIFICATE_KEY), key);
+        } finally {
+            Arrays.fill(key, (byte) 0);
+        }
+        DurableFiles.replace(
+                home.resolve(RelayConfiguration.CERTIFICATE),
+                relay.certificatePem().getBytes(StandardCharsets.US_ASCII));
     }
 
     private static String pem(PinnedAuthorities pinned) {

@@ -33,6 +33,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -244,8 +245,14 @@ public abstract class NewClusterCommand extends BaseCommand {
      * @param origin where the keys come from, if the cluster takes them over from another one
      */
     public final NewClusterReport write(ClusterPlan planned, Optional<HomeOrigin> origin) {
+        return write(planned, origin, Map::of);
+    }
+
+    /** As the other method, with further files. */
+    public final NewClusterReport write(
+            ClusterPlan planned, Optional<HomeOrigin> origin, ClusterHomes.Additions additions) {
         try (SecretSeed seed = key == null ? null : consensusKey(environment.path(key))) {
-            ClusterHomes homes = new ClusterHomes(environment.clock(), environment.random());
+            ClusterHomes homes = new ClusterHomes(environment.clock(), environment.random(), additions);
             Optional<SecretSeed> given = Optional.ofNullable(seed);
             ClusterPlan plan = planned.with(network(given.map(SecretSeed::publicKey)));
             Optional<SharedKey> shared = threshold.sharedKey(plan, key != null);

@@ -6,17 +6,13 @@ import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.CommandException.Failure;
 import io.raftkms.consensus.message.ExitCode;
 import io.raftkms.consensus.message.MessageCode;
-import io.raftkms.consensus.names.SocketAddressText;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.tls.PemFiles;
 import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.signer.cli.certificate.CertificateCommand;
 import io.raftkms.signer.cli.console.Environment;
 import io.raftkms.signer.cli.console.ExitHelp;
-import io.raftkms.signer.cli.console.Text;
-import io.raftkms.signer.cli.home.ClusterHomes.MemberPlan;
 import io.raftkms.signer.cli.home.ClusterPlan;
-import io.raftkms.signer.cli.home.NewFiles;
 import io.raftkms.signer.cli.init.MemberArgument;
 import io.raftkms.signer.cli.init.NewClusterCommand;
 import io.raftkms.signer.cli.init.NewClusterReport;
@@ -25,14 +21,13 @@ import io.raftkms.signer.cli.recovery.OldMember.EarlierRecovery;
 import io.raftkms.signer.cli.rpc.ChainReading;
 import io.raftkms.signer.cli.rpc.HaltedChain;
 import io.raftkms.signer.cli.rpc.WatchOption;
-import io.raftkms.signer.service.admin.ChainChanges;
 import io.raftkms.signer.service.api.ChainDefinition;
+import io.raftkms.signer.service.api.RecoveryFile;
+import io.raftkms.signer.service.api.RecoveryRecord;
 import io.raftkms.signer.service.definitions.SalvagedDefinitions;
 import io.raftkms.signer.service.definitions.SignedDefinition;
 import io.raftkms.signer.service.origin.HomeOrigin;
 import java.io.Console;
-import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -56,10 +51,9 @@ import picocli.CommandLine.Option;
         description = {
             "Replace a cluster that has permanently lost its majority.",
             "The command creates the home directories of a new cluster, and a recovery.json file.",
-            "The command works offline. It reads two kinds of sources: exported bundles, and the data directories of"
-                    + " old members. It changes neither. For each key, the command finds the highest mark in these"
-                    + " sources. It then adds the number of heights that you give with --margin. The new cluster"
-                    + " signs only above the resulting height, called the floor. Read"
+            "The command works offline. It reads the homes of surviving members, old data directories and exported"
+                    + " bundles. The highest mark in these sources is each key's lower bound. In the new cluster,"
+                    + " `state recover` then starts each chain at its own height. Read"
                     + " docs/operate/recovery/README.md first.",
             "YOU MUST DESTROY OR FENCE (ISOLATE) EVERY OLD MEMBER. An old member that comes back can"
                     + " double-sign, and this command cannot prevent that."
@@ -128,12 +122,11 @@ public final class ClusterRecoverCommand extends NewClusterCommand {
 
     @Option(
             names = "--margin",
-            required = true,
             paramLabel = "HEIGHTS",
-            description = "Add this many heights to the highest mark found in the bundles and data directories."
-                    + " The old cluster may have signed more blocks after that mark was saved. Choose a"
-                    + " margin that covers all of those blocks.")
-    private long margin;
+            description = "Add this many heights to each key's highest mark, instead of reading the chains' heights"
+                    + " later. The margin must cover every block that the old cluster signed after the sources were"
+                    + " written. You then resume each chain yourself.")
+    private Long margin;
 
     @Option(
             names = "--chain-height",
@@ -169,6 +162,9 @@ public final class ClusterRecoverCommand extends NewClusterCommand {
     @Mixin
     private WatchOption watch;
 
+    @Mixin
+    private CarryOver carryOver;
+
     ClusterRecoverCommand(Environment environment) {
         super(environment);
     }
@@ -176,10 +172,16 @@ public final class ClusterRecoverCommand extends NewClusterCommand {
     @Override
     public Integer call() {
         require(
-                margin >= 1 && margin <= Floors.MAX_MARGIN,
+                margin == null || (margin >= 1 && margin <= Floors.MAX_MARGIN),
                 "--margin must be from 1 to " + Floors.MAX_MARGIN + " heights, not " + margin);
         List<OldMember> named = namedMembers();
         watch.check(this);
+        require(
+                margin != null
+                        || (chainHeight == null
+                                && !chainWaits
+                                && (watch.addresses().isEmpty() || watch.watches())),
+                "--rpc, --chain-height and --chain-waits need --margin. Without a margin, `state recover` reads the chains");
         require(
                 !watch.watches() || !chainWaits,
                 "--watch-blocks cannot be combined with --chain-waits, because a halted chain produces no blocks");
@@ -190,20 +192,25 @@ public final class ClusterRecoverCommand extends NewClusterCommand {
         require(
                 chainId != null || (chainHeight == null && watch.addresses().isEmpty()),
                 "--rpc and --chain-height need --chain-id");
-        List<RecoverySource> sources = sources();
+        List<Survivor> survivors = carryOver.survivors(environment);
+        boolean hasSettings = !CarryOver.withKeys(survivors).isEmpty();
+        require(chainId == null || !hasSettings, "omit --chain-id: the chains come from the home of --survivor");
+        List<RecoverySource> sources = sources(survivors);
         Set<String> sealed = new TreeSet<>(sealedSince);
         sealed.remove(NONE);
         SalvagedDefinitions defined = definitions(sources);
         // A damaged log can lack the seal that came before the removal.
         defined.chains().stream().filter(ChainDefinition::removed).forEach(chain -> sealed.add(chain.id()));
-        Floors withMargin = Floors.of(sources, margin).sealing(sealed);
+        Floors withMargin = (margin == null ? Floors.lowerBounds(sources) : Floors.of(sources, margin)).sealing(sealed);
         if (chainId == null) {
-            require(!defined.chains().isEmpty(), "the sources define no chain; add --chain-id and --validator");
+            require(
+                    hasSettings || !defined.chains().isEmpty(),
+                    "the sources define no chain; add --chain-id and --validator, or --survivor");
         } else {
             requireChain(withMargin, chainId);
         }
-        Floors floors = chainId == null ? withMargin : forHalt(withMargin, chainId);
-        floors.requireAboveChains(sources, environment.clock().instant(), chainId, height(chainId));
+        Floors floors = (chainId == null ? withMargin : forHalt(withMargin, chainId))
+                .comparedWithChains(sources, environment.clock().instant(), chainId, height(chainId));
 
         List<OldMember> members =
                 OldMember.of(sources, withEarlier(named, sources.get(0).clusterId()));
@@ -218,33 +225,67 @@ public final class ClusterRecoverCommand extends NewClusterCommand {
         if (watch.watches()) {
             signing.forEach(key -> watch.watch(chainId, key.key().publicKey()));
         }
-        signing.forEach(
-                key -> watch.requireAbove(key.key(), key.floor(), "set a --margin that reaches the chain's height"));
+        signing.stream()
+                .filter(key -> !key.lowerBound())
+                .forEach(key ->
+                        watch.requireAbove(key.key(), key.floor(), "set a --margin that reaches the chain's height"));
 
-        RecoveryRecord record = RecoveryRecord.of(
+        RecoveryRecord record = new RecoveryRecord(
+                RecoveryRecord.STORED_WARNING,
+                sources.get(0).clusterId(),
                 plan.clusterId(),
                 environment.clock().instant().toString(),
                 operator(),
-                margin,
+                margin == null ? 0 : margin,
                 acceptDamage,
-                sources,
+                sources.stream().map(RecoverySource::used).toList(),
                 members.stream()
                         .map(member -> new RecoveryRecord.Fenced(member.name(), fates.get(member), silence.get(member)))
                         .toList(),
-                floors,
-                defined.chains().stream().map(floors::inEffect).toList());
+                floors.keys().stream()
+                        .map(key -> key.recorded(Floors.lacksStateFile(sources, key.key())))
+                        .toList(),
+                floors.unnamed().stream()
+                        .map(mark -> new RecoveryRecord.LostMark(
+                                mark.name(), mark.at().toString()))
+                        .toList(),
+                defined.chains().stream().map(floors::inEffect).toList(),
+                defined.relays().stream()
+                        .filter(relay ->
+                                margin == null && sources.stream().noneMatch(source -> source.hasRevoked(relay.name())))
+                        .toList());
+        if (margin != null) {
+            defined.relays().forEach(relay -> say("relay " + relay.name() + " must be admitted again"));
+        }
+        try (CarryOver.Carried carried =
+                carryOver.collect(environment, plan, survivors, floors, record.definitions(), this::say)) {
+            write(plan, record, survivors, carried);
+        }
+        return ExitCode.OK.code();
+    }
+
+    /** Retires the survivors after the last check, and before a new home exists. */
+    private void write(ClusterPlan plan, RecoveryRecord record, List<Survivor> survivors, CarryOver.Carried carried) {
         HomeOrigin origin = HomeOrigin.of(
                 HomeOrigin.RECOVER,
                 plan.clusterId(),
                 record.keys().stream()
                         .map(key -> new HomeOrigin.Key(key.chainId(), key.publicKey()))
                         .toList());
-        NewClusterReport homes = write(plan, Optional.of(origin));
-        Path file = write(record);
+        Map<Path, byte[]> files = new LinkedHashMap<>(carried.files());
+        byte[] content = RecoveryFile.encode(record);
+        files.put(Path.of(RecoveryFile.NAME), content);
+        plan.members().forEach(member -> files.put(Path.of(member.id().name(), RecoveryFile.NAME), content));
+        NewClusterReport homes = write(plan, Optional.of(origin), () -> {
+            survivors.forEach(Survivor::retire);
+            return files;
+        });
+        Path file = directory().resolve(RecoveryFile.NAME);
+        RecoverySteps steps = new RecoverySteps(
+                record, file, homes, survivors, carried.missingKeys(), chainWaits ? watch.firstNodeArguments() : "");
         result.print(
-                new Result(file.toString(), record, homes.json()),
-                out -> print(record, defined.relays(), file, homes, out));
-        return ExitCode.OK.code();
+                new Result(file.toString(), record, homes.json(), steps.relayCommands(), carried.missingKeys()),
+                steps::print);
     }
 
     /** The new homes need no chain if the lost cluster defined its chains. */
@@ -276,12 +317,16 @@ public final class ClusterRecoverCommand extends NewClusterCommand {
      *
      * @throws CommandException if a source is unusable, or damaged while damage is not accepted
      */
-    private List<RecoverySource> sources() {
-        require(!directories.isEmpty() || !bundles.isEmpty(), "specify every remaining source with --from or --bundle");
+    private List<RecoverySource> sources(List<Survivor> survivors) {
+        List<Path> data = new ArrayList<>(directories);
+        survivors.forEach(survivor -> data.add(survivor.configuration().dataDirectory()));
+        require(
+                !data.isEmpty() || !bundles.isEmpty(),
+                "specify every remaining source with --survivor, --from or --bundle");
         require(bundles.isEmpty() || authority != null, "--bundle requires --bundle-ca");
         List<RecoverySource> sources = new ArrayList<>();
         List<Failure> failures = new ArrayList<>();
-        readEach(directories, RecoverySource::ofDirectory, sources, failures);
+        readEach(data, RecoverySource::ofDirectory, sources, failures);
         if (!bundles.isEmpty()) {
             X509Certificate ca = CertificateCommand.authority(environment.path(authority));
             readEach(bundles, bundle -> RecoverySource.ofBundle(bundle, ca), sources, failures);
@@ -295,7 +340,7 @@ public final class ClusterRecoverCommand extends NewClusterCommand {
                 }
             }
         }
-        if (directories.isEmpty() && sealedSince.isEmpty() && failures.isEmpty()) {
+        if (data.isEmpty() && sealedSince.isEmpty() && failures.isEmpty()) {
             failures.add(Failure.of(
                     MessageCode.RECOVERY_SEALS_UNKNOWN,
                     "all sources are bundles: "
@@ -497,124 +542,11 @@ public final class ClusterRecoverCommand extends NewClusterCommand {
                 .orElse("unknown");
     }
 
-    private Path write(RecoveryRecord record) {
-        Path file = directory().resolve(RecoveryFile.NAME);
-        try {
-            NewFiles.writeSecret(file, RecoveryFile.encode(record));
-            return file;
-        } catch (IOException e) {
-            throw new CommandException(
-                    MessageCode.FILE_NOT_WRITTEN,
-                    "writing " + file + " failed: " + Text.reason(e)
-                            + "; the new home directories cannot be used without this file",
-                    e);
-        }
-    }
-
     /** What {@code --json} prints. */
-    record Result(String file, RecoveryRecord recovery, NewClusterReport.Json cluster) {}
-
-    /** Prints the sources, the floors, and the remaining steps. */
-    private void print(RecoveryRecord record, List<String> relays, Path file, NewClusterReport homes, PrintWriter out) {
-        out.println("Recovery of cluster " + record.oldClusterId() + " as " + record.newClusterId());
-        for (RecoveryRecord.SourceUsed source : record.sources()) {
-            out.println("source   " + source.path() + ": " + source.kind() + " of " + source.member() + ", up to "
-                    + source.upTo() + (source.damages().isEmpty() ? "" : ", DAMAGED"));
-        }
-        for (RecoveryRecord.Fenced member : record.oldMembers()) {
-            out.println("fenced   " + member.member() + ": " + member.how());
-        }
-        for (KeyFloor key : record.keys()) {
-            boolean waits = chainWaits
-                    && !key.sealed()
-                    && key.chainId().equals(homes.plan().chainId());
-            out.println("floor    chain " + key.chainId() + ", key " + key.publicKey() + ": nothing at or below "
-                    + (key.floorWithin() == null ? "height " + key.floorHeight() : key.floorWithin())
-                    + " (" + key.highest() + " in " + key.highestFrom() + ", "
-                    + (waits ? "no margin because the chain is halted)" : record.margin() + " heights of margin)")
-                    + (key.sealed() ? "; SEALED, and stays sealed" : "")
-                    + (key.withoutStateFile() == null ? "" : "; only RPC can confirm this floor")
-                    + (key.pausedBefore() ? "; the key was paused: find out why before you resume it" : ""));
-        }
-        for (RecoveryRecord.LostMark mark : record.unnamedMarks()) {
-            out.println("LOST     an unidentified key with the high-water mark " + mark.mark()
-                    + " is not recovered (name " + mark.name() + ")");
-        }
-        printDefinitions(record, relays, out);
-        String chainId = homes.plan().chainId();
-        String others = record.keys().stream()
-                .filter(key -> !key.sealed() && !key.chainId().equals(chainId))
-                .map(KeyFloor::chainId)
-                .filter(id -> record.definitions().stream()
-                        .noneMatch(chain -> chain.id().equals(id)))
-                .distinct()
-                .collect(Collectors.joining(", "));
-        if (!others.isEmpty()) {
-            out.println((chainId == null
-                            ? "The home directories have no chain configured"
-                            : "The home directories are configured for chain " + chainId)
-                    + ". Before you start the members, add the [[chain]], [[validator]] and [providers] tables for "
-                    + others + " to each raftkms.toml.");
-        }
-        out.println();
-        homes.printHomes(out);
-        out.println();
-        out.println("Then:");
-        out.println("  1. " + RecoveryRecord.WARNING);
-        NewClusterReport.printSteps(out, 2, List.of(homes.startStep()));
-        MemberPlan first = homes.firstWithKeys();
-        String option = homes.configurationOption(first);
-        boolean here = SocketAddressText.isLoopback(first.host());
-        out.println("  3. "
-                + (here
-                        ? "Enroll the keys"
-                        : "Copy " + Text.shellWord(file)
-                                + " to the leader's host, and enroll the keys there. If the leader is "
-                                + first.id().name())
-                + ": raftkms state recover" + option + " " + Text.shellWord(here ? file : file.getFileName()));
-        out.println("  4. Check that the keys are paused: raftkms cluster status" + option);
-        out.println("  5. Point the validator node at the new members"
-                + (chainWaits ? "." : ", and wait until the chain is above the floor."));
-        out.println("  6. raftkms resume" + option + " --chain-id "
-                + (chainId == null ? "ID, for each chain; step 3 prints these lines" : Text.shellWord(chainId)));
-        if (chainWaits) {
-            out.println("  7. raftkms state raise" + option + " --chain-id " + Text.shellWord(chainId)
-                    + watch.firstNodeArguments() + " --chain-waits");
-            out.println("  8. Restart the validator node.");
-        }
-        out.println("To run the members as services, use the commands in docs/operate/recovery/lost-majority.md"
-                + " instead.");
-        out.println("Keep " + file + ": it records who confirmed that each old member is destroyed or fenced.");
-    }
-
-    private static void printDefinitions(RecoveryRecord record, List<String> relays, PrintWriter out) {
-        for (ChainDefinition chain : record.definitions()) {
-            boolean hasFloor = record.keys().stream()
-                    .anyMatch(key ->
-                            key.chainId().equals(chain.id()) && key.publicKey().equals(chain.publicKey()));
-            if (chain.removed()) {
-                out.println("chain    " + chain.id() + ": removed, and stays removed");
-                continue;
-            }
-            out.println("chain    " + chain.id() + ": needs the key " + chain.publicKey()
-                    + (chain.threshold() == null
-                            ? ""
-                            : " (threshold " + chain.threshold() + ", unless it was reshared since)")
-                    + "; connects to " + String.join(", ", ChainChanges.nodes(chain))
-                    + (chain.rpc().isEmpty() ? "" : "; uses RPC " + String.join(", ", chain.rpc()))
-                    + (chain.rpcCa() == null ? "" : "; has an rpc_ca")
-                    + (hasFloor
-                            ? ""
-                            : "; the chain was only prepared. If the old cluster took the chain over after"
-                                    + " the sources were written, the old signer's state file is outdated"));
-            if (chain.next() != null) {
-                out.println("chain    " + chain.id() + ": a pending rotation also needs the key "
-                        + chain.next().publicKey()
-                        + ". After step 3, run this command with --key and that key's backup file: raftkms chain"
-                        + " rotate "
-                        + chain.id());
-            }
-        }
-        relays.forEach(name -> out.println("relay    " + name + ": must be admitted again"));
-    }
+    record Result(
+            String file,
+            RecoveryRecord recovery,
+            NewClusterReport.Json cluster,
+            Map<String, String> relayCommands,
+            List<String> missingKeys) {}
 }

@@ -4,10 +4,13 @@ import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.CommandException.Failure;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.consensus.rule.Pause;
 import io.raftkms.consensus.storage.StateInspection;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.signer.cli.recovery.RecoverySource.SeenKey;
 import io.raftkms.signer.service.api.ChainDefinition;
+import io.raftkms.signer.service.api.KeyFloor;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -34,6 +37,9 @@ public record Floors(List<RecoveredKey> keys, List<RecoverySource.UnnamedMark> u
     /** Largest margin in heights; a larger one is a typing error. */
     public static final long MAX_MARGIN = 10_000_000;
 
+    /** For a key that has not signed yet. It can still vote for the first block. */
+    private static final HeightRoundStep LOWEST = new HeightRoundStep(1, 0, Step.PROPOSAL);
+
     public Floors {
         keys = List.copyOf(keys);
         unnamed = List.copyOf(unnamed);
@@ -55,10 +61,20 @@ public record Floors(List<RecoveredKey> keys, List<RecoverySource.UnnamedMark> u
             throw new IllegalArgumentException(
                     "the margin must be from 1 to " + MAX_MARGIN + " heights, not " + margin);
         }
+        return withMargin(sources, margin);
+    }
+
+    /** As {@link #of}, but each floor is only a lower bound, which the chain's height has to replace. */
+    public static Floors lowerBounds(List<RecoverySource> sources) {
+        return withMargin(sources, 0);
+    }
+
+    private static Floors withMargin(List<RecoverySource> sources, long margin) {
         requireOneCluster(sources);
         Map<KeyId, Highest> highest = new TreeMap<>();
         for (RecoverySource source : sources) {
-            for (SeenKey key : source.keys()) {
+            for (SeenKey seen : source.keys()) {
+                SeenKey key = source.among(sources, seen);
                 highest.merge(
                         key.key(), new Highest(key, source.path()), (before, added) -> before.and(key, source.path()));
             }
@@ -113,22 +129,25 @@ public record Floors(List<RecoveredKey> keys, List<RecoverySource.UnnamedMark> u
             List<HeightRoundStep> known = new ArrayList<>(seen.apply(key.key()));
             known.addAll(List.of(key.highest(), HeightRoundStep.endOf(waitsAt - 1)));
             all.add(new RecoveredKey(
-                    key.key(), key.highest(), key.highestFrom(), Collections.max(known), false, key.pausedBefore()));
+                    key.key(), key.highest(), key.highestFrom(), Collections.max(known), false, key.pause(), false));
         }
         return new Floors(all, unnamed);
     }
 
     /**
-     * Checks that no chain has probably passed its floor: the lost cluster went on after the sources were made, and so
-     * did any cluster that was recovered from them before.
+     * Finds the chains that have probably passed their floors, because the lost cluster went on after the sources were
+     * made. Their floors become lower bounds: a margin that covered an idle or a fast chain would stop the others for weeks.
      *
      * @param chainId the chain whose height may be known
      * @param known its height by now, if somebody knows better than the votes in the sources
-     * @throws CommandException {@code RECOVERY_MARGIN_SMALL}, naming a margin that is enough
+     * @throws CommandException {@code RECOVERY_MARGIN_SMALL} if the margin covers no chain, or misses the known height
      */
-    public void requireAboveChains(List<RecoverySource> sources, Instant now, String chainId, OptionalLong known) {
+    public Floors comparedWithChains(List<RecoverySource> sources, Instant now, String chainId, OptionalLong known) {
         VoteTimes votes = VoteTimes.of(sources);
         List<Failure> low = new ArrayList<>();
+        List<RecoveredKey> compared = new ArrayList<>();
+        long signing = keys.stream().filter(key -> !key.sealed()).count();
+        boolean missesKnown = false;
         for (RecoveredKey key : keys) {
             String chain = key.key().chainId();
             Optional<VoteTimes.Estimate> estimate = votes.estimate(chain, now);
@@ -136,20 +155,28 @@ public record Floors(List<RecoveredKey> keys, List<RecoverySource.UnnamedMark> u
             long height = told
                     ? known.getAsLong()
                     : estimate.map(VoteTimes.Estimate::height).orElse(0L);
-            if (!key.sealed() && key.floorHeight() < height) {
+            boolean passed = !key.sealed() && !key.lowerBound() && key.floorHeight() < height;
+            compared.add(passed ? key.asLowerBound() : key);
+            if (passed) {
+                missesKnown |= told;
                 String why = told
                         ? "chain " + chain + " is at height " + height
                         : "chain " + chain + " is probably at height " + height + " by now: " + estimate.orElseThrow();
                 low.add(Failure.of(
                         MessageCode.RECOVERY_MARGIN_SMALL,
                         why + "; with this margin, the key would start signing at height " + (key.floorHeight() + 1),
-                        "--margin " + (height - key.highest().height()) + " or more reaches that height. "
-                                + MessageCode.RECOVERY_MARGIN_SMALL.toDo()));
+                        "Omit --margin. Each chain then starts at its own height."
+                                + (signing > 1
+                                        ? ""
+                                        : " Otherwise, --margin "
+                                                + (height - key.highest().height())
+                                                + " or more reaches that height.")));
             }
         }
-        if (!low.isEmpty()) {
+        if (missesKnown || (!low.isEmpty() && low.size() == signing)) {
             throw new CommandException(low);
         }
+        return new Floors(compared, unnamed);
     }
 
     private static void requireOneCluster(List<RecoverySource> sources) {
@@ -219,8 +246,9 @@ public record Floors(List<RecoveredKey> keys, List<RecoverySource.UnnamedMark> u
                     "the key of chain " + key.key().chainId() + " is at height " + at.height() + " in " + highest.from()
                             + "; adding " + margin + " heights would exceed the maximum height");
         }
-        return new RecoveredKey(
-                key.key(), at, highest.from(), HeightRoundStep.endOf(at.height() + margin), key.sealed(), key.paused());
+        HeightRoundStep floor =
+                margin > 0 ? HeightRoundStep.endOf(at.height() + margin) : at.height() > 0 ? at : LOWEST;
+        return new RecoveredKey(key.key(), at, highest.from(), floor, key.sealed(), key.pause(), margin == 0);
     }
 
     /**
@@ -230,7 +258,8 @@ public record Floors(List<RecoveredKey> keys, List<RecoverySource.UnnamedMark> u
      * @param highestFrom the source with this position
      * @param floor the mark with which the key is enrolled; the end of a height, unless the chain waits in that height
      * @param sealed whether a source says that another signer may have the key; it stays sealed then
-     * @param pausedBefore whether a source says that the key was paused
+     * @param pause the pause that the key had, according to the sources
+     * @param lowerBound whether the chain's height has to replace the floor
      */
     public record RecoveredKey(
             KeyId key,
@@ -238,9 +267,33 @@ public record Floors(List<RecoveredKey> keys, List<RecoverySource.UnnamedMark> u
             Path highestFrom,
             HeightRoundStep floor,
             boolean sealed,
-            boolean pausedBefore) {
+            Optional<Pause> pause,
+            boolean lowerBound) {
         RecoveredKey asSealed() {
-            return new RecoveredKey(key, highest, highestFrom, floor, true, pausedBefore);
+            return new RecoveredKey(key, highest, highestFrom, floor, true, pause, lowerBound);
+        }
+
+        RecoveredKey asLowerBound() {
+            return new RecoveredKey(key, highest, highestFrom, floor, sealed, pause, true);
+        }
+
+        public boolean pausedBefore() {
+            return pause.isPresent();
+        }
+
+        KeyFloor recorded(boolean withoutStateFile) {
+            return new KeyFloor(
+                    key.chainId(),
+                    key.publicKey().type().wireName(),
+                    key.publicKey().hex(),
+                    highest.toString(),
+                    highestFrom.toString(),
+                    floorHeight(),
+                    sealed,
+                    pausedBefore(),
+                    floor.endsHeight() ? null : floor.toString(),
+                    withoutStateFile ? true : null,
+                    lowerBound ? KeyFloor.TakeOver.of(pause) : null);
         }
 
         public long floorHeight() {

@@ -10,6 +10,7 @@ import io.raftkms.consensus.ledger.Transition;
 import io.raftkms.consensus.rule.Decision;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
+import io.raftkms.consensus.rule.Pause;
 import io.raftkms.consensus.storage.LogInspection;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.cli.recovery.RecoverySource.SeenKey;
@@ -33,14 +34,22 @@ final class LedgerWalk {
     private final List<String> damages = new ArrayList<>();
     private final VoteTimes votes = new VoteTimes();
     private final Set<ByteString> definitions = new LinkedHashSet<>();
+    /** The keys as they were before entries that lift a seal or a pause, but may never have been committed. */
+    private final Map<KeyId, SeenKey> notLifted = new TreeMap<>();
+
+    private final long committed;
     private final long snapshotIndex;
     private LedgerState ledger;
     private boolean whole;
     private long next;
     private String upTo;
 
-    /** @param lost whether there is a snapshot that cannot be read */
-    LedgerWalk(Optional<Snapshot> snapshot, boolean lost) {
+    /**
+     * @param lost whether there is a snapshot that cannot be read
+     * @param committed index of the last entry that is known to be committed
+     */
+    LedgerWalk(Optional<Snapshot> snapshot, boolean lost, long committed) {
+        this.committed = committed;
         ledger = snapshot.map(Snapshot::state).orElse(LedgerState.EMPTY);
         snapshotIndex = snapshot.map(Snapshot::index).orElse(-1L);
         upTo = snapshot.map(one -> "entry " + one.index() + " of term " + one.term())
@@ -73,6 +82,10 @@ final class LedgerWalk {
     }
 
     private void apply(Entry entry, long index) {
+        if (index > committed
+                && (entry.command() instanceof Command.Resume || entry.command() instanceof Command.Unseal)) {
+            ledger.keys().forEach(key -> notLifted.merge(key.key(), of(key), SeenKey::mergedWith));
+        }
         Transition transition = ledger.apply(entry, index);
         // A refused request changes the ledger too: it can be evidence that confirms a mark.
         ledger = transition.next();
@@ -107,7 +120,7 @@ final class LedgerWalk {
         if (command instanceof Command.Pause pause) {
             List.copyOf(seen.values()).stream()
                     .filter(key -> pause.keys().includes(key.key()))
-                    .forEach(key -> see(new SeenKey(key.key(), key.highest(), false, true)));
+                    .forEach(key -> see(new SeenKey(key.key(), key.highest(), false, Optional.of(pause.pause()))));
         }
     }
 
@@ -157,7 +170,11 @@ final class LedgerWalk {
         if (!key.reservations().isEmpty() && key.recent().highest().compareTo(highest) > 0) {
             highest = key.recent().highest();
         }
-        return new SeenKey(key.key(), highest, key.sealed(), key.pause().isPresent());
+        return new SeenKey(
+                key.key(),
+                highest,
+                key.sealed(),
+                key.pause().map(pause -> new Pause(pause.fromHeight(), pause.copiedKey())));
     }
 
     private void see(SeenKey key) {
@@ -165,16 +182,17 @@ final class LedgerWalk {
     }
 
     /**
-     * The keys at the end of the log. A seal that the log lifts again does not count, unless something is missing in
+     * The keys at the end of the log. A seal that a committed entry lifts does not count, unless something is missing in
      * between.
      */
     List<SeenKey> keys() {
         List<SeenKey> keys = new ArrayList<>();
         for (SeenKey one : seen.values()) {
             SeenKey last = ledger.key(one.key()).map(LedgerWalk::of).orElse(at(one.key(), one.highest()));
+            last = last.mergedWith(notLifted.getOrDefault(one.key(), last));
             keys.add(
                     whole
-                            ? new SeenKey(one.key(), one.mergedWith(last).highest(), last.sealed(), last.paused())
+                            ? new SeenKey(one.key(), one.mergedWith(last).highest(), last.sealed(), last.pause())
                             : one.mergedWith(last));
         }
         return keys;

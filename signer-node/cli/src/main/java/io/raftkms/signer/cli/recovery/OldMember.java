@@ -7,6 +7,8 @@ import io.raftkms.consensus.names.HostConnection;
 import io.raftkms.signer.config.ClusterSettings;
 import io.raftkms.signer.config.ConfigurationFile;
 import io.raftkms.signer.config.ConfigurationReading;
+import io.raftkms.signer.service.api.RecoveryFile;
+import io.raftkms.signer.service.api.RecoveryRecord;
 import java.io.IOException;
 import java.net.UnknownHostException;
 import java.nio.file.Files;

@@ -6,12 +6,15 @@ import io.raftkms.consensus.ledger.Snapshot;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.consensus.rule.Pause;
 import io.raftkms.consensus.storage.DataDirectory;
 import io.raftkms.consensus.storage.Identity;
 import io.raftkms.consensus.storage.LogInspection;
+import io.raftkms.consensus.storage.RunRecord;
 import io.raftkms.consensus.storage.StateInspection;
 import io.raftkms.protocol.Sha256;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.signer.service.api.RecoveryRecord;
 import io.raftkms.signer.service.definitions.SalvagedDefinitions;
 import io.raftkms.signer.service.export.Bundle;
 import io.raftkms.signer.service.export.SignedBundle;
@@ -26,12 +29,14 @@ import java.security.DigestInputStream;
 import java.security.MessageDigest;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -51,6 +56,8 @@ import java.util.stream.Stream;
  * @param withoutStateFile the keys whose mark only RPC could confirm
  * @param definitions of chains and relays, signed but not verified
  * @param lastIndex of the last log entry that the source has
+ * @param committedIndex of the last entry that is provably committed; -1 unless the source is intact and comes from a
+ *     member with keys
  */
 public record RecoverySource(
         Path path,
@@ -66,7 +73,31 @@ public record RecoverySource(
         VoteTimes votes,
         Set<KeyId> withoutStateFile,
         List<ByteString> definitions,
-        long lastIndex) {
+        long lastIndex,
+        long committedIndex) {
+
+    /** What this source says about a key, without a seal or pause about which a later source knows better. */
+    SeenKey among(List<RecoverySource> sources, SeenKey key) {
+        boolean outdated = sources.stream()
+                .anyMatch(later -> later.committedIndex > lastIndex
+                        && later.keys.stream().anyMatch(known -> known.key().equals(key.key())));
+        return outdated ? new SeenKey(key.key(), key.highest(), false, false) : key;
+    }
+
+    RecoveryRecord.SourceUsed used() {
+        return new RecoveryRecord.SourceUsed(path.toString(), kind.toString(), member, sha256, upTo, damages);
+    }
+
+    /** A revocation needs no leader, so the log may lack it. */
+    boolean hasRevoked(String relay) {
+        Path file = new DataDirectory(path).revokedRelays();
+        try {
+            return Files.exists(file) && Files.readAllLines(file).contains(relay);
+        } catch (IOException unreadable) {
+            return true;
+        }
+    }
+
     /** The members in the newest source that names any. An older source still names members that were removed since. */
     static Set<MemberId> newestMembers(List<RecoverySource> sources) {
         return sources.stream()
@@ -106,9 +137,17 @@ public record RecoverySource(
      *
      * @param highest highest position at which the key may have signed, according to the source
      * @param sealed whether another signer may have the key
-     * @param paused whether it was paused, from any height on
+     * @param pause its pause, from any height on
      */
-    public record SeenKey(KeyId key, HeightRoundStep highest, boolean sealed, boolean paused) {
+    public record SeenKey(KeyId key, HeightRoundStep highest, boolean sealed, Optional<Pause> pause) {
+        SeenKey(KeyId key, HeightRoundStep highest, boolean sealed, boolean paused) {
+            this(key, highest, sealed, paused ? Optional.of(new Pause(OptionalLong.empty())) : Optional.empty());
+        }
+
+        boolean paused() {
+            return pause.isPresent();
+        }
+
         public SeenKey {
             Objects.requireNonNull(key, "key");
             Objects.requireNonNull(highest, "highest");
@@ -120,7 +159,7 @@ public record RecoverySource(
                     key,
                     highest.compareTo(other.highest) >= 0 ? highest : other.highest,
                     sealed || other.sealed,
-                    paused || other.paused);
+                    Stream.concat(pause.stream(), other.pause.stream()).reduce(Pause::and));
         }
     }
 
@@ -135,7 +174,8 @@ public record RecoverySource(
         try (InputStream in = Files.newInputStream(file)) {
             byte[] content = in.readNBytes(SignedBundle.MAX_BYTES + 1);
             Bundle bundle = SignedBundle.verify(content, ca);
-            LedgerWalk walk = new LedgerWalk(Optional.of(new Snapshot(bundle.state(), 0, bundle.index())), false);
+            LedgerWalk walk =
+                    new LedgerWalk(Optional.of(new Snapshot(bundle.state(), 0, bundle.index())), false, bundle.index());
             return new RecoverySource(
                     file,
                     Kind.BUNDLE,
@@ -150,7 +190,8 @@ public record RecoverySource(
                     walk.votes(),
                     walk.withoutStateFile(),
                     walk.definitions(),
-                    walk.lastIndex());
+                    walk.lastIndex(),
+                    MemberId.parse(bundle.member()).isWitness() ? -1 : bundle.index());
         } catch (IOException e) {
             throw unusable(file, "it cannot be read: " + e.getMessage(), e);
         } catch (IllegalArgumentException e) {
@@ -195,9 +236,11 @@ public record RecoverySource(
             damages.add(data + " has " + state.groups().size() + " Raft groups, but a member must have exactly one");
         }
         Optional<StateInspection.Group> group = state.groups().stream().findFirst();
+        long committed = committedIn(state);
         LedgerWalk walk = new LedgerWalk(
                 group.flatMap(one -> one.snapshot().value()).map(StateInspection.SnapshotView::snapshot),
-                group.flatMap(one -> one.snapshot().damage()).isPresent());
+                group.flatMap(one -> one.snapshot().damage()).isPresent(),
+                committed);
         damages.addAll(LogInspection.of(data, walk::accept).damages());
         walk.damages().forEach(damage -> damages.add(data + ": " + damage));
         if (group.isEmpty() && state.run().value().filter(run -> run.raftHeld()).isPresent()) {
@@ -233,7 +276,25 @@ public record RecoverySource(
                                 SalvagedDefinitions.acceptedIn(new DataDirectory(data)).stream())
                         .distinct()
                         .toList(),
-                walk.lastIndex());
+                walk.lastIndex(),
+                damages.isEmpty() && !owner.member().isWitness() && !LogInspection.isListener(data, owner.member())
+                        ? Math.min(committed, walk.lastIndex())
+                        : -1);
+    }
+
+    /** A member applies only committed entries, and records in three places how far it has come. */
+    private static long committedIn(StateInspection state) {
+        List<Long> applied = new ArrayList<>(List.of(-1L));
+        state.run().value().flatMap(RunRecord::lastApplied).ifPresent(entry -> applied.add(entry.index()));
+        state.watermark()
+                .value()
+                .orElse(List.of())
+                .forEach(mark -> applied.add(mark.entry().index()));
+        state.groups()
+                .forEach(group -> group.snapshot()
+                        .value()
+                        .ifPresent(view -> applied.add(view.snapshot().index())));
+        return Collections.max(applied);
     }
 
     /** SHA-256 over the names and contents of the files, so that a record can say which copy was read. */

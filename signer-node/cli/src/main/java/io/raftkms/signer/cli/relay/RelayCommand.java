@@ -1,8 +1,10 @@
 package io.raftkms.signer.cli.relay;
 
+import io.raftkms.consensus.DaemonThreads;
 import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.tls.CertificateSubject;
 import io.raftkms.signer.cli.connection.ConfigurationOption;
 import io.raftkms.signer.cli.console.BaseCommand;
 import io.raftkms.signer.cli.console.Environment;
@@ -21,6 +23,10 @@ import io.raftkms.signer.service.relay.RelayProcess;
 import io.raftkms.signer.signing.keys.KeyFaultException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,6 +53,8 @@ import sun.misc.Signal;
         })
 public final class RelayCommand extends BaseCommand {
     private static final Logger LOG = LoggerFactory.getLogger(RelayProcess.class);
+
+    private static final Duration MOVE_CHECK = Duration.ofSeconds(1);
 
     @ParentCommand
     private RaftkmsCommand root;
@@ -77,10 +85,59 @@ public final class RelayCommand extends BaseCommand {
         // Before the start: a closed terminal must not take the node's signer away.
         AtomicReference<RelayProcess> running = new AtomicReference<>();
         Signal.handle(new Signal("HUP"), signal -> reload(running.get()));
-        RelayProcess relay =
-                RelayProcess.start(configuration, VersionCommand.number(), environment.clock(), environment.random());
-        running.set(relay);
-        return StartCommand.runUntilStopped(relay::close);
+        Optional<List<String>> cluster = clusterOf(configuration.home());
+        running.set(start(configuration));
+        DaemonThreads.named("relay-move")
+                .newThread(() -> followMoves(configuration.home(), cluster, running))
+                .start();
+        return StartCommand.runUntilStopped(() -> running.get().close());
+    }
+
+    private RelayProcess start(RelayConfiguration configuration) throws MemberFaultException, KeyFaultException {
+        return RelayProcess.start(configuration, VersionCommand.number(), environment.clock(), environment.random());
+    }
+
+    /** Starts the relay again whenever a {@link RelayMove} has given its home to another cluster. */
+    private void followMoves(Path home, Optional<List<String>> first, AtomicReference<RelayProcess> running) {
+        Optional<List<String>> served = first;
+        try {
+            while (true) {
+                TimeUnit.MILLISECONDS.sleep(MOVE_CHECK.toMillis());
+                Optional<List<String>> now = clusterOf(home);
+                Optional<RelayConfiguration> moved = now.isEmpty() || now.equals(served) ? Optional.empty() : usable();
+                if (moved.isPresent()) {
+                    LOG.info("this relay has moved to cluster {}", String.join(", ", now.orElseThrow()));
+                    running.get().close();
+                    running.set(start(moved.get()));
+                    served = now;
+                }
+            }
+        } catch (InterruptedException stopping) {
+            Thread.currentThread().interrupt();
+        } catch (MemberFaultException | KeyFaultException e) {
+            throw new IllegalStateException("the relay cannot start in its new cluster: " + e.getMessage(), e);
+        }
+    }
+
+    /** Files that are only partly replaced must not end a relay that works. */
+    private Optional<RelayConfiguration> usable() {
+        try {
+            RelayConfiguration configuration = read().configuration();
+            RelayProcess.loadTls(configuration, environment.clock());
+            return Optional.of(configuration);
+        } catch (CommandException | MemberFaultException | KeyFaultException e) {
+            LOG.debug("the relay cannot move yet: {}", e.getMessage());
+            return Optional.empty();
+        }
+    }
+
+    private static Optional<List<String>> clusterOf(Path home) {
+        try {
+            return Optional.of(
+                    CertificateSubject.of(RelayMove.certificateIn(home)).organizations());
+        } catch (MemberFaultException unreadable) {
+            return Optional.empty();
+        }
     }
 
     /** The log says what the reload changed, or why it changed nothing. */

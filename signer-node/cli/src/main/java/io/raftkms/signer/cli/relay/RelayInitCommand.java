@@ -5,6 +5,7 @@ import io.raftkms.consensus.PlainCause;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.ExitCode;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.names.HostPort;
 import io.raftkms.consensus.names.SocketAddressText;
 import io.raftkms.consensus.tls.CertificateSubject;
@@ -29,6 +30,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -93,6 +95,19 @@ final class RelayInitCommand extends BaseCommand {
             description = "Check the CA fingerprint and the output directory, but write" + " nothing.")
     private boolean dryRun;
 
+    @Option(
+            names = "--move",
+            description = "Move the existing home to a recovered cluster. The relay keeps its key, settings and"
+                    + " ports. A running relay follows without a restart.")
+    private boolean move;
+
+    @Option(
+            names = "--tls",
+            paramLabel = "DIR",
+            description = "With --move, for a relay whose certificate the old CA issued: take the new certificate"
+                    + " from this output of `cluster relay renew`.")
+    private Path issued;
+
     @Mixin
     private ResultOption result;
 
@@ -131,8 +146,14 @@ final class RelayInitCommand extends BaseCommand {
                 .collect(Collectors.toSet());
         Path home = environment.path(
                 out != null ? out : Files.isDirectory(PACKAGED_HOME) ? PACKAGED_HOME : Path.of("raftkms-relay"));
+        require(move || issued == null, "--tls needs --move");
+        require(!move || Files.isDirectory(home), home + " does not exist; give the relay's home with --out");
         PinnedAuthorities pinned = fetch(peers, pins);
         try {
+            if (move) {
+                move(new RelayMove(home, relay, peers, pinned));
+                return ExitCode.OK.code();
+            }
             Result made = Files.exists(home.resolve(RelayConfiguration.CERTIFICATE))
                     ? keep(relay, pinned, home)
                     : create(relay, peers, pinned, home);
@@ -141,6 +162,33 @@ final class RelayInitCommand extends BaseCommand {
             throw Text.notWritten(home, e);
         }
         return ExitCode.OK.code();
+    }
+
+    private void move(RelayMove relay) throws IOException, MemberFaultException {
+        boolean changed = relay.run(Optional.ofNullable(environment.path(issued)), dryRun, environment.random());
+        RelayIdentity own =
+                RelayIdentity.of(RelayMove.certificateIn(relay.home())).orElseThrow();
+        Remedy admit =
+                Remedy.local("cluster relay admit").with(own.name(), "--fingerprint", own.fingerprint(), "--replace");
+        result.print(
+                new Result(
+                        own.name(),
+                        relay.home().toString(),
+                        own.fingerprint(),
+                        false,
+                        changed,
+                        dryRun,
+                        admit.toString()),
+                text -> {
+                    text.println("Relay " + own.name() + (changed && dryRun ? " would move to" : " now belongs to")
+                            + " cluster " + relay.pinned().clusterId() + ".");
+                    if (!dryRun) {
+                        text.println("A running relay follows by itself. Restart it only if it runs an older release.");
+                        text.println(
+                                "If the recovery did not list this relay's key, and a chain of the cluster names the relay,"
+                                        + " run on a member: " + admit);
+                    }
+                });
     }
 
     private static PinnedAuthorities fetch(List<SocketAddressText> peers, Set<String> pins) {
@@ -186,7 +234,8 @@ final class RelayInitCommand extends BaseCommand {
                         home + " is the home of " + subject.commonName().orElse("another relay") + " of cluster "
                                 + String.join(", ", subject.organizations()) + ", not of relay " + relay
                                 + " of cluster " + pinned.clusterId(),
-                        "Stop that relay and move its home away, or give a different directory with --out."));
+                        "After a recovery, add --move. Otherwise, stop that relay and move its home away, or give a"
+                                + " different directory with --out."));
         Set<X509Certificate> trusted = Set.copyOf(PemFiles.certificates(home.resolve(RelayConfiguration.CA)));
         boolean caChanged = !trusted.equals(Set.copyOf(pinned.certificates()));
         if (caChanged && !own.selfSigned()) {

@@ -5,14 +5,18 @@ import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.signer.cli.connection.MemberConnection;
 import io.raftkms.signer.cli.growth.Handover;
 import io.raftkms.signer.cli.growth.HandoverKeys;
+import io.raftkms.signer.service.api.AdmitRequest;
 import io.raftkms.signer.service.api.ChainDefinition;
 import io.raftkms.signer.service.api.DefineChainRequest;
 import io.raftkms.signer.service.api.DefinitionsReport;
 import io.raftkms.signer.service.api.KeyReport;
 import io.raftkms.signer.service.api.RecoverReport;
 import io.raftkms.signer.service.api.RecoverRequest;
+import io.raftkms.signer.service.api.RecoveryRecord;
+import io.raftkms.signer.service.api.RelayDefinition;
 import io.raftkms.signer.service.api.UpgradeRequest;
 import io.raftkms.signer.service.calls.AdminRoute;
+import io.raftkms.signer.service.report.DefinedChain;
 import io.raftkms.signer.service.report.MemberFacts;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -83,11 +87,50 @@ final class InheritedChains {
     }
 
     /**
+     * Defines the chains of a lost cluster, and admits its relays. Until its key is enrolled, a chain's node is not dialled.
+     *
+     * @return whether the cluster has a definition of each chain now
+     */
+    static boolean ofRecovery(MemberConnection connection, RecoveryRecord record, Consumer<String> say) {
+        boolean all = define(connection, record.definitions(), say);
+        for (RelayDefinition relay : record.admissions()) {
+            if (!connection.get(AdminRoute.RELAYS).admits(relay.name())) {
+                admit(connection, relay, say);
+            }
+        }
+        // The leader opens the keys a moment after it has accepted their definitions.
+        List<String> defined = record.definitions().stream()
+                .filter(chain -> !chain.removed())
+                .map(ChainDefinition::id)
+                .toList();
+        await(() -> connection.members(defined).members().stream()
+                .filter(member -> member.reachable() && member.facts().leads(member.name()))
+                .anyMatch(leader -> leader.facts().chains().defined().stream()
+                        .map(DefinedChain::chainId)
+                        .toList()
+                        .containsAll(defined)));
+        return all;
+    }
+
+    /** A relay that this cluster has revoked stays out. */
+    private static void admit(MemberConnection connection, RelayDefinition relay, Consumer<String> say) {
+        try {
+            connection.call(AdminRoute.ADMIT_RELAY, new AdmitRequest(relay.name(), relay.fingerprint(), false, false));
+            say.accept("admitted relay " + relay.name());
+        } catch (CommandException failed) {
+            if (failed.failures().get(0).code() != MessageCode.DEFINITION_REFUSED) {
+                throw failed;
+            }
+            say.accept("not admitted: " + failed.failures().get(0).detail());
+        }
+    }
+
+    /**
      * Defines those of the chains that this cluster does not know. One that is refused keeps no other from being defined.
      *
      * @return whether the cluster has a definition of each chain now
      */
-    static boolean define(MemberConnection connection, List<ChainDefinition> chains, Consumer<String> say) {
+    private static boolean define(MemberConnection connection, List<ChainDefinition> chains, Consumer<String> say) {
         upgradeIfDue(connection);
         boolean all = true;
         for (ChainDefinition chain : missing(connection, chains)) {

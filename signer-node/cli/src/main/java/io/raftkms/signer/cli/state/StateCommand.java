@@ -2,29 +2,21 @@ package io.raftkms.signer.cli.state;
 
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.message.CommandException;
-import io.raftkms.consensus.message.ExitCode;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.files.ConsensusAddress;
-import io.raftkms.signer.cli.connection.ConfigurationOption;
 import io.raftkms.signer.cli.connection.MemberCommand;
 import io.raftkms.signer.cli.connection.MemberConnection;
-import io.raftkms.signer.cli.console.BaseCommand;
 import io.raftkms.signer.cli.console.CommandGroup;
 import io.raftkms.signer.cli.console.Environment;
 import io.raftkms.signer.cli.console.ExitHelp;
 import io.raftkms.signer.cli.console.PublicKeyArgument;
-import io.raftkms.signer.cli.console.ResultOption;
 import io.raftkms.signer.cli.console.TerminalQuestion;
 import io.raftkms.signer.cli.console.Text;
-import io.raftkms.signer.cli.recovery.KeyFloor;
-import io.raftkms.signer.cli.recovery.RecoveryFile;
-import io.raftkms.signer.cli.recovery.RecoveryRecord;
 import io.raftkms.signer.cli.rpc.ChainReading;
 import io.raftkms.signer.cli.state.StateCommand.StateInitCommand;
 import io.raftkms.signer.cli.state.StateCommand.StateLowerCommand;
-import io.raftkms.signer.cli.state.StateCommand.StateRecoverCommand;
 import io.raftkms.signer.cli.state.StateCommand.StateShowCommand;
 import io.raftkms.signer.cli.state.StateExportCommand.StateVerifyCommand;
 import io.raftkms.signer.config.AddressPrefix;
@@ -37,18 +29,11 @@ import io.raftkms.signer.service.api.KeyReport;
 import io.raftkms.signer.service.api.LedgerReport;
 import io.raftkms.signer.service.api.LowerRequest;
 import io.raftkms.signer.service.api.MarkReport;
-import io.raftkms.signer.service.api.RecoverReport;
-import io.raftkms.signer.service.api.RecoverRequest;
 import io.raftkms.signer.service.calls.AdminRoute;
 import io.raftkms.signer.service.definitions.DefinedChains;
 import io.raftkms.signer.service.rpc.RpcAddresses;
 import java.io.Console;
-import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.ArgGroup;
@@ -56,7 +41,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** {@code raftkms state …}. */
@@ -394,141 +378,6 @@ public final class StateCommand extends CommandGroup {
                             + key.lowering().reason());
                 }
             }
-        }
-    }
-
-    /** {@code raftkms state recover}. */
-    @Command(
-            name = "recover",
-            description = {
-                "After `raftkms cluster recover`, enroll the lost cluster's keys in the new cluster."
-                        + " Run this command on the new leader.",
-                "Every key starts paused. After you resume a key, it signs only above the high-water mark that"
-                        + " `cluster recover` saved in recovery.json. A sealed key stays sealed. If the command was"
-                        + " interrupted, run it again."
-            },
-            exitCodeList = {
-                ExitHelp.OK + "all keys in the file are enrolled",
-                ExitHelp.WRONG_USAGE,
-                ExitHelp.CONFIGURATION
-                        + "the configuration has errors, or a key in the file is not configured (the other"
-                        + " keys are enrolled)",
-                ExitHelp.FILE + "the file is missing or cannot be read",
-                ExitHelp.WRONG_PLACE + "the member is not running, or another member is the leader",
-                ExitHelp.FOREIGN + "the file belongs to a different cluster",
-                ExitHelp.REFUSED + "the file was changed, or a key is enrolled with different values",
-                ExitHelp.NO_LEADER_IN_TIME
-            })
-    static final class StateRecoverCommand extends BaseCommand {
-        private static final Duration LIMIT = Duration.ofSeconds(60);
-        /** Number of keys in one call, well below the limit for its body. */
-        private static final int AT_ONCE = 200;
-
-        @Mixin
-        private ConfigurationOption config;
-
-        @Parameters(
-                paramLabel = "FILE",
-                description =
-                        "The recovery.json file that `cluster recover` wrote next to" + " the new home directories.")
-        private Path file;
-
-        @Mixin
-        private ResultOption result;
-
-        StateRecoverCommand(Environment environment) {
-            super(environment);
-        }
-
-        @Override
-        public Integer call() {
-            Configuration configuration = config.configuration();
-            RecoveryRecord record = read(environment.path(file));
-            List<RecoverReport.Key> keys = new ArrayList<>();
-            boolean defined;
-            try (MemberConnection connection = new MemberConnection(configuration, err())) {
-                defined = record.definitions().isEmpty() || define(connection, record);
-                for (int from = 0; from < record.keys().size(); from += AT_ONCE) {
-                    List<KeyFloor> some = record.keys()
-                            .subList(
-                                    from, Math.min(from + AT_ONCE, record.keys().size()));
-                    keys.addAll(recover(connection, record.newClusterId(), some).keys());
-                }
-            }
-            RecoverReport report = new RecoverReport(keys);
-            result.print(report, out -> print(report, configuration, out));
-            List<RecoverReport.Key> leftOut =
-                    keys.stream().filter(key -> key.leftOut() != null).toList();
-            leftOut.forEach(key -> err().println(MessageCode.CONFIGURATION_NO_KEY.code() + " key "
-                    + ConsensusPublicKey.brief(key.publicKey()) + " of chain " + key.chainId() + " is not enrolled: "
-                    + key.leftOut()));
-            record.definitions().stream()
-                    .filter(chain ->
-                            leftOut.stream().anyMatch(key -> key.chainId().equals(chain.id())))
-                    .forEach(chain -> err().println(
-                                    chain.id() + " is defined, but its key " + chain.publicKey() + " is missing"
-                                            + (chain.threshold() == null
-                                                    ? ""
-                                                    : ". If the key was reshared, use the threshold that `softsign show` prints for a share")
-                                            + ". Run the following command with --key and the key's backup"
-                                            + " file, then repeat `state recover`: raftkms chain add " + chain.id()
-                                            + " -c " + Text.shellWord(configuration.file())
-                                            + (chain.threshold() == null ? "" : " --threshold " + chain.threshold())));
-            return (leftOut.isEmpty() && defined ? ExitCode.OK : ExitCode.CONFIGURATION).code();
-        }
-
-        /** Until its key is enrolled, a defined chain is only prepared, and its node is not dialled. */
-        private boolean define(MemberConnection connection, RecoveryRecord record) {
-            // Without keys, this call only checks that the record is for this cluster, and that its leader is reached.
-            recover(connection, record.newClusterId(), List.of());
-            return InheritedChains.define(connection, record.definitions(), this::say);
-        }
-
-        private RecoverReport recover(MemberConnection connection, String clusterId, List<KeyFloor> keys) {
-            return connection.onLeader(
-                    AdminRoute.RECOVER,
-                    new RecoverRequest(
-                            clusterId,
-                            keys.stream()
-                                    .map(key -> new RecoverRequest.Key(
-                                            key.chainId(),
-                                            key.keyType(),
-                                            key.publicKey(),
-                                            key.floorHeight(),
-                                            key.sealed(),
-                                            key.floorWithin(),
-                                            Boolean.TRUE.equals(key.withoutStateFile())))
-                                    .toList()),
-                    LIMIT,
-                    other -> "raftkms state recover -c " + other + " " + Text.shellWord(file));
-        }
-
-        private static RecoveryRecord read(Path path) {
-            try {
-                return RecoveryFile.decode(Files.readAllBytes(path));
-            } catch (IOException e) {
-                throw Text.notRead(path, e);
-            } catch (IllegalArgumentException e) {
-                throw new CommandException(MessageCode.RECOVERY_FILE_REFUSED, path + ": " + e.getMessage(), e);
-            }
-        }
-
-        private static void print(RecoverReport report, Configuration configuration, PrintWriter out) {
-            for (RecoverReport.Key key : report.keys()) {
-                out.println("chain " + key.chainId() + ", key " + ConsensusPublicKey.brief(key.publicKey()) + ": "
-                        + (key.leftOut() != null
-                                ? "left out"
-                                : key.state() + (key.already() ? " already" : "") + ", nothing at or below "
-                                        + Text.mark(key.mark()) + " is signed"));
-            }
-            out.println(RecoveryRecord.WARNING);
-            out.println("After every old member is destroyed or permanently isolated, run:");
-            report.keys().stream()
-                    .filter(key -> "paused".equals(key.state()))
-                    .map(RecoverReport.Key::chainId)
-                    .distinct()
-                    .forEach(chain -> out.println("  raftkms resume -c " + Text.shellWord(configuration.file())
-                            + " --chain-id " + Text.shellWord(chain)));
         }
     }
 

@@ -82,6 +82,34 @@ class FloorsTest {
     }
 
     @Test
+    void onlyALaterCommittedEntryLiftsASealOrAPause() {
+        RecoverySource stopped = source("a", seen(KEY, 90, true, true));
+        for (long committed : new long[] {-1, 1, 2}) {
+            RecoverySource later = new RecoverySource(
+                    Path.of("b"),
+                    RecoverySource.Kind.DATA_DIRECTORY,
+                    "cluster-1",
+                    "b#0123456789abcdef",
+                    "00",
+                    "entry 9",
+                    List.of(seen(KEY, 120, false, false)),
+                    List.of(),
+                    List.of(),
+                    List.of(),
+                    new VoteTimes(),
+                    Set.of(),
+                    List.of(),
+                    9,
+                    committed);
+            Floors.RecoveredKey key =
+                    Floors.lowerBounds(List.of(stopped, later)).keys().get(0);
+
+            assertThat(List.of(key.sealed(), key.pausedBefore())).containsOnly(committed <= stopped.lastIndex());
+            assertThat(key.floor()).isEqualTo(HeightRoundStep.endOf(120));
+        }
+    }
+
+    @Test
     void heightsThatAreNoneAreRefused() {
         List<RecoverySource> highest = List.of(source("a", seen(KEY, Long.MAX_VALUE - 10, false, false)));
 
@@ -111,7 +139,8 @@ class FloorsTest {
                 new VoteTimes(),
                 Set.of(),
                 List.of(),
-                1);
+                1,
+                -1);
 
         assertThatThrownBy(() -> Floors.of(List.of(source("a", seen(KEY, 1, false, false)), foreign), 1))
                 .satisfies(failed -> assertCode(failed, MessageCode.RECOVERY_SOURCE_FOREIGN))
@@ -177,7 +206,8 @@ class FloorsTest {
                 new VoteTimes(),
                 Set.of(),
                 List.of(),
-                lastIndex);
+                lastIndex,
+                -1);
     }
 
     private static RecoverySource at(long height, List<String> damages, Set<KeyId> withoutStateFile) {
@@ -195,7 +225,8 @@ class FloorsTest {
                 new VoteTimes(),
                 withoutStateFile,
                 List.of(),
-                1);
+                1,
+                -1);
     }
 
     private static SeenKey seen(KeyId key, long height, boolean sealed, boolean paused) {
@@ -223,7 +254,8 @@ class FloorsTest {
                 new VoteTimes(),
                 Set.of(),
                 List.of(),
-                1);
+                1,
+                -1);
     }
 
     private static void assertCode(Throwable failed, MessageCode code) {

@@ -37,7 +37,7 @@ class LedgerWalkTest {
 
     @Test
     void everyEntryOfTheLogCountsCommittedOrNot() {
-        LedgerWalk walk = new LedgerWalk(Optional.empty(), false);
+        LedgerWalk walk = new LedgerWalk(Optional.empty(), false, Long.MAX_VALUE);
         accept(walk, ENROL, reserve(1), reserve(2), reserve(3));
 
         assertThat(only(walk).highest().height()).isEqualTo(3);
@@ -48,7 +48,7 @@ class LedgerWalkTest {
     @Test
     void entriesBehindASnapshotCountOnce() {
         LedgerState state = applied(LedgerState.EMPTY, ENROL, reserve(1), reserve(2));
-        LedgerWalk walk = new LedgerWalk(Optional.of(new Snapshot(state, 1, 2)), false);
+        LedgerWalk walk = new LedgerWalk(Optional.of(new Snapshot(state, 1, 2)), false, Long.MAX_VALUE);
         accept(walk, ENROL, reserve(1), reserve(2), reserve(5));
 
         assertThat(only(walk).highest().height()).isEqualTo(5);
@@ -57,7 +57,7 @@ class LedgerWalkTest {
 
     @Test
     void refusedCommandsDoNotCount() {
-        LedgerWalk walk = new LedgerWalk(Optional.empty(), false);
+        LedgerWalk walk = new LedgerWalk(Optional.empty(), false, Long.MAX_VALUE);
         accept(walk, ENROL, reserve(1), reserve(900_000_000));
 
         assertThat(only(walk).highest().height()).isEqualTo(1);
@@ -65,7 +65,7 @@ class LedgerWalkTest {
 
     @Test
     void everythingCountsAfterAGap() {
-        LedgerWalk walk = new LedgerWalk(Optional.empty(), false);
+        LedgerWalk walk = new LedgerWalk(Optional.empty(), false, Long.MAX_VALUE);
         index = 40;
         accept(walk, reserve(70), new Command.Pause(new KeySelection.Every(), new Pause(OptionalLong.empty())));
         accept(walk, reserve(60), new Command.Seal(KEY));
@@ -78,7 +78,7 @@ class LedgerWalkTest {
 
     @Test
     void loweredMarkDoesNotHideWhatWasSignedAbove() {
-        LedgerWalk walk = new LedgerWalk(Optional.empty(), false);
+        LedgerWalk walk = new LedgerWalk(Optional.empty(), false, Long.MAX_VALUE);
         accept(
                 walk,
                 ENROL,
@@ -92,7 +92,7 @@ class LedgerWalkTest {
 
     @Test
     void sealIsKeptUntilTheLogLiftsIt() {
-        LedgerWalk walk = new LedgerWalk(Optional.empty(), false);
+        LedgerWalk walk = new LedgerWalk(Optional.empty(), false, Long.MAX_VALUE);
         accept(walk, ENROL, reserve(8), new Command.Seal(KEY));
         assertThat(only(walk).sealed()).isTrue();
 
@@ -101,10 +101,26 @@ class LedgerWalkTest {
         assertThat(only(walk).highest().height()).isEqualTo(20);
     }
 
+    @Test
+    void anEntryThatMayNotBeCommittedLiftsNothing() {
+        LedgerWalk walk = new LedgerWalk(Optional.empty(), false, 2);
+        accept(
+                walk,
+                ENROL,
+                new Command.Pause(new KeySelection.Every(), new Pause(OptionalLong.empty())),
+                new Command.Seal(KEY));
+        accept(
+                walk,
+                new Command.Unseal(KEY, new Enrolment.Floor(HeightRoundStep.endOf(20), Optional.empty()), false),
+                new Command.Resume(new KeySelection.Every()));
+
+        assertThat(only(walk)).isEqualTo(new SeenKey(KEY, HeightRoundStep.endOf(20), true, true));
+    }
+
     /** The refused precommits are what lets the later votes be reserved. */
     @Test
     void votesAfterTheNodeHasConfirmedAMarkAreSeen() {
-        LedgerWalk walk = new LedgerWalk(Optional.empty(), false);
+        LedgerWalk walk = new LedgerWalk(Optional.empty(), false, Long.MAX_VALUE);
         List<Command> commands = List.of(
                 new Command.FinalizeUpgrade(3),
                 ENROL,

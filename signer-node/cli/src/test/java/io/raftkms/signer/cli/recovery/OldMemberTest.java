@@ -62,7 +62,8 @@ class OldMemberTest {
                 new VoteTimes(),
                 Set.of(),
                 List.of(),
-                1);
+                1,
+                -1);
 
         List<OldMember> members = OldMember.of(
                 List.of(source), List.of(new OldMember("b", List.of(typed)), new OldMember("c", List.of(typed))));

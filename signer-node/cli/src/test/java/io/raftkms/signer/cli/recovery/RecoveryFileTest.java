@@ -3,6 +3,9 @@ package io.raftkms.signer.cli.recovery;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.raftkms.signer.service.api.KeyFloor;
+import io.raftkms.signer.service.api.RecoveryFile;
+import io.raftkms.signer.service.api.RecoveryRecord;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -18,7 +21,8 @@ class RecoveryFileTest {
             false,
             List.of(new RecoveryRecord.SourceUsed("old/a", "data directory", "a#00", "ff", "entry 7", List.of())),
             List.of(new RecoveryRecord.Fenced("a#00", "disk shredded", List.of("10.0.0.1:26671: refused"))),
-            List.of(new KeyFloor("chain-1", "ed25519", "aa", "7/0/prevote", "old/a", 57, true, false, null)),
+            List.of(new KeyFloor(
+                    "chain-1", "ed25519", "aa", "7/0/prevote", "old/a", 57, true, false, null, null, null)),
             List.of());
 
     @Test
@@ -30,7 +34,7 @@ class RecoveryFileTest {
     @Test
     void aFloorAtTheEndOfAHeightHasTheFormOfEarlierReleases() {
         assertThat(new String(RecoveryFile.encode(RECORD), StandardCharsets.UTF_8))
-                .doesNotContain("floor_within", "without_state_file", "chains", "definitions");
+                .doesNotContain("floor_within", "without_state_file", "chains", "definitions", "take_over", "relays");
     }
 
     @Test

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -64,18 +65,38 @@ class VoteTimesTest {
         Floors floors = Floors.of(sources, 1000);
         Instant dayLater = LAST.plus(Duration.ofDays(1));
 
-        floors.requireAboveChains(sources, LAST.plusSeconds(60), "chain-1", OptionalLong.empty());
-        assertThatThrownBy(() -> floors.requireAboveChains(sources, dayLater, "chain-1", OptionalLong.empty()))
+        floors.comparedWithChains(sources, LAST.plusSeconds(60), "chain-1", OptionalLong.empty());
+        assertThatThrownBy(() -> floors.comparedWithChains(sources, dayLater, "chain-1", OptionalLong.empty()))
                 .hasMessageContaining("chain-1 is probably at height 95130 by now")
                 .isInstanceOfSatisfying(CommandException.class, refused -> {
                     assertThat(refused.failures().get(0).code()).isEqualTo(MessageCode.RECOVERY_MARGIN_SMALL);
                     assertThat(refused.failures().get(0).toDo().orElseThrow()).contains("--margin 95040 or more");
                 });
-        floors.requireAboveChains(sources, dayLater, "chain-1", OptionalLong.of(1090));
-        assertThatThrownBy(() -> floors.requireAboveChains(sources, LAST, "chain-1", OptionalLong.of(1091)))
+        floors.comparedWithChains(sources, dayLater, "chain-1", OptionalLong.of(1090));
+        assertThatThrownBy(() -> floors.comparedWithChains(sources, LAST, "chain-1", OptionalLong.of(1091)))
                 .hasMessageContaining("chain-1 is at height 1091");
         Floors.of(List.of(source(true)), 1)
-                .requireAboveChains(List.of(source(true)), dayLater, "chain-1", OptionalLong.empty());
+                .comparedWithChains(List.of(source(true)), dayLater, "chain-1", OptionalLong.empty());
+    }
+
+    @Test
+    void aChainThatHasOutrunTheMarginRaisesNoOtherFloor() {
+        vote(90, LAST);
+        List<RecoverySource> sources = List.of(source(false));
+        Floors.RecoveredKey outrun = Floors.of(sources, 1000).keys().get(0);
+        Floors.RecoveredKey other = new Floors.RecoveredKey(
+                new KeyId("chain-2", outrun.key().publicKey()),
+                outrun.highest(),
+                outrun.highestFrom(),
+                outrun.floor(),
+                false,
+                Optional.empty(),
+                false);
+
+        Floors compared = new Floors(List.of(outrun, other), List.of())
+                .comparedWithChains(sources, LAST.plus(Duration.ofDays(30)), null, OptionalLong.empty());
+
+        assertThat(compared.keys()).containsExactly(outrun.asLowerBound(), other);
     }
 
     private RecoverySource source(boolean sealed) {
@@ -93,7 +114,8 @@ class VoteTimesTest {
                 votes,
                 Set.of(),
                 List.of(),
-                1);
+                1,
+                -1);
     }
 
     private void vote(long height, Instant at) {

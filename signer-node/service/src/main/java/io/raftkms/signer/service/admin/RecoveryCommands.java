@@ -4,12 +4,14 @@ import com.google.protobuf.ByteString;
 import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.consensus.ledger.Answer;
 import io.raftkms.consensus.ledger.Command;
+import io.raftkms.consensus.ledger.KeySelection;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.consensus.rule.KnownVersions;
+import io.raftkms.consensus.rule.Pause;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.KeyType;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
@@ -25,13 +27,14 @@ import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 
 /**
- * Takes over the keys of a lost cluster, on the leader: {@link AdminRoute#RECOVER} of {@link RecoverRequest} to
+ * Enrols keys whose floors have a margin, on the leader: {@link AdminRoute#RECOVER} of {@link RecoverRequest} to
  * {@link RecoverReport}. One entry enrols a key as paused. If the key was sealed, the next entry seals it, so that
  * nothing is signed in between. Repeating the call does only what is still to be done; a key that was resumed or
  * unsealed since stays as it is.
@@ -40,12 +43,25 @@ public final class RecoveryCommands implements RouteGroup {
     private static final Set<MessageCode> WAITING =
             EnumSet.of(MessageCode.UPGRADE_REFUSED, MessageCode.ENROLMENT_REFUSED);
 
+    /**
+     * Keys of the newest types come first, because only a ledger without keys is upgraded for them without asking. Sealed
+     * secp256k1 keys come before the others, the lowest floor first, because the ledger takes a second form of a key only if
+     * the first is sealed at or below it.
+     */
+    static final Comparator<RequestedKey> ORDER = Comparator.comparing(
+                    (RequestedKey one) ->
+                            KnownVersions.firstWith(one.key().publicKey().type()),
+                    Comparator.reverseOrder())
+            .thenComparing(one -> one.sealed() && one.key().publicKey().type().onSecp256k1()
+                    ? one.floor().at().height()
+                    : Long.MAX_VALUE);
+
     private final ClusterMember member;
     private final LedgerCommands ledger;
     private final String clusterId;
     private final Supplier<List<KeyId>> configured;
 
-    private record RequestedKey(KeyId key, Enrolment.Floor floor, boolean sealed, boolean withoutFile) {}
+    record RequestedKey(KeyId key, Enrolment.Floor floor, boolean sealed, boolean withoutFile) {}
 
     public RecoveryCommands(
             ClusterMember member, LedgerCommands ledger, String clusterId, Supplier<List<KeyId>> configured) {
@@ -89,30 +105,18 @@ public final class RecoveryCommands implements RouteGroup {
         return done.thenApply(RecoverReport::new);
     }
 
-    /**
-     * Keys of the newest types come first, because only a ledger without keys is upgraded for them without asking. Sealed
-     * secp256k1 keys come before the others, the lowest floor first, because the ledger takes a second form of a key only if
-     * the first is sealed at or below it.
-     */
     private static List<RequestedKey> wanted(RecoverRequest request) {
         try {
             return request.keys().stream()
                     .map(RecoveryCommands::wanted)
-                    .sorted(Comparator.comparing(
-                                    (RequestedKey one) -> KnownVersions.firstWith(
-                                            one.key().publicKey().type()),
-                                    Comparator.reverseOrder())
-                            .thenComparing(one ->
-                                    one.sealed() && one.key().publicKey().type().onSecp256k1()
-                                            ? one.floor().at().height()
-                                            : Long.MAX_VALUE))
+                    .sorted(ORDER)
                     .toList();
         } catch (IllegalArgumentException | NullPointerException e) {
             throw new CommandException(MessageCode.USAGE, "the recovery file has an invalid key: " + e.getMessage(), e);
         }
     }
 
-    private static RequestedKey wanted(RecoverRequest.Key key) {
+    static RequestedKey wanted(RecoverRequest.Key key) {
         KeyType type = KeyType.named(key.keyType())
                 .orElseThrow(() -> new IllegalArgumentException("unknown key type " + key.keyType()));
         ByteString bytes = ConsensusPublicKey.ofHex(key.publicKey()).bytes();
@@ -154,7 +158,8 @@ public final class RecoveryCommands implements RouteGroup {
         CompletableFuture<Answer> enrolled = already
                 ? CompletableFuture.completedFuture(new Answer.Done())
                 : submitLater(new Command.Enrol(one.key(), one.floor(), true, one.withoutFile()));
-        return enrolled.thenCompose(answer -> seal(one))
+        return enrolled.thenCompose(answer -> pause(one))
+                .thenCompose(answer -> seal(one))
                 .thenApply(answer -> report(one.key(), already))
                 .exceptionally(failure -> leftOut(one, whyItMustWait(failure)));
     }
@@ -177,6 +182,16 @@ public final class RecoveryCommands implements RouteGroup {
                     + ": run raftkms cluster finalize-upgrade, then run this command again";
         }
         throw failure instanceof CompletionException known ? known : new CompletionException(failure);
+    }
+
+    /** With a margin, no height has to be confirmed, so the key gets a pause that an ordinary resume ends. */
+    private CompletableFuture<Answer> pause(RequestedKey one) {
+        return member.ledger()
+                        .key(one.key())
+                        .filter(KeyState::pausedForRecovery)
+                        .isPresent()
+                ? submit(new Command.Pause(new KeySelection.One(one.key()), new Pause(OptionalLong.empty())))
+                : CompletableFuture.completedFuture(new Answer.Done());
     }
 
     /** Does not seal a key again that was unsealed since. */

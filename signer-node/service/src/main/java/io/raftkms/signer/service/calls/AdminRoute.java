@@ -52,6 +52,8 @@ import io.raftkms.signer.service.api.RenameReport;
 import io.raftkms.signer.service.api.RenameRequest;
 import io.raftkms.signer.service.api.ReshareRequest;
 import io.raftkms.signer.service.api.ResumeRequest;
+import io.raftkms.signer.service.api.ReturnReport;
+import io.raftkms.signer.service.api.ReturnRequest;
 import io.raftkms.signer.service.api.RevokeReport;
 import io.raftkms.signer.service.api.RevokeRequest;
 import io.raftkms.signer.service.api.SealReport;
@@ -166,6 +168,9 @@ public record AdminRoute<Q, R>(
     public static final AdminRoute<GrowthRequest, GrowthReport> PLAN_GROWTH =
             command("/v1/plan/growth", GrowthRequest.class, GrowthReport.class, ForwardedBy.NOBODY);
 
+    /** Brings back the chains of a recovery without a margin. */
+    public static final AdminRoute<ReturnRequest, ReturnReport> RETURN_CHAINS =
+            keyCommand("/v1/state/return", ReturnRequest.class, ReturnReport.class, ForwardedBy.VOTERS_WITH_KEYS);
     /** Seals a key without exporting its state. */
     public static final AdminRoute<SealRequest, SealReport> SEAL =
             keyCommand("/v1/state/seal", SealRequest.class, SealReport.class, ForwardedBy.MEMBERS_WITH_KEYS);
@@ -280,6 +285,7 @@ public record AdminRoute<Q, R>(
             EXPORT,
             CHECK_EXPORT,
             RECOVER,
+            RETURN_CHAINS,
             SEAL,
             INHERIT_SEALS,
             FREE,

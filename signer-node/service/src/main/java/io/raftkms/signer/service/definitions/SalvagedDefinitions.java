@@ -23,12 +23,15 @@ import java.util.stream.Stream;
  * so only the signatures count: of each name, the verified definition with the highest number is taken.
  *
  * @param chains ordered by id, also removed ones
- * @param relays names of the relays that were admitted
+ * @param relays the relays that were admitted
  * @param refused one sentence for each kind of definition that was left out
  * @param taken the signed form of each of the chains
  */
 public record SalvagedDefinitions(
-        List<ChainDefinition> chains, List<String> relays, List<String> refused, List<SignedDefinition> taken) {
+        List<ChainDefinition> chains,
+        List<RelayDefinition> relays,
+        List<String> refused,
+        List<SignedDefinition> taken) {
     public static final SalvagedDefinitions NONE = new SalvagedDefinitions(List.of(), List.of(), List.of(), List.of());
 
     /**
@@ -72,7 +75,6 @@ public record SalvagedDefinitions(
                         .map(SignedDefinition::statement)
                         .map(DefinitionStatement::relay)
                         .filter(relay -> relay != null && !relay.removed())
-                        .map(RelayDefinition::name)
                         .toList(),
                 List.copyOf(refused),
                 newest.values().stream()

@@ -53,6 +53,7 @@ public final class PushedKeys {
     /** The systemd credential with the passphrase, if the configuration names no file. */
     public static final String CREDENTIAL = "pushed-keys.pass";
 
+    private static final String DIRECTORY = "pushed-keys";
     private static final String KEY = ".key";
     private static final String SHARE = ".share";
     private static final String SPLIT = ".split";
@@ -101,7 +102,12 @@ public final class PushedKeys {
     }
 
     public static Path directory(Configuration configuration) {
-        return configuration.home().resolve("pushed-keys");
+        return configuration.home().resolve(DIRECTORY);
+    }
+
+    /** Where a home keeps this pushed key, or its share of the key. */
+    public static Path fileIn(Path home, ConsensusPublicKey key, boolean share) {
+        return file(home, key, share ? SHARE : KEY);
     }
 
     /** The listener runs when new files are durable, and before the push is answered. It may block. */
@@ -365,8 +371,12 @@ public final class PushedKeys {
     }
 
     private static Path file(Configuration configuration, ConsensusPublicKey key, String suffix) {
+        return file(configuration.home(), key, suffix);
+    }
+
+    private static Path file(Path home, ConsensusPublicKey key, String suffix) {
         // Both forms of a secp256k1eth key have the same address.
         String form = key.type() == KeyType.SECP256K1_ETH ? "-compressed" : "";
-        return directory(configuration).resolve(ConsensusAddress.of(key).hex() + form + suffix);
+        return home.resolve(DIRECTORY).resolve(ConsensusAddress.of(key).hex() + form + suffix);
     }
 }

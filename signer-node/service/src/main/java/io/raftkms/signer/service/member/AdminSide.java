@@ -1,5 +1,6 @@
 package io.raftkms.signer.service.member;
 
+import io.raftkms.consensus.DaemonThreads;
 import io.raftkms.consensus.cluster.RatisClusterMember;
 import io.raftkms.consensus.ledger.LedgerState;
 import io.raftkms.consensus.rule.KeyId;
@@ -23,6 +24,7 @@ import io.raftkms.signer.service.admin.PageRoutes;
 import io.raftkms.signer.service.admin.RecoveryCommands;
 import io.raftkms.signer.service.admin.RelayAdmissions;
 import io.raftkms.signer.service.admin.RelayReads;
+import io.raftkms.signer.service.admin.ReturningChains;
 import io.raftkms.signer.service.admin.RouteGroup;
 import io.raftkms.signer.service.admin.ThresholdCommands;
 import io.raftkms.signer.service.admin.UpgradeCommands;
@@ -36,6 +38,7 @@ import io.raftkms.signer.service.status.ClusterView;
 import io.vertx.core.Vertx;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -111,6 +114,15 @@ final class AdminSide {
                                 PeerCalls.COMMAND,
                                 new ForwardedCommands(member, commands, router, cluster::auditForwarded)),
                 new RecoveryCommands(member, commands, clusterId, keys::ids),
+                new ReturningChains(
+                        member,
+                        commands,
+                        clusterId,
+                        startup.configuration().home(),
+                        keys::ids,
+                        (key, rpc) -> signing.readers().probe(key, rpc, startup.clock()),
+                        signing.confirmations()::confirm,
+                        startup.open().addThreads(Executors.newCachedThreadPool(DaemonThreads.named("recovery")))),
                 commands,
                 new ConfirmCommands(member, commands, signing.confirmations()),
                 exports,

@@ -59,6 +59,7 @@ import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -75,6 +76,8 @@ public final class RelayProcess implements AutoCloseable {
     private static final Path HOST_NAME = Path.of("/proc/sys/kernel/hostname");
     /** Members drop a report that is too long, and one cause can give a warning for each of 200 chains. */
     private static final int MOST_WARNINGS = 20;
+
+    private static final String MEMBERS_FILE = "members.json";
 
     /** One thread, for timers and for the replies of members; no task on it may wait. */
     private final ScheduledExecutorService timer = DaemonThreads.timer("relay");
@@ -138,7 +141,12 @@ public final class RelayProcess implements AutoCloseable {
     }
 
     private static SavedMembers savedMembers(RelayConfiguration configuration, Executor writing) {
-        return new SavedMembers(configuration.home().resolve("members.json"), writing);
+        return new SavedMembers(configuration.home().resolve(MEMBERS_FILE), writing);
+    }
+
+    /** Lets the next start begin with the members in relay.toml. */
+    public static void forgetMembers(Path home) throws IOException {
+        Files.deleteIfExists(home.resolve(MEMBERS_FILE));
     }
 
     /** The failure for a {@code [[validator]]} whose chain is not in the certificate that the CA has issued. */
@@ -371,7 +379,13 @@ public final class RelayProcess implements AutoCloseable {
         members.close();
         questions.close();
         admin.ifPresent(AdminServer::close);
-        http.ifPresent(Vertx::close);
+        // A relay that has moved opens the same ports again at once.
+        http.ifPresent(vertx -> vertx.close()
+                .toCompletionStage()
+                .toCompletableFuture()
+                .exceptionally(failure -> null)
+                .completeOnTimeout(null, 2, TimeUnit.SECONDS)
+                .join());
         timer.shutdownNow();
         files.shutdown();
     }

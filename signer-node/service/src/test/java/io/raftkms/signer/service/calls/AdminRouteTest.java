@@ -29,6 +29,7 @@ class AdminRouteTest {
                 POST /v1/state/export ExportRequest ExportReport SOCKET MEMBERS_WITH_KEYS needs a key
                 POST /v1/state/export/check ExportRequest ExportRequest SOCKET NOBODY needs a key
                 POST /v1/state/recover RecoverRequest RecoverReport SOCKET NOBODY needs a key
+                POST /v1/state/return ReturnRequest ReturnReport SOCKET VOTERS_WITH_KEYS needs a key
                 POST /v1/state/seal SealRequest SealReport SOCKET MEMBERS_WITH_KEYS needs a key
                 POST /v1/state/inherit-seals RecoverRequest RecoverReport SOCKET VOTERS_WITH_KEYS needs a key
                 POST /v1/state/free FreeRequest FreeReport SOCKET NOBODY needs a key

@@ -1,7 +1,8 @@
-package io.raftkms.signer.cli.recovery;
+package io.raftkms.signer.service.api;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.raftkms.signer.service.api.ChainDefinition;
+import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.MessageCode;
 import java.util.List;
 
 /**
@@ -10,10 +11,11 @@ import java.util.List;
  * @param newClusterId id of the only cluster that accepts the record
  * @param at time, ISO 8601
  * @param operator name of the user who ran the command
- * @param margin margin in heights
+ * @param margin margin in heights; 0 if none was given
  * @param acceptedDamage whether the operator accepted damaged sources
  * @param chains the verified definitions of the lost cluster, also removed ones; null if it had none, and then absent from
  *     the file and its hash
+ * @param relays the relays that the lost cluster had admitted; null as for {@code chains}
  */
 public record RecoveryRecord(
         String warning,
@@ -27,13 +29,14 @@ public record RecoveryRecord(
         List<Fenced> oldMembers,
         List<KeyFloor> keys,
         List<LostMark> unnamedMarks,
-        @JsonInclude(JsonInclude.Include.NON_NULL) List<ChainDefinition> chains) {
+        @JsonInclude(JsonInclude.Include.NON_NULL) List<ChainDefinition> chains,
+        @JsonInclude(JsonInclude.Include.NON_NULL) List<RelayDefinition> relays) {
     /** This warning appears wherever a recovery is shown. */
     public static final String WARNING = "Destroy or permanently isolate (fence) every old member. An old member that"
             + " comes back can double-sign and get the validator slashed. raftkms cannot prevent this.";
 
     /** The same warning as it is written to recovery.json, where the hash covers it. */
-    private static final String STORED_WARNING =
+    public static final String STORED_WARNING =
             "No check of this program replaces fencing: an old member that comes back signs by"
                     + " what it knew, and the validator is slashed. Only the destruction or lasting isolation of every old member"
                     + " prevents that.";
@@ -44,6 +47,7 @@ public record RecoveryRecord(
         keys = List.copyOf(keys);
         unnamedMarks = List.copyOf(unnamedMarks);
         chains = chains == null || chains.isEmpty() ? null : List.copyOf(chains);
+        relays = relays == null || relays.isEmpty() ? null : List.copyOf(relays);
     }
 
     /** For a cluster that defined no chains. */
@@ -71,7 +75,17 @@ public record RecoveryRecord(
                 oldMembers,
                 keys,
                 unnamedMarks,
+                null,
                 null);
+    }
+
+    /** @throws CommandException {@code RECOVERY_OTHER_CLUSTER} unless the record was made for this cluster */
+    public void requireFor(String clusterId) {
+        if (!newClusterId.equals(clusterId)) {
+            throw new CommandException(
+                    MessageCode.RECOVERY_OTHER_CLUSTER,
+                    "the recovery is for cluster " + newClusterId + ", but this cluster is " + clusterId);
+        }
     }
 
     /** As {@link #chains}, but never null. */
@@ -79,22 +93,17 @@ public record RecoveryRecord(
         return chains == null ? List.of() : chains;
     }
 
+    /** As {@link #relays}, but never null. */
+    public List<RelayDefinition> admissions() {
+        return relays == null ? List.of() : relays;
+    }
+
     /**
      * @param sha256 lower-case hex
      * @param damages the damages that the operator accepted
      */
     public record SourceUsed(
-            String path, String kind, String member, String sha256, String upTo, List<String> damages) {
-        static SourceUsed of(RecoverySource source) {
-            return new SourceUsed(
-                    source.path().toString(),
-                    source.kind().toString(),
-                    source.member(),
-                    source.sha256(),
-                    source.upTo(),
-                    source.damages());
-        }
-    }
+            String path, String kind, String member, String sha256, String upTo, List<String> damages) {}
 
     /**
      * @param how how the member was destroyed or fenced, in the operator's words
@@ -108,33 +117,4 @@ public record RecoveryRecord(
      * @param name hash of chain and key
      */
     public record LostMark(String name, String mark) {}
-
-    public static RecoveryRecord of(
-            String newClusterId,
-            String at,
-            String operator,
-            long margin,
-            boolean acceptedDamage,
-            List<RecoverySource> sources,
-            List<Fenced> oldMembers,
-            Floors floors,
-            List<ChainDefinition> chains) {
-        return new RecoveryRecord(
-                STORED_WARNING,
-                sources.get(0).clusterId(),
-                newClusterId,
-                at,
-                operator,
-                margin,
-                acceptedDamage,
-                sources.stream().map(SourceUsed::of).toList(),
-                oldMembers,
-                floors.keys().stream()
-                        .map(key -> KeyFloor.of(key, Floors.lacksStateFile(sources, key.key())))
-                        .toList(),
-                floors.unnamed().stream()
-                        .map(mark -> new LostMark(mark.name(), mark.at().toString()))
-                        .toList(),
-                chains);
-    }
 }

@@ -1,7 +1,11 @@
-package io.raftkms.signer.cli.recovery;
+package io.raftkms.signer.service.api;
 
+import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.protocol.Sha256;
-import io.raftkms.signer.service.api.AdminJson;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 
 /**
  * A {@link RecoveryRecord} as a file: readable JSON with a hash, so that nobody changes a floor unnoticed.
@@ -10,7 +14,7 @@ import io.raftkms.signer.service.api.AdminJson;
  * @param sha256 hash over the record in this JSON form, lower-case hex
  */
 public record RecoveryFile(int raftkmsRecovery, String sha256, RecoveryRecord recovery) {
-    /** Name of the file, next to the new homes. */
+    /** Name of the file, in each new home and next to them. */
     public static final String NAME = "recovery.json";
 
     private static final int FORM = 1;
@@ -43,6 +47,19 @@ public record RecoveryFile(int raftkmsRecovery, String sha256, RecoveryRecord re
             throw new IllegalArgumentException("its content does not match its hash, so it was modified");
         }
         return file.recovery();
+    }
+
+    /**
+     * Reads the file at this path.
+     *
+     * @throws CommandException {@code RECOVERY_FILE_REFUSED} if {@link #decode} refuses it
+     */
+    public static RecoveryRecord read(Path file) throws IOException {
+        try {
+            return decode(Files.readAllBytes(file));
+        } catch (IllegalArgumentException e) {
+            throw new CommandException(MessageCode.RECOVERY_FILE_REFUSED, file + ": " + e.getMessage(), e);
+        }
     }
 
     private static String hash(RecoveryRecord record) {

@@ -1,0 +1,285 @@
+package io.raftkms.signer.service.plan;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkms.consensus.ledger.Command;
+import io.raftkms.consensus.ledger.Entry;
+import io.raftkms.consensus.ledger.KeySelection;
+import io.raftkms.consensus.ledger.LedgerState;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.consensus.rule.KeyState;
+import io.raftkms.consensus.rule.KnownVersions;
+import io.raftkms.consensus.rule.MarkTrust;
+import io.raftkms.consensus.rule.Pause;
+import io.raftkms.protocol.files.ConsensusAddress;
+import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.protocol.signbytes.Step;
+import io.raftkms.signer.RecordedKey;
+import io.raftkms.signer.service.plan.RecoveryRule.Claims;
+import io.raftkms.signer.service.plan.RecoveryRule.Facts;
+import io.raftkms.signer.service.plan.RecoveryRule.OldKey;
+import io.raftkms.signer.service.rpc.NodeStatus;
+import io.raftkms.signer.service.rpc.ValidatorSet;
+import java.security.Signature;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** The plans are applied to a real ledger. */
+class RecoveryRuleTest {
+    private static final KeyId KEY = new KeyId("chain-1", new RecordedKey(1).publicKey());
+    private static final KeyId NEXT = new KeyId("chain-1", new RecordedKey(2).publicKey());
+    private static final HeightRoundStep BOUND = new HeightRoundStep(100, 0, Step.PREVOTE);
+    private static final OptionalLong NONE = OptionalLong.empty();
+    private static final OptionalLong NEWEST = OptionalLong.of(500);
+    private static final Claims CONFIRMED = new Claims(false, NONE, NEWEST);
+    private static final Claims WAITS = new Claims(true, NONE, NEWEST);
+
+    private final Chain chain = new Chain();
+    private OldKey old = new OldKey(KEY, BOUND, false, Optional.empty(), false);
+    private List<KeyId> held = List.of(KEY);
+    private LedgerState ledger = LedgerState.EMPTY;
+    private long index;
+
+    @BeforeEach
+    void upgrade() {
+        apply(new Command.FinalizeUpgrade(KnownVersions.newest()));
+    }
+
+    @Test
+    void theConfirmedHeightBecomesAFloorThatOnlyRpcConfirms() {
+        assertThat(run(Claims.NONE)).isEqualTo(new Plan.Ask(Statement.CHAIN_HEIGHT, 500));
+        assertKey(BOUND, MarkTrust.WITHOUT_FILE, true);
+
+        chain.newest = 9_000_000;
+        assertThat(run(CONFIRMED)).isEqualTo(new Plan.Done());
+        assertKey(HeightRoundStep.endOf(500), MarkTrust.WITHOUT_FILE, false);
+    }
+
+    @Test
+    void aLowHeightNeverLowersTheBound() {
+        run(new Claims(false, NONE, OptionalLong.of(7)));
+        assertKey(BOUND, MarkTrust.WITHOUT_FILE, false);
+    }
+
+    @Test
+    void aRepetitionLiftsNoLaterPause() {
+        run(CONFIRMED);
+        apply(new Command.Pause(new KeySelection.One(KEY), new Pause(NONE)));
+        chain.halted = true;
+
+        assertThat(List.of(run(CONFIRMED), run(WAITS))).containsOnly(new Plan.Done());
+        assertKey(HeightRoundStep.endOf(500), MarkTrust.WITHOUT_FILE, true);
+    }
+
+    @Test
+    void anOldPauseStaysWithItsCause() {
+        old = new OldKey(KEY, BOUND, false, Optional.of(new Pause(NONE, true)), false);
+        run(CONFIRMED);
+
+        assertKey(HeightRoundStep.endOf(500), MarkTrust.WITHOUT_FILE, true);
+        assertThat(state().pausedForSecondSigner()).isTrue();
+        assertThat(state().pausedForRecovery()).isFalse();
+    }
+
+    @Test
+    void aSealedKeyStaysSealedAndNeedsNoKeyFile() {
+        old = new OldKey(KEY, BOUND, true, Optional.empty(), false);
+        held = List.of();
+
+        assertThat(run(CONFIRMED)).isEqualTo(new Plan.Done());
+        assertThat(state().sealed()).isTrue();
+    }
+
+    @Test
+    void aMissingKeyReturnsOnceItIsThere() {
+        held = List.of();
+        assertRefused(CONFIRMED, MessageCode.CONFIGURATION_NO_KEY);
+        assertThat(ledger.keys()).isEmpty();
+
+        held = List.of(KEY);
+        assertThat(run(CONFIRMED)).isEqualTo(new Plan.Done());
+    }
+
+    @Test
+    void theOldKeyOfARotationIsNeededOnlyWhileTheChainUsesIt() {
+        held = List.of(NEXT);
+        assertRefused(new Claims(false, NEWEST, NEWEST), MessageCode.CONFIGURATION_NO_KEY);
+        chain.readable = false;
+        assertThat(run(Claims.NONE)).isInstanceOf(Plan.Wait.class);
+
+        chain.readable = true;
+        chain.active = NEXT;
+        run(Claims.NONE);
+        assertThat(state().sealed()).isTrue();
+        old = old.succeededBy(NEXT);
+        run(CONFIRMED);
+        assertKey(HeightRoundStep.endOf(500), MarkTrust.WITHOUT_FILE, false);
+    }
+
+    @Test
+    void withoutRpcTheOperatorGivesTheFloorAndTheNodeConfirmsIt() {
+        chain.readable = false;
+        assertThat(run(Claims.NONE)).isInstanceOf(Plan.Wait.class);
+        assertRefused(new Claims(false, OptionalLong.of(50), NONE), MessageCode.RECOVERY_REFUSED);
+        assertThat(run(new Claims(false, NEWEST, NONE))).isEqualTo(new Plan.Ask(Statement.CHAIN_HEIGHT, 500));
+
+        run(new Claims(false, NEWEST, NEWEST));
+        assertKey(HeightRoundStep.endOf(500), MarkTrust.NONE, false);
+    }
+
+    @Test
+    void aGivenHeightDoesNotReplaceAWorkingRpc() {
+        run(new Claims(false, NEWEST, NEWEST));
+        assertKey(HeightRoundStep.endOf(500), MarkTrust.WITHOUT_FILE, false);
+    }
+
+    @Test
+    void aChainThatTurnsOutToWaitSignsAboveItsLastKnownVote() {
+        run(CONFIRMED);
+        assertRefused(WAITS, MessageCode.CHAIN_NOT_WAITING);
+        chain.readable = false;
+        assertThat(run(WAITS)).isInstanceOf(Plan.Wait.class);
+
+        chain.readable = true;
+        chain.halted = true;
+        chain.vote = Optional.of(new HeightRoundStep(501, 2, Step.PREVOTE));
+        assertThat(run(new Claims(true, NONE, OptionalLong.of(499))))
+                .isEqualTo(new Plan.Ask(Statement.CHAIN_WAITS, 500));
+        assertThat(run(WAITS)).isEqualTo(new Plan.Done());
+        assertKey(chain.vote.orElseThrow(), MarkTrust.WAITING_CHAIN, false);
+    }
+
+    @Test
+    void aStuckNodeOrAnUnknownEarlierSignerOpensNoHaltedHeight() {
+        chain.halted = true;
+        chain.newest = 50;
+        assertRefused(WAITS, MessageCode.CHAIN_NOT_WAITING);
+
+        chain.newest = 500;
+        old = new OldKey(KEY, BOUND, false, Optional.empty(), true);
+        assertRefused(WAITS, MessageCode.RECOVERY_REFUSED);
+        assertRefused(new Claims(false, NEWEST, NEWEST), MessageCode.RECOVERY_REFUSED);
+        assertKey(BOUND, MarkTrust.WITHOUT_FILE, true);
+    }
+
+    @Test
+    void aRepetitionCompletesAnInterruptedPlan() {
+        chain.halted = true;
+        run(Claims.NONE);
+        LedgerState enrolled = ledger;
+        List<Command> commands = ((Plan.Submit) plan(WAITS)).commands();
+        for (int done = 1; done <= commands.size(); done++) {
+            ledger = enrolled;
+            commands.subList(0, done).forEach(this::apply);
+            run(WAITS);
+            assertKey(HeightRoundStep.endOf(500), MarkTrust.WAITING_CHAIN, false);
+        }
+    }
+
+    private Plan plan(Claims claims) {
+        return RecoveryRule.plan(
+                new Facts(
+                        old,
+                        ledger.key(old.key()),
+                        held.contains(old.key()),
+                        Optional.of(NEXT).filter(held::contains),
+                        claims),
+                chain);
+    }
+
+    private Plan run(Claims claims) {
+        for (int plans = 0; plans < 3 && plan(claims) instanceof Plan.Submit submit; plans++) {
+            submit.commands().forEach(this::apply);
+        }
+        return plan(claims);
+    }
+
+    private void apply(Command command) {
+        ledger = ledger.apply(new Entry(ledger.version(), command), ++index).next();
+    }
+
+    private KeyState state() {
+        return ledger.key(old.key()).orElseThrow();
+    }
+
+    private void assertKey(HeightRoundStep mark, MarkTrust trust, boolean paused) {
+        assertThat(state().mark()).isEqualTo(mark);
+        assertThat(state().doubt().orElseThrow().trust()).isEqualTo(trust);
+        assertThat(state().paused()).isEqualTo(paused);
+    }
+
+    private void assertRefused(Claims claims, MessageCode code) {
+        assertThat(run(claims))
+                .isInstanceOfSatisfying(
+                        Plan.Refuse.class, refusal -> assertThat(refusal.code()).isEqualTo(code));
+    }
+
+    private static final class Chain implements ChainProbe {
+        long newest = 500;
+        boolean readable = true;
+        boolean halted;
+        KeyId active = KEY;
+        Optional<HeightRoundStep> vote = Optional.empty();
+
+        private <T> Evidence<T> read(Optional<T> value) {
+            return readable ? Evidence.of(value, Instant.EPOCH) : new Evidence.Unreadable<>("refused", Instant.EPOCH);
+        }
+
+        @Override
+        public boolean hasRpc() {
+            return true;
+        }
+
+        @Override
+        public boolean usesRelays() {
+            return true;
+        }
+
+        @Override
+        public boolean hasGivenNodes() {
+            return false;
+        }
+
+        @Override
+        public Evidence<NodeStatus> status() {
+            return read(Optional.of(new NodeStatus(newest, Instant.EPOCH, 1, false, "")));
+        }
+
+        @Override
+        public Evidence<ValidatorSet> validators() {
+            return read(Optional.of(new ValidatorSet(
+                    newest, Map.of(ConsensusAddress.of(active.publicKey()).hex(), 1L))));
+        }
+
+        @Override
+        public Evidence<Signature> signatureAbove(HeightRoundStep mark) {
+            return read(Optional.empty());
+        }
+
+        @Override
+        public Evidence<HeightRoundStep> openVote() {
+            return read(vote);
+        }
+
+        @Override
+        public Evidence<String> dependence() {
+            return read(Optional.empty());
+        }
+
+        @Override
+        public boolean isOnTime(long height) {
+            return readable && !halted;
+        }
+
+        @Override
+        public Evidence<Halt> halt() {
+            return read(halted ? Optional.of(new Halt(newest + 1, Optional.empty())) : Optional.empty());
+        }
+    }
+}
