@@ -9,6 +9,7 @@ import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.consensus.rule.MarkTrust;
+import io.raftkms.consensus.rule.Pause;
 import io.raftkms.consensus.rule.Reservation;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.service.api.ExitRequest;
@@ -147,8 +148,7 @@ public record ExitRule(KeyState key, Home home, String need, List<FinalState> gi
         if (acceptUnconfirmed) {
             return true;
         }
-        if (key.pausedForSecondSigner()
-                && given.stream().allMatch(file -> file.at().height() == 0)) {
+        if (hasSecondSigner() && given.stream().allMatch(file -> file.at().height() == 0)) {
             return false;
         }
         if (key.doubt().isEmpty()) {
@@ -183,12 +183,7 @@ public record ExitRule(KeyState key, Home home, String need, List<FinalState> gi
                 .map(Reservation::at)
                 .anyMatch(at -> !at.equals(key.enrolment().mark()) && !at.equals(key.horizon()));
         boolean forgotten = key.lowering().isPresent() || (key.seal().isPresent() && !key.sealed());
-        return reserved
-                || forgotten
-                || isRecovered()
-                || home.grown()
-                || mayLackOwnVotes()
-                || key.pausedForSecondSigner();
+        return reserved || forgotten || isRecovered() || home.grown() || mayLackOwnVotes() || hasSecondSigner();
     }
 
     /** A restore or a recovery distrusts a mark without moving it to another signer's position. */
@@ -201,7 +196,12 @@ public record ExitRule(KeyState key, Home home, String need, List<FinalState> gi
     }
 
     private boolean isRecovered() {
-        return home.recovered() || key.pausedForRecovery();
+        return home.recovered() || key.pause().filter(Pause::recovery).isPresent();
+    }
+
+    /** The cause of a pause still counts after the seal. */
+    private boolean hasSecondSigner() {
+        return key.pause().filter(Pause::copiedKey).isPresent();
     }
 
     private String why() {
@@ -220,14 +220,13 @@ public record ExitRule(KeyState key, Home home, String need, List<FinalState> gi
 
     private Advice cure() {
         String chain = key.key().chainId();
-        boolean noFileHelps =
-                key.doubt().isPresent() && (isRecovered() || (mayLackOwnVotes() && !key.pausedForSecondSigner()));
+        boolean noFileHelps = key.doubt().isPresent() && (isRecovered() || (mayLackOwnVotes() && !hasSecondSigner()));
         if (!noFileHelps) {
             return Advice.of(
                     "Stop the signer that used the key last, and give its state file: ",
                     removal().with("--state", Placeholder.STATE_FILE));
         }
-        if (key.sealed() || key.pausedForSecondSigner()) {
+        if (key.sealed() || hasSecondSigner()) {
             return Advice.of("The cluster cannot confirm this mark now.");
         }
         if (isRecovered() && key.lacksStateFile()) {
