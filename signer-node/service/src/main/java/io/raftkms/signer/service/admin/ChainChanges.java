@@ -1,8 +1,10 @@
 package io.raftkms.signer.service.admin;
 
 import io.raftkms.consensus.ledger.LedgerState;
+import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.protocol.ConsensusPublicKey;
@@ -20,6 +22,9 @@ import java.util.stream.Stream;
 
 /** Which changes of a chain's definition are allowed. A command asks before it pushes a key, and the member asks again. */
 public final class ChainChanges {
+    /** Where the manual describes two validators on one chain id. */
+    public static final String SECOND_VALIDATOR = "docs/operate/chains/add.md#a-second-validator";
+
     private ChainChanges() {}
 
     /**
@@ -36,9 +41,13 @@ public final class ChainChanges {
             throw new CommandException(
                     MessageCode.DEFINITION_REFUSED,
                     wanted.id() + " is defined with " + keyOf(before.get()) + ", not with " + keyOf(wanted),
-                    "This command cannot change a chain's key. If the key was rotated, give the new key, or export"
-                            + " the file again. To change the key of an active chain, use `raftkms chain rotate`."
-                            + " To replace a wrong key, remove the chain and add it again.");
+                    Advice.of(
+                            "This command cannot change a chain's key. If the key was rotated, give the new key, or"
+                                    + " export the file again. For a second validator on this chain, use a second"
+                                    + " cluster, or put both keys in raftkms.toml; see " + SECOND_VALIDATOR
+                                    + ". Remove the chain only if its key is wrong and has never been taken over."
+                                    + " To change the key of an active chain, see: ",
+                            Remedy.local("chain rotate").with("--help").asOptional()));
         }
         List<String> kept = before.map(ChainChanges::nodes).orElse(List.of());
         List<String> added =
@@ -99,8 +108,11 @@ public final class ChainChanges {
             throw new CommandException(
                     MessageCode.ROTATION_REFUSED,
                     "a rotation of " + chain.id() + " is pending",
-                    "Wait until the chain has changed its key, or cancel the rotation first: raftkms chain rotate "
-                            + chain.id() + " --cancel");
+                    Advice.of(
+                            "Wait until the chain has changed its key, or cancel the rotation first: ",
+                            Remedy.run("chain rotate")
+                                    .with(chain.id(), "--cancel")
+                                    .asOptional()));
         }
     }
 
@@ -174,7 +186,7 @@ public final class ChainChanges {
         return new CommandException(
                 MessageCode.DEFINITION_REFUSED,
                 node + " belongs to the node of " + chainId,
-                "Choose a different port. Each node needs its own priv_validator_laddr.");
+                "Choose a different port. Each node needs its own signer port.");
     }
 
     private static String keyOf(ChainDefinition chain) {

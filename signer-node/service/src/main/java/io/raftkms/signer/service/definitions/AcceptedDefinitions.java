@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -36,6 +37,7 @@ public final class AcceptedDefinitions {
     private final Path directory;
     private final Map<String, SignedDefinition> byName = new ConcurrentSkipListMap<>();
     private volatile SortedMap<String, ChainDefinition> chains = Collections.emptySortedMap();
+    private volatile Set<String> yielded = Set.of();
 
     private AcceptedDefinitions(Path directory) {
         this.directory = directory;
@@ -58,6 +60,16 @@ public final class AcceptedDefinitions {
     /** All chains by id, also removed ones. The map never changes; a later call returns a newer one. */
     public SortedMap<String, ChainDefinition> chains() {
         return chains;
+    }
+
+    /** Whether this removed definition no longer applies on the running member; see {@link RemovedChains}. */
+    public boolean hasYielded(ChainDefinition chain) {
+        return chain.removed() && yielded.contains(chain.id());
+    }
+
+    /** Sets the chains for which {@link #hasYielded} holds. This is not stored, because it follows from file and ledger. */
+    public void yieldToFile(Set<String> chainIds) {
+        yielded = Set.copyOf(chainIds);
     }
 
     public Optional<ChainDefinition> chain(String id) {

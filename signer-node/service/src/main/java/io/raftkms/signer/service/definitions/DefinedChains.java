@@ -30,7 +30,8 @@ import java.util.stream.Stream;
  *   <li>the identity key of links, and the form in which keys and addresses are shown.
  * </ul>
  *
- * <p>A removed chain is left out, even if the file has it. The providers stay as they are in the file: a defined chain
+ * <p>A removed chain is left out, even if the file has it; {@link RemovedChains} says when that ends.
+ * The providers stay as they are in the file: a defined chain
  * names its key by {@link ChainDefinition#key}, so {@link Configuration#keysOf} does not know it.
  */
 public final class DefinedChains {

@@ -18,6 +18,7 @@ import io.raftkms.signer.devices.KeyRing;
 import io.raftkms.signer.devices.KeyStores;
 import io.raftkms.signer.service.api.ChainDefinition;
 import io.raftkms.signer.service.definitions.DefinedChains;
+import io.raftkms.signer.service.definitions.ResolvedChain;
 import io.raftkms.signer.service.keys.PushedKeys;
 import io.raftkms.signer.service.keys.SecondShareFile;
 import io.raftkms.signer.service.member.LoadedChains.DefinedKey;
@@ -136,6 +137,7 @@ final class ChainLoader {
                     used,
                     ring,
                     LinkPlan.of(used.withChains(used.chains(), own), ring),
+                    Set.copyOf(defined),
                     ReusedKey.in(used, secrets, stores.files()),
                     secondShares,
                     new LinkIdentities(secrets, used.home(), identityInMemory, random));
@@ -183,6 +185,9 @@ final class ChainLoader {
                     addKeys(definitions.get(chain.id()));
                 } else {
                     file.ring().keysOf(chain.id()).forEach(key -> add(chain.id(), key));
+                    if (file.defined().contains(chain.id())) {
+                        addReturnedLinks(chain);
+                    }
                 }
             }
             file.plan().settings().stream()
@@ -210,6 +215,25 @@ final class ChainLoader {
                     byPublicKey,
                     new ShownKeys.Offer(plan(), byId.keySet()),
                     List.copyOf(facts));
+        }
+
+        /** The links of a chain whose removed definition has yielded since the file was read. */
+        private void addReturnedLinks(ChainSettings chain) {
+            if (file.ring().keysOf(chain.id()).isEmpty()) {
+                return;
+            }
+            Configuration own = file.configuration();
+            try {
+                LinkPlan plan = LinkPlan.of(
+                        own.withChains(
+                                List.of(chain),
+                                ResolvedChain.of(own, chain.id(), Optional.empty())
+                                        .nodes()),
+                        file.ring());
+                plan.settings().forEach(link -> add(link, plan.keys().get(link.id())));
+            } catch (KeyFaultException e) {
+                LOG.warn("chain {}: {}", chain.id(), sentence(e));
+            }
         }
 
         private LinkPlan plan() {

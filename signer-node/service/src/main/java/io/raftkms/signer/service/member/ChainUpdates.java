@@ -4,9 +4,11 @@ import io.raftkms.consensus.PlainCause;
 import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.consensus.ledger.LedgerState;
 import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.signer.devices.KeyRing;
 import io.raftkms.signer.service.PeriodicCheck;
 import io.raftkms.signer.service.api.ChainDefinition;
 import io.raftkms.signer.service.definitions.Definitions;
+import io.raftkms.signer.service.definitions.RemovedChains;
 import io.raftkms.signer.service.metrics.SignerMetrics;
 import io.raftkms.signer.service.report.DefinedChain;
 import io.raftkms.signer.signing.keys.VerifiedKey;
@@ -17,6 +19,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -48,8 +51,9 @@ final class ChainUpdates implements AutoCloseable {
     private final SignerMetrics metrics;
     private final ScheduledExecutorService ticks;
     private boolean closed;
+    private Set<String> yielded = Set.of();
 
-    /** Starts {@link #check}, which only a member with a defined key needs. Null before the start and after its use. */
+    /** Starts {@link #check}, which only a member with a defined chain needs. Null before the start and after its use. */
     private Runnable startCheck;
 
     ChainUpdates(KeyParts loaded, MemberParts parts, SignerMetrics metrics) {
@@ -79,7 +83,9 @@ final class ChainUpdates implements AutoCloseable {
     /** Runs a reload, during which nothing else changes the chains. */
     synchronized <T> T exclusively(Supplier<T> reload) {
         try {
-            return reload.get();
+            T result = reload.get();
+            check();
+            return result;
         } finally {
             wipeUnusedSecrets();
         }
@@ -89,9 +95,25 @@ final class ChainUpdates implements AutoCloseable {
         LoadedChains now = keys.current();
         Stream<KeyId> defined = Stream.concat(now.definedKeys().values().stream(), now.nextKeys().values().stream())
                 .map(LoadedChains.DefinedKey::id);
-        if (!now.definedKeys().isEmpty() && !takenOver(defined).equals(now.dialled())) {
+        if (!takenOver(defined).equals(now.dialled())
+                || !yielding(definitions.accepted().chains()).equals(yielded)) {
             update(false);
         }
+    }
+
+    /** The removed chains for which the file applies again. */
+    private Set<String> yielding(SortedMap<String, ChainDefinition> defined) {
+        KeyRing ring = keys.current().file().ring();
+        return defined.values().stream()
+                .filter(chain -> chain.removed() && member.caughtUp())
+                .filter(chain -> RemovedChains.yieldsToFile(
+                        chain,
+                        ring.keysOf(chain.id()).stream()
+                                .map(key -> new KeyId(chain.id(), key.publicKey()))
+                                .toList(),
+                        member.ledger()))
+                .map(ChainDefinition::id)
+                .collect(Collectors.toUnmodifiableSet());
     }
 
     /** None while the ledger is incomplete: it could lack a seal, and a link would compete with the chain's new signer. */
@@ -110,7 +132,11 @@ final class ChainUpdates implements AutoCloseable {
             return;
         }
         LoadedChains before = keys.current();
-        SortedMap<String, ChainDefinition> defined = definitions.accepted().chains();
+        SortedMap<String, ChainDefinition> defined =
+                new TreeMap<>(definitions.accepted().chains());
+        yielded = yielding(defined);
+        defined.keySet().removeAll(yielded);
+        definitions.accepted().yieldToFile(yielded);
         Set<String> dialled = takenOver(defined.values().stream()
                 .filter(chain -> !chain.removed())
                 .flatMap(chain -> Stream.concat(Stream.of(chain), chain.rotated().stream()))
@@ -140,7 +166,7 @@ final class ChainUpdates implements AutoCloseable {
         List<LinkSettings> fresh = next.plan().only(next.plan().differing(before));
         awaitEnd(gone);
         keys.replace(next, ticks);
-        if (startCheck != null && !next.definedKeys().isEmpty()) {
+        if (startCheck != null && !definitions.accepted().chains().isEmpty()) {
             startCheck.run();
             startCheck = null;
         }

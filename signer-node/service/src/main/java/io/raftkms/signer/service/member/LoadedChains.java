@@ -24,7 +24,7 @@ import java.util.concurrent.CompletableFuture;
  * The chains of a member at one moment, with their keys and links: those of its file, and those that the cluster
  * defines. Immutable. Successive values share the keys that have not changed, so {@link MemberKeys} closes them.
  *
- * @param definitions by chain id, also removed ones
+ * @param definitions by chain id, also removed ones that have not yielded to the file
  * @param definedKeys by chain id, without removed chains
  * @param nextKeys by chain id, the keys of pending rotations
  * @param dialled the defined chains that are not prepared
@@ -50,12 +50,14 @@ record LoadedChains(
      * What only a start or a reload reads.
      *
      * @param plan the links of the chains that were not defined when the file was read
+     * @param defined the chains that were defined then
      * @param reused consensus keys that are also the identity of links
      */
     record OfFile(
             Configuration configuration,
             KeyRing ring,
             LinkPlan plan,
+            Set<String> defined,
             List<ReusedKey> reused,
             List<SecondShareFile> secondShares,
             LinkIdentities identities) {}

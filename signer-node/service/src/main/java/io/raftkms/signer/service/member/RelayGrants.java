@@ -73,6 +73,7 @@ final class RelayGrants implements RelayRights {
     List<ChainDefinition> definitions(RelayIdentity relay) {
         boolean admitted = isAdmitted(relay);
         return definitions.chains().values().stream()
+                .filter(chain -> !definitions.hasYielded(chain))
                 .filter(chain -> relay.chains().contains(chain.id()) || (admitted && names(chain, relay)))
                 .toList();
     }
