@@ -73,7 +73,9 @@ public final class KeyFiles {
         Optional<SecretSeed> seed = KeyText.of(content).seed();
         boolean same = seed.map(SecretSeed::publicKey).equals(Optional.of(key));
         seed.ifPresent(SecretSeed::destroy);
-        return same;
+        Optional<ExpandedKey> expanded = ExpandedKey.parse(content, true);
+        expanded.ifPresent(ExpandedKey::close);
+        return same || expanded.map(ExpandedKey::publicKey).equals(Optional.of(key));
     }
 
     private static boolean hasPrivateKeyField(byte[] content) {

@@ -37,9 +37,6 @@ public final class Shares {
      * @return the shares with the indices from 1 to {@code count}, of generation 1
      */
     public static List<KeyShare> split(byte[] seed, int threshold, int count, SecureRandom random) {
-        if (count < threshold) {
-            throw new IllegalArgumentException(count + " shares cannot reach a threshold of " + threshold);
-        }
         if (seed.length != Ed25519.SECRET_KEY_SIZE) {
             throw new IllegalArgumentException("an Ed25519 seed must have 32 bytes, not " + seed.length);
         }
@@ -48,6 +45,32 @@ public final class Shares {
         byte[] high = Arrays.copyOfRange(seed, HALF_SEED, seed.length);
         List<Scalar> secrets = List.of(scalarOf(seed), Scalars.reduce(low), Scalars.reduce(high));
         Stream.of(low, high).forEach(secret -> Arrays.fill(secret, (byte) 0));
+        return split(publicKey, secrets, threshold, count, random);
+    }
+
+    /**
+     * Splits a key whose seed is lost. Like the shards of Horcrux, its shares contain only the scalar.
+     *
+     * @param scalar 32 bytes, little-endian; the caller wipes them
+     */
+    public static List<KeyShare> splitScalar(byte[] scalar, int threshold, int count, SecureRandom random) {
+        return split(publicKeyOfScalar(scalar), List.of(Scalars.reduce(scalar)), threshold, count, random);
+    }
+
+    /** @param scalar as for {@link #splitScalar} */
+    public static ConsensusPublicKey publicKeyOfScalar(byte[] scalar) {
+        if (scalar.length != Scalars.BYTES) {
+            throw new IllegalArgumentException("a scalar must have 32 bytes, not " + scalar.length);
+        }
+        return new ConsensusPublicKey(
+                KeyType.ED25519, Point.baseTimes(Scalars.reduce(scalar)).encode());
+    }
+
+    private static List<KeyShare> split(
+            ConsensusPublicKey publicKey, List<Scalar> secrets, int threshold, int count, SecureRandom random) {
+        if (count < threshold) {
+            throw new IllegalArgumentException(count + " shares cannot reach a threshold of " + threshold);
+        }
         List<List<Scalar>> polynomials = polynomials(secrets, threshold, random);
         return IntStream.rangeClosed(1, count)
                 .mapToObj(index -> new KeyShare(publicKey, threshold, index, 1, valuesAt(polynomials, index)))
