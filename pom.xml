@@ -42,6 +42,7 @@
     <protobuf.version>4.36.2</protobuf.version>
     <jackson.version>2.22.4</jackson.version>
     <tomlj.version>2.2.0</tomlj.version>
+    <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
     <metrics.version>4.2.40</metrics.version>
     <prometheus.version>1.10.0</prometheus.version>
     <picocli.version>4.7.7</picocli.version>
@@ -226,6 +227,11 @@
         <groupId>org.tomlj</groupId>
         <artifactId>tomlj</artifactId>
         <version>${tomlj.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.snakeyaml</groupId>
+        <artifactId>snakeyaml-engine</artifactId>
+        <version>${snakeyaml-engine.version}</version>
       </dependency>
       <dependency>
         <groupId>io.dropwizard.metrics</groupId>

@@ -34,6 +34,11 @@
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>
+    <!-- The config.yaml of Horcrux. It uses no reflection, and has no dependencies. -->
+    <dependency>
+      <groupId>org.snakeyaml</groupId>
+      <artifactId>snakeyaml-engine</artifactId>
+    </dependency>
     <!-- Certificate authority and member certificates of cluster init. -->
     <dependency>
       <groupId>org.bouncycastle</groupId>

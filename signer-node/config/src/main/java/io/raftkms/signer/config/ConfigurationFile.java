@@ -7,8 +7,8 @@ import io.raftkms.signer.config.Section.Reading;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
-import java.nio.CharBuffer;
 import java.nio.charset.CharacterCodingException;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
@@ -51,7 +51,18 @@ public final class ConfigurationFile {
                 given, (toml, reading) -> toml.contains("relay") ? ofRelay(toml, reading) : ofMember(toml, reading));
     }
 
-    static ConfigurationReading read(Path given, BiFunction<TomlTable, Reading, ConfigurationReading> tables) {
+    /** Commands copy the files of members and relays as UTF-8, so these files may have no other encoding. */
+    private static ConfigurationReading read(Path given, BiFunction<TomlTable, Reading, ConfigurationReading> tables) {
+        return read(given, false, tables);
+    }
+
+    /** For a file that is only imported, and may therefore be UTF-16 too. */
+    static ConfigurationReading readImported(Path given, BiFunction<TomlTable, Reading, ConfigurationReading> tables) {
+        return read(given, true, tables);
+    }
+
+    private static ConfigurationReading read(
+            Path given, boolean imported, BiFunction<TomlTable, Reading, ConfigurationReading> tables) {
         Path file = given.toAbsolutePath().normalize();
         if (Files.isDirectory(file)) {
             return unreadable(file + " is a directory; " + meantBy(file));
@@ -64,7 +75,7 @@ public final class ConfigurationFile {
             if (bytes.length > MAX_BYTES) {
                 return unreadable(file + " is larger than " + MAX_BYTES + " bytes, the limit for a configuration file");
             }
-            String text = withoutMark(StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)));
+            String text = text(bytes, imported ? encoding(bytes) : StandardCharsets.UTF_8);
             int tooDeep = Nesting.tooDeepAt(text);
             if (tooDeep >= 0) {
                 return nestedTooDeep(text, tooDeep);
@@ -92,10 +103,26 @@ public final class ConfigurationFile {
                 : "did you mean " + files.stream().map(Path::toString).collect(Collectors.joining(" or ")) + "?";
     }
 
-    /** Removes the invisible byte order mark that editors on some systems put first. */
-    static String withoutMark(CharBuffer text) {
-        return (text.length() > 0 && text.charAt(0) == BYTE_ORDER_MARK ? text.subSequence(1, text.length()) : text)
-                .toString();
+    /** Decodes text as editors save it: UTF-8 or UTF-16, with or without a byte order mark. */
+    public static String text(byte[] bytes) throws CharacterCodingException {
+        return text(bytes, encoding(bytes));
+    }
+
+    private static String text(byte[] bytes, Charset encoding) throws CharacterCodingException {
+        String text = encoding.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
+        return text.indexOf(BYTE_ORDER_MARK) == 0 ? text.substring(1) : text;
+    }
+
+    /** Without a mark, a configuration begins with an ASCII character. */
+    private static Charset encoding(byte[] bytes) {
+        int first = bytes.length < 2 ? 0 : ByteBuffer.wrap(bytes).getChar();
+        int swapped = Character.reverseBytes((char) first);
+        if (first == BYTE_ORDER_MARK || (first > 0 && first < 0x80)) {
+            return StandardCharsets.UTF_16BE;
+        }
+        return swapped == BYTE_ORDER_MARK || (swapped > 0 && swapped < 0x80)
+                ? StandardCharsets.UTF_16LE
+                : StandardCharsets.UTF_8;
     }
 
     private static String reason(IOException failure) {

@@ -9,7 +9,6 @@ import io.raftkms.signer.config.Section.Reading;
 import io.raftkms.signer.config.Section.Table;
 import io.raftkms.signer.signing.link.ValidatorAddress;
 import java.io.IOException;
-import java.nio.CharBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -49,8 +48,8 @@ public final class ConfigurationListing {
      * @throws IOException if the file cannot be read any more
      */
     public static String text(Configuration configuration) throws IOException {
-        CharBuffer text = CharBuffer.wrap(Files.readString(configuration.file()));
-        return text(Toml.parse(ConfigurationFile.withoutMark(text)), configuration);
+
+        return text(Toml.parse(ConfigurationFile.text(Files.readAllBytes(configuration.file()))), configuration);
     }
 
     static String text(TomlTable file, Configuration configuration) {

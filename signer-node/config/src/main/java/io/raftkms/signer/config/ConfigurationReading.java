@@ -51,6 +51,14 @@ public sealed interface ConfigurationReading {
         }
     }
 
+    /** The file is TOML, and is read as the configuration of a tmkms that is being replaced. */
+    record OfTmkms(TmkmsFile file) implements ConfigurationReading {
+        @Override
+        public List<YubiHsmAccess> yubiHsms() {
+            return List.of();
+        }
+    }
+
     /**
      * One error in a configuration file.
      *

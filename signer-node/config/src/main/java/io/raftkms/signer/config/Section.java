@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -45,7 +46,9 @@ final class Section {
         this.start = start;
         this.reading = reading;
         this.problemsBefore = reading.problemCount();
-        toml.keySet().forEach(this::reportIfUnknown);
+        if (!reading.lenient) {
+            toml.keySet().forEach(this::reportIfUnknown);
+        }
         table.keys().forEach(this::reportPresence);
     }
 
@@ -72,7 +75,7 @@ final class Section {
         Value known = values.get(key.name());
         if (known == null) {
             int before = reading.problemCount();
-            Object given = toml.get(List.of(key.name()));
+            Object given = has(key) ? toml.get(List.of(key.name())) : null;
             Optional<?> read = given != null || key.presence() == Key.Presence.TABLE
                     ? key.type().reader().read(given == null ? ConfigurationFile.EMPTY : given, place(key))
                     : key.byDefault()
@@ -85,7 +88,7 @@ final class Section {
     }
 
     boolean has(Key<?> key) {
-        return toml.contains(List.of(key.name()));
+        return !reading.skips(key) && toml.contains(List.of(key.name()));
     }
 
     /** The place of the key, or that of the table if the key is left out. */
@@ -285,6 +288,8 @@ final class Section {
         private record Unused(Spot spot, String key) {}
 
         private final Path file;
+        private final boolean lenient;
+        private final Set<Key<?>> skipped;
         private final List<Problem> problems = new ArrayList<>();
         private final List<Notice> notices = new ArrayList<>();
         private final List<Unused> unused = new ArrayList<>();
@@ -292,7 +297,25 @@ final class Section {
         private final List<YubiHsmAccess> yubiHsms = new ArrayList<>();
 
         Reading(Path file) {
+            this(file, false, Set.of());
+        }
+
+        private Reading(Path file, boolean lenient, Set<Key<?>> skipped) {
             this.file = file;
+            this.lenient = lenient;
+            this.skipped = skipped;
+        }
+
+        /** For another program's file: skips these keys, and those that are unknown, unused or unsupported. */
+        static Reading lenient(Path file, Set<Key<?>> skipped) {
+            return new Reading(file, true, skipped);
+        }
+
+        private boolean skips(Key<?> key) {
+            return lenient
+                    && (key.presence() == Key.Presence.UNUSED
+                            || key.presence() == Key.Presence.UNSUPPORTED
+                            || skipped.contains(key));
         }
 
         Path file() {

@@ -1,13 +1,17 @@
 package io.raftkms.signer.cli.chain;
 
+import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Placeholder;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.names.SocketAddressText;
+import io.raftkms.protocol.ConsensusPublicKey;
+import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.signer.cli.console.Environment;
 import io.raftkms.signer.cli.console.ExitHelp;
 import io.raftkms.signer.cli.console.Text;
 import io.raftkms.signer.cli.home.NetworkChoice;
-import io.raftkms.signer.cli.keys.HorcruxConfiguration;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.service.admin.ChainChanges;
 import io.raftkms.signer.service.api.ChainDefinition;
@@ -15,13 +19,14 @@ import io.raftkms.signer.service.api.ChainDefinition.RelayNode;
 import io.raftkms.signer.service.api.ChainDraft;
 import io.raftkms.signer.service.api.DefineChainsRequest.Change;
 import io.raftkms.signer.service.api.KeyReport;
+import io.raftkms.signer.service.report.ClusterReport;
 import io.raftkms.signer.signing.link.ValidatorAddress;
 import java.io.PrintWriter;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -72,6 +77,8 @@ public final class ChainAddCommand extends ChangingCommand<ChainAddCommand.Resul
     @Mixin
     private ChainOptions settings;
 
+    private final RefusedChain.Collector refused = new RefusedChain.Collector();
+
     /**
      * What {@code --json} prints.
      *
@@ -110,25 +117,26 @@ public final class ChainAddCommand extends ChangingCommand<ChainAddCommand.Resul
 
     @Override
     protected Result run(ChainClient cluster) {
-        List<IncomingChain> incoming = incoming();
-        KnownChains known = new KnownChains(
-                cluster, incoming.stream().map(IncomingChain::id).toList());
+        Optional<OldSigner> old = Optional.ofNullable(from)
+                .map(path -> OldSigner.at(environment.path(path), environment.directory(), key.threshold()));
+        List<String> chosen = old.map(this::chosen).orElse(ids);
+        KnownChains known = new KnownChains(cluster, chosen);
         List<GivenKey> opened = new ArrayList<>();
         try {
             List<Step> steps = new ArrayList<>();
-            List<RefusedChain> refused = new ArrayList<>();
-            for (IncomingChain chain : incoming) {
+            for (String id : chosen) {
                 try {
+                    IncomingChain chain = old.isPresent() ? old.get().chain(id) : IncomingChain.named(id);
                     steps.add(plan(chain, known, opened));
                 } catch (CommandException e) {
                     if (from == null) {
                         throw e;
                     }
-                    refused.add(RefusedChain.of(chain.id(), e));
+                    refused.add(id, e, known.file());
                 }
             }
             KeyPush.Result keys = steps.isEmpty() ? null : carryOut(steps, cluster);
-            return new Result(dryRun(), steps.stream().map(Step::added).toList(), keys, refused);
+            return new Result(dryRun(), steps.stream().map(Step::added).toList(), keys, refused.chains());
         } finally {
             opened.forEach(GivenKey::close);
         }
@@ -165,46 +173,75 @@ public final class ChainAddCommand extends ChangingCommand<ChainAddCommand.Resul
 
     @Override
     protected void finish(Result result) {
-        RefusedChain.requireNone(result.refused());
+        refused.requireNone();
     }
 
-    private List<IncomingChain> incoming() {
-        if (from == null) {
-            String id = ids.get(0);
-            return List.of(new IncomingChain(
-                    id,
-                    () -> key.read(environment),
-                    IncomingChain.withNodes(id, List.of()),
-                    List.of(),
-                    List.of(),
-                    List.of()));
-        }
-        List<IncomingChain> all = ofOldSigner(environment.path(from));
-        List<String> found = all.stream().map(IncomingChain::id).toList();
-        require(!found.isEmpty(), from + " has no chain");
+    private List<String> chosen(OldSigner old) {
+        List<String> found = old.chainIds();
         ids.forEach(id -> require(found.contains(id), from + " has no chain " + id + Text.meant(id, found)));
-        List<IncomingChain> chosen = all.stream()
-                .filter(chain -> ids.isEmpty() || ids.contains(chain.id()))
+        List<String> chosen = found.stream()
+                .filter(id -> ids.isEmpty() ? old.isUsed(id) : ids.contains(id))
                 .toList();
+        require(!chosen.isEmpty(), from + " has no chain with a key or a node");
+        found.stream()
+                .filter(id -> ids.isEmpty() && !chosen.contains(id))
+                .forEach(id -> say("note: " + id + " has neither a key nor a node, and is left out"));
         require(
                 chosen.size() == 1 || !settings.namesAddress(),
                 "--validator, --rpc and the port of --relay apply to a single chain: give its id");
         return chosen;
     }
 
-    private List<IncomingChain> ofOldSigner(Path path) {
-        if (path.endsWith(HorcruxConfiguration.FILE)) {
-            return new HorcruxChains(path.getParent()).chains(key.threshold());
+    private GivenKey keyOf(IncomingChain chain) {
+        if (key.isGiven()) {
+            return key.read(environment);
         }
-        if (Files.exists(path.resolve(HorcruxConfiguration.FILE))) {
-            return new HorcruxChains(path).chains(key.threshold());
+        if (chain.key() instanceof IncomingChain.InFile file) {
+            return file.read().get();
         }
-        return new TmkmsChains(path, environment.directory(), key.threshold()).chains();
+        Remedy alone = Remedy.run("chain add").with(chain.id(), "--from", environment.path(from), settings.words());
+        if (!(chain.key() instanceof IncomingChain.InDevice in)) {
+            throw new CommandException(
+                    MessageCode.DEFINITION_REFUSED,
+                    from + " has no consensus key for it",
+                    Advice.of(
+                            "Give its key: ",
+                            alone.with("--key", Placeholder.KEY_FILE)
+                                    .withIf(key.threshold() != null, "--threshold", key.threshold())));
+        }
+        Optional<ConsensusPublicKey> known = in.device().publicKey();
+        if (known.isPresent() && key.threshold() == null) {
+            return GivenKey.named(known.get(), null);
+        }
+        throw new CommandException(
+                MessageCode.DEFINITION_REFUSED,
+                "its key is in a device, and "
+                        + (key.threshold() == null ? "the file lacks its public key" : "cannot be split"),
+                Advice.of(
+                        TmkmsChains.deviceSetup(in.device()),
+                        known.isPresent()
+                                ? " Then run: "
+                                : " Then run this with the value of validator_info.pub_key from the node's /status: ",
+                        alone.withIf(known.isEmpty(), "--public-key", Placeholder.PUBLIC_KEY)));
+    }
+
+    /** Without --threshold, an expanded key is split only if the chain then survives the loss of a member. */
+    private static int majority(KnownChains known) {
+        List<ClusterReport.Member> holders = known.holders();
+        if (holders.size() < 3) {
+            throw GivenKey.needsShares(
+                    "Use a cluster that has three members with keys. With two, you can add this chain with --threshold 2,"
+                            + " but it then signs only while both are running.");
+        }
+        if (holders.stream().anyMatch(member -> member.facts() == null)) {
+            throw GivenKey.needsShares("Start all members, and repeat the command.");
+        }
+        return holders.size() / 2 + 1;
     }
 
     /** @param opened gets the chain's key, which the caller closes */
     private Step plan(IncomingChain chain, KnownChains known, List<GivenKey> opened) {
-        known.requireNotInFiles(chain.id(), this::commandLine);
+        known.requireNotInFiles(chain.id());
         ChainDefinition before = known.definition(chain.id()).orElse(null);
         boolean exists = before != null && !before.removed();
         require(
@@ -213,8 +250,14 @@ public final class ChainAddCommand extends ChangingCommand<ChainAddCommand.Resul
         chain.settings().obstacle().ifPresent(why -> {
             throw new CommandException(MessageCode.DEFINITION_REFUSED, why, "Add this chain without --from.");
         });
-        GivenKey given = key.isGiven() ? key.read(environment) : chain.key().get();
+        GivenKey given = keyOf(chain);
         opened.add(given);
+        if (given.isExpanded() && given.threshold() == null) {
+            given = given.inShares(
+                    exists && before.threshold() != null
+                            ? known.shares().applyTo(before).threshold()
+                            : majority(known));
+        }
         ChainDefinition wanted;
         NetworkChoice network = NetworkChoice.NONE;
         try {
@@ -223,7 +266,12 @@ public final class ChainAddCommand extends ChangingCommand<ChainAddCommand.Resul
             } else {
                 wanted = settings.applyTo(start(chain, given), known.defaultPorts(chain.id()));
                 network = settings.chooseNetwork(wanted);
-                wanted = new ChainDraft(wanted).network(network.network()).definition();
+                wanted = new ChainDraft(wanted)
+                        .network(network.network())
+                        .stopOnForeignSignature(wanted.stopOnForeignSignature()
+                                || (!settings.choosesStop()
+                                        && !known.resolve(wanted).rpc().isEmpty()))
+                        .definition();
             }
         } catch (IllegalArgumentException e) {
             if (from == null) {
@@ -235,7 +283,16 @@ public final class ChainAddCommand extends ChangingCommand<ChainAddCommand.Resul
         ChainDefinition shown = new ChainDraft(wanted)
                 .key(wanted.publicKey(), given.threshold())
                 .definition();
-        return new Step(before, wanted, added(chain, shown, network, exists, known), given);
+        List<String> notes = new ArrayList<>(chain.notes());
+        notes.addAll(network.notes());
+        if (given.isExpanded()) {
+            notes.add("The file is an expanded key, so the members get shares with threshold " + given.threshold()
+                    + ". Check that " + ConsensusAddress.of(given.publicKey()) + " is your validator's address.");
+        }
+        if (!exists && wanted.stopOnForeignSignature() && !settings.choosesStop()) {
+            notes.add("The key is paused if a block shows a second signer (stop_on_foreign_signature = true).");
+        }
+        return new Step(before, wanted, added(chain, shown, notes, exists, known), given);
     }
 
     /** Only the key and the given options must agree, so the first command can be repeated after a {@code chain set}. */
@@ -252,8 +309,9 @@ public final class ChainAddCommand extends ChangingCommand<ChainAddCommand.Resul
             throw new CommandException(
                     MessageCode.DEFINITION_REFUSED,
                     present.id() + " already exists with different settings",
-                    "To change them, run: "
-                            + commandLine("chain set " + present.id() + settings.between(present, wanted)));
+                    Advice.of(
+                            "To change them, run: ",
+                            Remedy.run("chain set").with(present.id(), settings.between(present, wanted))));
         }
         return present;
     }
@@ -262,18 +320,23 @@ public final class ChainAddCommand extends ChangingCommand<ChainAddCommand.Resul
     private ChainDefinition start(IncomingChain chain, GivenKey given) {
         ChainDefinition old = chain.settings().definition(given.publicKey().hex(), given.threshold());
         if (!settings.namesNodes()) {
-            if (!chain.sockets().isEmpty()) {
+            if (chain.otherNode().isPresent()) {
                 throw new CommandException(
                         MessageCode.DEFINITION_REFUSED,
-                        "its node listens on " + chain.sockets().get(0)
-                                + ", but a chain definition cannot contain a Unix socket",
+                        "its node listens on " + chain.otherNode().get()
+                                + ", but a chain definition needs a TCP address and cannot contain a Unix socket",
                         "Run this command again with --relay or --validator.");
             }
-            return old;
+            List<String> nodes =
+                    chain.tcpNodes().stream().map(ValidatorAddress::toString).toList();
+            return new ChainDraft(old)
+                    .validators(nodes)
+                    .sharedKey(old.sharedKey() || nodes.size() > 1)
+                    .definition();
         }
-        ChainDraft draft = new ChainDraft(old).validators(List.of()).sharedKey(false);
+        ChainDraft draft = new ChainDraft(old).sharedKey(false);
         // A relay takes the place of a signer on the node's host, so the node can keep its port.
-        List<ValidatorAddress.Tcp> local = onLoopback(old);
+        List<ValidatorAddress.Tcp> local = onLoopback(chain.nodes());
         if (local.size() == 1 && settings.firstRelay().isPresent()) {
             draft.relays(List.of(
                     new RelayNode(settings.firstRelay().get(), local.get(0).port())));
@@ -282,15 +345,13 @@ public final class ChainAddCommand extends ChangingCommand<ChainAddCommand.Resul
     }
 
     private Added added(
-            IncomingChain chain, ChainDefinition wanted, NetworkChoice network, boolean already, KnownChains known) {
-        List<String> notes = new ArrayList<>(chain.notes());
-        notes.addAll(network.notes());
+            IncomingChain chain, ChainDefinition wanted, List<String> notes, boolean already, KnownChains known) {
         notes.addAll(known.warnings(wanted));
         if (wanted.validators().isEmpty() && wanted.relays().isEmpty()) {
             notes.add("The chain has no node yet. To add a node, run this command with --validator or" + " --relay: "
-                    + commandLine("chain set " + wanted.id()));
+                    + Remedy.run("chain set").with(wanted.id()).at(known.file()));
         }
-        if (!onLoopback(wanted).isEmpty() && !known.isOnOneHost()) {
+        if (!onLoopback(wanted.validators()).isEmpty() && !known.isOnOneHost()) {
             notes.add("Each member dials a loopback address on its own host. If the node runs elsewhere, use a relay.");
         }
         Optional<KeyReport> enrolled = known.enrolled(wanted);
@@ -304,11 +365,24 @@ public final class ChainAddCommand extends ChangingCommand<ChainAddCommand.Resul
         if (sealed) {
             notes.add("Its key stays sealed. Run the takeover on the leader.");
         }
-        String state = chain.stateFiles().stream()
-                .map(file -> " " + Text.shellWord(file))
-                .collect(Collectors.joining("", chain.stateFiles().isEmpty() ? "" : " --state", ""));
-        String next = enrolled.isEmpty() || sealed ? commandLine("chain take-over " + wanted.id() + state) : null;
+        String next = null;
+        if (enrolled.isEmpty() || sealed) {
+            sharedPort(chain, wanted, known).ifPresent(notes::add);
+            next = Remedy.run("chain take-over")
+                    .with(wanted.id())
+                    .withIf(!chain.stateFiles().isEmpty(), "--state", chain.stateFiles())
+                    .at(known.file())
+                    .toString();
+        }
         return new Added(wanted, already, known.nodeLines(wanted), notes, next, false);
+    }
+
+    private static Optional<String> sharedPort(IncomingChain chain, ChainDefinition wanted, KnownChains known) {
+        Set<Integer> oldPorts =
+                chain.tcpNodes().stream().map(ValidatorAddress.Tcp::port).collect(Collectors.toSet());
+        return new NodeSteps(known.resolve(wanted))
+                .sharedPort(oldPorts, known::proposePort)
+                .map(advice -> advice.at(known.file()).sentence());
     }
 
     private KeyPush.Result carryOut(List<Step> steps, ChainClient cluster) {
@@ -330,10 +404,9 @@ public final class ChainAddCommand extends ChangingCommand<ChainAddCommand.Resul
         return pushed;
     }
 
-    private static List<ValidatorAddress.Tcp> onLoopback(ChainDefinition chain) {
-        return chain.validators().stream()
-                .map(address -> (ValidatorAddress.Tcp)
-                        ValidatorAddress.parse(address, Path.of("/")).orElseThrow())
+    private static List<ValidatorAddress.Tcp> onLoopback(List<String> addresses) {
+        return addresses.stream()
+                .flatMap(address -> IncomingChain.tcp(address).stream())
                 .filter(node -> SocketAddressText.isLoopback(node.host()))
                 .toList();
     }

@@ -65,6 +65,8 @@ public final class ChainAdoptCommand extends ChangingCommand<ChainAdoptCommand.R
             description = "Continue without asking, even if the command cannot check another member's raftkms.toml.")
     private boolean yes;
 
+    private final RefusedChain.Collector refused = new RefusedChain.Collector();
+
     /** What {@code --json} prints. */
     public record Result(boolean dryRun, List<Adopted> chains, List<RefusedChain> refused) {}
 
@@ -97,35 +99,35 @@ public final class ChainAdoptCommand extends ChangingCommand<ChainAdoptCommand.R
         KnownChains known = new KnownChains(cluster, cluster.connection().status());
         FileChainsReport files = cluster.connection().get(AdminRoute.FILE_CHAINS);
         List<Adopted> adopted = new ArrayList<>();
-        List<RefusedChain> refused = new ArrayList<>();
+        List<Change> moving = new ArrayList<>();
         for (ChainSettings chain : file.chains()) {
             if (!ids.isEmpty() && !ids.contains(chain.id())) {
                 continue;
             }
             try {
-                Optional<ChainDefinition> present = known.definition(chain.id());
+                Optional<ChainDefinition> present = known.inForce(chain.id());
+                ChainDefinition stored = known.definition(chain.id()).orElse(null);
                 ChainDefinition wanted = present.orElseGet(() -> definition(FileChain.of(file, chain), files, known));
                 known.plan(wanted);
+                if (present.isEmpty()) {
+                    moving.add(new Change(stored, wanted));
+                }
                 adopted.add(
                         adopted(present.map(known.shares()::applyTo).orElse(wanted), present.isPresent(), file, known));
             } catch (CommandException e) {
-                refused.add(RefusedChain.of(chain.id(), e));
+                refused.add(chain.id(), e, file.file());
             }
         }
-        List<ChainDefinition> moving = adopted.stream()
-                .filter(one -> !one.already())
-                .map(Adopted::chain)
-                .toList();
+
         if (!moving.isEmpty()) {
-            cluster.check(null, moving.get(0));
+            cluster.check(moving.get(0).expected(), moving.get(0).wanted());
             confirmWithoutSilentMembers(files);
             if (!dryRun()) {
                 cluster.upgradeIfDue();
-                cluster.defineAll(
-                        moving.stream().map(chain -> new Change(null, chain)).toList());
+                cluster.defineAll(moving);
             }
         }
-        return new Result(dryRun(), adopted, refused);
+        return new Result(dryRun(), adopted, refused.chains());
     }
 
     @Override
@@ -158,7 +160,7 @@ public final class ChainAdoptCommand extends ChangingCommand<ChainAdoptCommand.R
 
     @Override
     protected void finish(Result result) {
-        RefusedChain.requireNone(result.refused());
+        refused.requireNone();
     }
 
     private void confirmWithoutSilentMembers(FileChainsReport files) {

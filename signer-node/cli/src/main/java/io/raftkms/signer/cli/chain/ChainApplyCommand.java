@@ -1,8 +1,11 @@
 package io.raftkms.signer.cli.chain;
 
+import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.CommandException.Failure;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Placeholder;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.signer.cli.console.Environment;
 import io.raftkms.signer.cli.console.ExitHelp;
 import io.raftkms.signer.cli.console.TerminalQuestion;
@@ -169,7 +172,11 @@ public final class ChainApplyCommand extends ChangingCommand<ChainApplyCommand.R
                 throw new CommandException(
                         MessageCode.DEFINITION_REFUSED,
                         differs,
-                        "Correct the file. To change the threshold, use `raftkms cluster shares reshare`.");
+                        Advice.of(
+                                "Correct the file. To change the threshold, see: ",
+                                Remedy.local("cluster shares reshare")
+                                        .with("--help")
+                                        .asOptional()));
             }
             say("warning: " + differs + "; export the file again");
         }
@@ -218,13 +225,17 @@ public final class ChainApplyCommand extends ChangingCommand<ChainApplyCommand.R
     }
 
     private Change change(ChainDefinition chain, KnownChains known) {
-        known.requireNotInFiles(chain.id(), this::commandLine);
+        known.requireNotInFiles(chain.id());
         ChainDefinition before = known.definition(chain.id()).orElse(null);
         known.plan(chain);
         List<String> warnings = new ArrayList<>(known.warnings(chain));
         if (before == null) {
             warnings.add("The file contains only the public key. If the members do not have the private key"
-                    + " yet, send it with `raftkms chain add`.");
+                    + " yet, send it: "
+                    + Remedy.run("chain add")
+                            .with(chain.id(), "--key", Placeholder.KEY_FILE)
+                            .withIf(chain.threshold() != null, "--threshold", chain.threshold())
+                            .at(known.file()));
         }
         return new Change(before, chain, warnings);
     }

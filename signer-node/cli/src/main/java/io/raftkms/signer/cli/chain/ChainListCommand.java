@@ -1,5 +1,6 @@
 package io.raftkms.signer.cli.chain;
 
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.signer.cli.connection.MemberCommand;
 import io.raftkms.signer.cli.connection.MemberConnection;
 import io.raftkms.signer.cli.console.Environment;
@@ -45,7 +46,8 @@ public final class ChainListCommand extends MemberCommand<ChainListCommand.Resul
     @Override
     protected void print(Result result, PrintWriter out) {
         if (result.chains().isEmpty()) {
-            out.println("The cluster has no chain. `raftkms chain add --help` shows how to add one.");
+            out.println("The cluster has no chain. `"
+                    + Remedy.local("chain add").with("--help") + "` shows how to add one.");
             return;
         }
         boolean anyAddress =

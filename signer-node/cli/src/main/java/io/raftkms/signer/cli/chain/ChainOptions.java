@@ -2,23 +2,26 @@ package io.raftkms.signer.cli.chain;
 
 import io.raftkms.protocol.network.Network;
 import io.raftkms.signer.cli.console.BaseCommand;
-import io.raftkms.signer.cli.console.Text;
 import io.raftkms.signer.cli.home.NetworkChoice;
 import io.raftkms.signer.cli.rpc.RpcCaOption;
 import io.raftkms.signer.config.NetworkSetting;
 import io.raftkms.signer.service.api.ChainDefinition;
 import io.raftkms.signer.service.api.ChainDefinition.RelayNode;
 import io.raftkms.signer.service.api.ChainDraft;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.ToIntFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** The settings of a chain as options, for {@code chain add} and {@code chain set}. An option that is left out changes nothing. */
 final class ChainOptions {
@@ -27,11 +30,14 @@ final class ChainOptions {
             "a relay must have the form NAME:PORT, such as node-1:26658, optionally followed by"
                     + " ,rpc=PORT or ,rpc=off";
 
+    @Spec
+    private CommandSpec spec;
+
     @Option(
             names = "--relay",
             paramLabel = "NAME[:PORT]",
             description = "Reach the node through this relay. PORT is the loopback port of the node's"
-                    + " priv_validator_laddr. By default, PORT is the port that this relay already uses for the"
+                    + " signer address. By default, PORT is the port that this relay already uses for the"
                     + " chain. If the chain is new to the relay, raftkms picks a port that no other chain uses."
                     + " Repeat the option for several nodes. To give one node its own RPC port, append the port, as"
                     + " in `--relay val-1:27101,rpc=36657`. To turn RPC off for one node, write `rpc=off` instead.")
@@ -49,7 +55,7 @@ final class ChainOptions {
             names = "--validator",
             paramLabel = "ADDRESS",
             description = "Connect the members directly to a node, without a relay. Give the node's"
-                    + " priv_validator_laddr as tcp://[id@]host:port or noise://id@host:port. Repeat for several"
+                    + " signer address as tcp://[id@]host:port or noise://id@host:port. Repeat for several"
                     + " nodes.")
     private List<String> validators;
 
@@ -126,7 +132,8 @@ final class ChainOptions {
     @Option(
             names = "--stop-on-foreign-signature",
             negatable = true,
-            description = "Pause the key if a block shows that a signer outside this cluster has used the key.")
+            description = "Pause the key if a block shows that a signer outside this cluster has used the key."
+                    + " `chain add` turns this on for a new chain that has RPC.")
     private Boolean stopOnForeignSignature;
 
     /** Refuses options that contradict each other. */
@@ -173,6 +180,29 @@ final class ChainOptions {
                         .anyMatch(Objects::nonNull);
     }
 
+    /** The given options, for a command that repeats them. */
+    List<String> words() {
+        List<String> words = new ArrayList<>();
+        for (OptionSpec option : spec.options()) {
+            String name = option.longestName();
+            for (String value : option.originalStringValues()) {
+                if (!option.typeInfo().isBoolean()) {
+                    words.addAll(List.of(name, value));
+                } else if (Boolean.TRUE.equals(option.getValue())) {
+                    words.add(name);
+                } else if (option.negatable()) {
+                    words.add("--no" + name.substring(1));
+                }
+            }
+        }
+        return words;
+    }
+
+    /** Whether the operator has turned {@code stop_on_foreign_signature} on or off. */
+    boolean choosesStop() {
+        return stopOnForeignSignature != null;
+    }
+
     boolean namesNodes() {
         return relays != null || validators != null;
     }
@@ -204,9 +234,7 @@ final class ChainOptions {
                         .map(node -> new RelayNode(
                                 node.relay(), node.port(), givenRpcPort().orElse(node.rpcPort())))
                         .toList()
-                : orEmpty(relays).stream()
-                        .map(relay -> relayNode(relay, chain, defaultPort))
-                        .toList();
+                : givenRelays(chain, defaultPort);
         if (relayRpc != null && relayNodes.isEmpty()) {
             throw new IllegalArgumentException("--relay-rpc needs a relay. If the chain has no relay, give --rpc URL");
         }
@@ -265,29 +293,39 @@ final class ChainOptions {
         return noNetwork || (Boolean.FALSE.equals(rawBytes) && present.equals(Optional.of(Network.ofRawBytes())));
     }
 
-    /** The options of {@code chain set} that turn a definition into what {@link #applyTo} made of it, each with a space before it. */
-    String between(ChainDefinition from, ChainDefinition to) {
-        String options = listOption("relay", ChainText.relays(from), ChainText.relays(to))
-                + (needsUsualRpc(from, to) ? " --relay-rpc " + RelayNode.USUAL_RPC : "")
-                + listOption("validator", from.validators(), to.validators())
-                + listOption("rpc", from.rpc(), to.rpc())
-                + (noRpcCa ? " --no-rpc-ca" : rpcCa.arguments())
-                + listOption(
-                        "max-height",
-                        Stream.ofNullable(from.maxHeight()).toList(),
-                        Stream.ofNullable(to.maxHeight()).toList());
-        return options
-                + flag("shared-key", from.sharedKey(), to.sharedKey())
-                + listOption(
-                        "network",
-                        from.namedNetwork().map(Network::name).stream().toList(),
-                        to.namedNetwork().map(Network::name).stream().toList())
-                + listOption(
-                        "address-prefix",
-                        Stream.ofNullable(from.addressPrefix()).toList(),
-                        Stream.ofNullable(to.addressPrefix()).toList())
-                + flag("guess-votes", from.guessVotes(), to.guessVotes())
-                + flag("stop-on-foreign-signature", from.stopOnForeignSignature(), to.stopOnForeignSignature());
+    /** The options of {@code chain set} that turn a definition into what {@link #applyTo} made of it. */
+    List<String> between(ChainDefinition from, ChainDefinition to) {
+        return Stream.of(
+                        listOption("relay", ChainText.relays(from), ChainText.relays(to)),
+                        listOption(
+                                "relay-rpc",
+                                List.of(),
+                                needsUsualRpc(from, to) ? List.of(RelayNode.USUAL_RPC) : List.of()),
+                        listOption("validator", from.validators(), to.validators()),
+                        listOption("rpc", from.rpc(), to.rpc()),
+                        noRpcCa
+                                ? List.of("--no-rpc-ca")
+                                : listOption(
+                                        "rpc-ca",
+                                        List.of(),
+                                        spec.findOption("--rpc-ca").originalStringValues()),
+                        listOption(
+                                "max-height",
+                                Stream.ofNullable(from.maxHeight()).toList(),
+                                Stream.ofNullable(to.maxHeight()).toList()),
+                        flag("shared-key", from.sharedKey(), to.sharedKey()),
+                        listOption(
+                                "network",
+                                from.namedNetwork().map(Network::name).stream().toList(),
+                                to.namedNetwork().map(Network::name).stream().toList()),
+                        listOption(
+                                "address-prefix",
+                                Stream.ofNullable(from.addressPrefix()).toList(),
+                                Stream.ofNullable(to.addressPrefix()).toList()),
+                        flag("guess-votes", from.guessVotes(), to.guessVotes()),
+                        flag("stop-on-foreign-signature", from.stopOnForeignSignature(), to.stopOnForeignSignature()))
+                .flatMap(List::stream)
+                .toList();
     }
 
     /** A relay that is given without its RPC port would keep the port that it has. */
@@ -307,17 +345,28 @@ final class ChainOptions {
                 parts.group(1), Integer.parseInt(parts.group(2)), rpcPort(parts).orElse(null));
     }
 
+    /** A relay that is given twice has two nodes. Each takes a different node of the chain, so a repetition changes nothing. */
+    private List<RelayNode> givenRelays(ChainDefinition chain, ToIntFunction<String> defaultPort) {
+        List<RelayNode> present = new ArrayList<>(chain.relays());
+        List<RelayNode> given = new ArrayList<>();
+        for (String text : orEmpty(relays)) {
+            RelayNode node = relayNode(text, present, defaultPort);
+            given.add(node);
+            present.sort(Comparator.comparing(one -> one.relay().equals(node.relay()) && one.port() == node.port()));
+        }
+        return given;
+    }
+
     /** What the text and the options leave out stays as the chain has it for this relay. */
-    private RelayNode relayNode(String text, ChainDefinition chain, ToIntFunction<String> defaultPort) {
+    private RelayNode relayNode(String text, List<RelayNode> nodes, ToIntFunction<String> defaultPort) {
         Matcher parts = RELAY.matcher(text);
         if (!parts.matches()) {
             throw new IllegalArgumentException(RELAY_FORM);
         }
         String name = parts.group(1);
         Optional<Integer> port = Optional.ofNullable(parts.group(2)).map(Integer::valueOf);
-        List<RelayNode> named = chain.relays().stream()
-                .filter(node -> node.relay().equals(name))
-                .toList();
+        List<RelayNode> named =
+                nodes.stream().filter(node -> node.relay().equals(name)).toList();
         Optional<RelayNode> present = named.stream()
                 .filter(node -> port.equals(Optional.of(node.port())))
                 .findFirst()
@@ -344,18 +393,18 @@ final class ChainOptions {
         return values == null ? List.of() : values;
     }
 
-    private static String listOption(String name, List<?> from, List<?> to) {
+    private static List<String> listOption(String name, List<?> from, List<?> to) {
         if (from.equals(to)) {
-            return "";
+            return List.of();
         }
         return to.isEmpty()
-                ? " --no-" + name
+                ? List.of("--no-" + name)
                 : to.stream()
-                        .map(value -> " --" + name + " " + Text.shellWord(value))
-                        .collect(Collectors.joining());
+                        .flatMap(value -> Stream.of("--" + name, value.toString()))
+                        .toList();
     }
 
-    private static String flag(String name, boolean from, boolean to) {
-        return from == to ? "" : (to ? " --" : " --no-") + name;
+    private static List<String> flag(String name, boolean from, boolean to) {
+        return from == to ? List.of() : List.of((to ? "--" : "--no-") + name);
     }
 }

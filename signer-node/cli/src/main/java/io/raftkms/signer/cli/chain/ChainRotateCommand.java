@@ -1,7 +1,9 @@
 package io.raftkms.signer.cli.chain;
 
+import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.KeyType;
 import io.raftkms.protocol.files.ConsensusAddress;
@@ -119,6 +121,7 @@ final class ChainRotateCommand extends ChangingCommand<ChainRotateCommand.Result
             String undo) {}
 
     private HeldShares shares;
+    private Path file;
 
     ChainRotateCommand(Environment environment) {
         super(environment);
@@ -140,8 +143,9 @@ final class ChainRotateCommand extends ChangingCommand<ChainRotateCommand.Result
         MemberConnection connection = cluster.connection();
         connection.awaitLeader();
         KnownChains known = new KnownChains(cluster, List.of(id));
-        known.requireNotInFiles(id, this::commandLine);
+        known.requireNotInFiles(id);
         shares = known.shares();
+        file = known.file();
         ChainDefinition chain = cluster.inUse(id);
         if (cancel) {
             return cancel(cluster, chain);
@@ -163,6 +167,11 @@ final class ChainRotateCommand extends ChangingCommand<ChainRotateCommand.Result
                 ? key.read(environment, form(shares.applyTo(chain).threshold()))
                 : generate(connection, chain)) {
             if (next.publicKey().equals(chain.key().publicKey())) {
+                // The rotation of an earlier run can be complete by now. It has left its old key sealed.
+                if (signs(ledger, chain)
+                        && ledger.stream().anyMatch(old -> old.chainId().equals(id) && KeyHolders.isSealed(old))) {
+                    return result(SWITCHED, chain, null, null);
+                }
                 throw new CommandException(MessageCode.ROTATION_REFUSED, id + " already has this key");
             }
             ChainDefinition wanted = withNext(chain, next.publicKey(), next.threshold());
@@ -184,6 +193,7 @@ final class ChainRotateCommand extends ChangingCommand<ChainRotateCommand.Result
             KeyPush.Result pushed = KeyPush.orElse(
                     () -> push(connection).give(List.of(next), dryRun()), "No rotation of " + id + " is pending yet.");
             if (dryRun()) {
+                checks.requireAllReached(pushed);
                 return new Result(true, id, PLANNED, null, null, null, next.threshold(), null, backup(), pushed, null);
             }
             cluster.define(chain, wanted);
@@ -210,9 +220,10 @@ final class ChainRotateCommand extends ChangingCommand<ChainRotateCommand.Result
                         id + " already has a pending rotation to key "
                                 + ConsensusAddress.of(after.key().publicKey())
                                 + (threshold == null ? " (whole)" : " (threshold " + threshold + ")"),
-                        "To continue that rotation, omit the key, --whole and --threshold. To"
-                                + " start a different rotation, first run: "
-                                + commandLine("chain rotate " + id + " --cancel"));
+                        Advice.of(
+                                "To continue that rotation, omit the key, --whole and --threshold. To"
+                                        + " start a different rotation, first run: ",
+                                Remedy.run("chain rotate").with(id, "--cancel").asOptional()));
             }
             // All shares were dealt before the rotation became pending. A missing one is repaired, not dealt again.
             boolean sends = key.isGiven() || (threshold == null && next.seed().isPresent());
@@ -220,7 +231,11 @@ final class ChainRotateCommand extends ChangingCommand<ChainRotateCommand.Result
             KeyPush.Result pushed = sends
                     ? push.give(List.of(next), dryRun())
                     : push.complete(List.of(id), dryRun(), partly -> partly.print(err()));
-            return dryRun() ? result(PENDING, after, pushed, null) : ready(checks, after, pushed);
+            if (dryRun()) {
+                checks.requireAllReached(pushed);
+                return result(PENDING, after, pushed, null);
+            }
+            return ready(checks, after, pushed);
         }
     }
 
@@ -251,8 +266,13 @@ final class ChainRotateCommand extends ChangingCommand<ChainRotateCommand.Result
         }
         cluster.define(chain, wanted);
         NextKey next = shares.applyTo(chain).next();
-        String undo = commandLine("chain rotate " + id + " --public-key " + next.publicKey()
-                + (next.threshold() == null ? " --whole" : " --threshold " + next.threshold()) + " --never-signed");
+        String undo = Remedy.run("chain rotate")
+                .with(id, "--public-key", next.publicKey())
+                .withIf(next.threshold() == null, "--whole")
+                .withIf(next.threshold() != null, "--threshold", next.threshold())
+                .with("--never-signed")
+                .at(file)
+                .toString();
         return result(CANCELLED, chain.rotated().orElseThrow(), null, undo);
     }
 
@@ -262,9 +282,11 @@ final class ChainRotateCommand extends ChangingCommand<ChainRotateCommand.Result
                     MessageCode.ROTATION_REFUSED,
                     id + " is only prepared: its key is sealed or not enrolled, so the cluster has no"
                             + " mark for the new key",
-                    "Take the chain over first: " + commandLine("chain take-over " + id));
+                    Advice.of(
+                            "Take the chain over first: ",
+                            Remedy.run("chain take-over").with(id)));
         }
-        checks.requireRpc(commandLine("chain set " + id));
+        checks.requireRpc();
     }
 
     private GivenKey generate(MemberConnection connection, ChainDefinition chain) {
@@ -398,7 +420,7 @@ final class ChainRotateCommand extends ChangingCommand<ChainRotateCommand.Result
                     + " with the validator's account:");
             out.println("  " + result.transaction());
             out.println("The cluster switches keys when the chain does. Leave the node running. To check the"
-                    + " progress: " + commandLine("chain show " + id));
+                    + " progress: " + Remedy.run("chain show").with(id).at(file));
         }
         if (dryRun()) {
             out.println(ChainText.DRY_RUN);

@@ -1,7 +1,9 @@
 package io.raftkms.signer.cli.chain;
 
+import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.signer.cli.connection.MemberCommand;
 import io.raftkms.signer.cli.connection.MemberConnection;
 import io.raftkms.signer.cli.console.Environment;
@@ -9,11 +11,13 @@ import io.raftkms.signer.cli.console.ExitHelp;
 import io.raftkms.signer.cli.console.Table;
 import io.raftkms.signer.cli.console.Text;
 import io.raftkms.signer.service.api.ChainDefinition;
+import io.raftkms.signer.service.definitions.ResolvedChain;
 import io.raftkms.signer.service.report.ChainStatus;
 import io.raftkms.signer.service.report.ClusterReport;
 import io.raftkms.signer.service.report.MemberFacts;
 import java.io.PrintWriter;
 import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -56,7 +60,9 @@ public final class ChainShowCommand extends MemberCommand<ChainShowCommand.Resul
                         "the cluster has no chain " + id
                                 + Text.meant(
                                         id, all.stream().map(ChainView::chainId).toList()),
-                        "To see the chains, run: " + commandLine("chain list")));
+                        Advice.of(
+                                "To see the chains, run: ",
+                                Remedy.run("chain list").asOptional())));
         ChainDefinition definition = chain.definition();
         List<String> thresholds = known.keys(id).values().stream()
                 .flatMap(List::stream)
@@ -66,7 +72,12 @@ public final class ChainShowCommand extends MemberCommand<ChainShowCommand.Resul
                 .flatMap(key -> known.shares().verdict(key).stream())
                 .toList();
         return definition == null || definition.removed()
-                ? new Result(chain, List.of(), List.of(), thresholds)
+                ? new Result(
+                        chain,
+                        new NodeSteps(ResolvedChain.of(connection.configuration(), id, Optional.ofNullable(definition)))
+                                .lines(),
+                        List.of(),
+                        thresholds)
                 : new Result(chain, known.nodeLines(definition), known.warnings(definition), thresholds);
     }
 

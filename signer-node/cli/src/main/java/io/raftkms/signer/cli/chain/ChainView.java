@@ -5,7 +5,6 @@ import io.raftkms.signer.service.report.ChainStatus;
 import io.raftkms.signer.service.report.ClusterReport;
 import io.raftkms.signer.service.report.MemberFacts;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -51,8 +50,7 @@ public record ChainView(
     }
 
     private static ChainView of(KnownChains known, String id, ChainStatus line) {
-        ChainDefinition chain =
-                known.definition(id).map(known.shares()::applyTo).orElse(null);
+        ChainDefinition chain = known.inForce(id).map(known.shares()::applyTo).orElse(null);
         String definedIn = chain == null ? "file" : "cluster";
         if (chain != null && chain.removed()) {
             return new ChainView(id, definedIn, REMOVED, chain, null, List.of(), List.of(), List.of(), List.of());
@@ -62,12 +60,7 @@ public record ChainView(
         List<String> unusable = new ArrayList<>();
         List<String> without = new ArrayList<>();
         List<String> unreachable = new ArrayList<>();
-        List<ClusterReport.Member> members = new ArrayList<>(known.status().members());
-        members.sort(Comparator.comparing(ClusterReport.Member::name));
-        for (ClusterReport.Member member : members) {
-            if (member.witness() || "listener".equals(member.role())) {
-                continue;
-            }
+        for (ClusterReport.Member member : known.holders()) {
             List<MemberFacts.Key> held = keys.getOrDefault(member.name(), List.of()).stream()
                     .filter(key -> chain == null || key.publicKey().equals(chain.publicKey()))
                     .filter(key -> !lacksShare(member.facts(), key))

@@ -5,6 +5,7 @@ import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.KeyType;
 import io.raftkms.protocol.files.EncryptedKeyFile;
+import io.raftkms.protocol.files.ExpandedKey;
 import io.raftkms.protocol.files.FileFormatException;
 import io.raftkms.protocol.files.FileKind;
 import io.raftkms.protocol.files.HorcruxShardFile;
@@ -29,7 +30,8 @@ public final class GivenKey implements AutoCloseable {
     private static final Path STANDARD_INPUT = Path.of("standard input");
 
     /** What is in a file; one component is not null. */
-    private record Content(SecretSeed seed, EncryptedKeyFile encrypted, ShareFile shares, KeyShare shard) {}
+    private record Content(
+            SecretSeed seed, EncryptedKeyFile encrypted, ShareFile shares, KeyShare shard, ExpandedKey expanded) {}
 
     private final ConsensusPublicKey publicKey;
     private final Integer threshold;
@@ -37,6 +39,7 @@ public final class GivenKey implements AutoCloseable {
     private final Optional<KeyShare> share;
     private final boolean piped;
     private boolean typed;
+    private Optional<ExpandedKey> expanded = Optional.empty();
 
     private GivenKey(
             ConsensusPublicKey publicKey,
@@ -88,6 +91,32 @@ public final class GivenKey implements AutoCloseable {
     }
 
     /**
+     * @param key belongs to the result
+     * @param threshold if it is null, choose a threshold with {@link #inShares} before a push
+     */
+    static GivenKey expanded(ExpandedKey key, Integer threshold, boolean piped) {
+        GivenKey given = new GivenKey(key.publicKey(), threshold, Optional.empty(), Optional.empty(), piped);
+        given.expanded = Optional.of(key);
+        return given;
+    }
+
+    boolean isExpanded() {
+        return expanded.isPresent();
+    }
+
+    /** The same expanded key with this threshold. Closing either wipes both. */
+    GivenKey inShares(int chosen) {
+        return expanded(expanded.orElseThrow(), chosen, piped);
+    }
+
+    /** Splits a whole or expanded key; see {@link RepeatableSplit}. */
+    List<KeyShare> split(List<String> holders, String id) {
+        return expanded.isPresent()
+                ? RepeatableSplit.of(expanded.get(), threshold, holders, id)
+                : RepeatableSplit.of(seed.orElseThrow(), threshold, holders, id);
+    }
+
+    /**
      * Reads a key in any form, a share file, or a shard of Horcrux. It asks for the passphrase of an encrypted file.
      *
      * @param threshold null unless a whole key is to be split, or the file is a shard without its config.yaml
@@ -122,22 +151,40 @@ public final class GivenKey implements AutoCloseable {
 
     private static Content parse(byte[] bytes, Integer threshold) throws FileFormatException {
         if (EncryptedKeyFile.isEncryptedKey(bytes)) {
-            return new Content(null, EncryptedKeyFile.parse(bytes), null, null);
+            return new Content(null, EncryptedKeyFile.parse(bytes), null, null, null);
         }
         if (ShareFile.isShareFile(bytes)) {
-            return new Content(null, null, ShareFile.parse(bytes), null);
+            return new Content(null, null, ShareFile.parse(bytes), null, null);
         }
         if (HorcruxShardFile.isShard(bytes)) {
             if (threshold == null) {
                 throw new CommandException(MessageCode.USAGE, "the key" + HorcruxConfiguration.NO_THRESHOLD);
             }
-            return new Content(null, null, null, HorcruxShardFile.parse(bytes, threshold));
+            return new Content(null, null, null, HorcruxShardFile.parse(bytes, threshold), null);
         }
-        return new Content(ImportedKey.parse(bytes, false), null, null, null);
+        Optional<ExpandedKey> expanded = ExpandedKey.parse(bytes, false);
+        if (expanded.isEmpty()) {
+            return new Content(ImportedKey.parse(bytes, false), null, null, null, null);
+        }
+        if (threshold == null) {
+            expanded.get().close();
+            throw needsShares("Add --threshold. The cluster needs at least that many members with keys.");
+        }
+        return new Content(null, null, null, null, expanded.get());
+    }
+
+    static CommandException needsShares(String toDo) {
+        return new CommandException(
+                MessageCode.KEY_TYPE_UNSUPPORTED,
+                "the key looks like an expanded secret of tmkms, which members can store only as key shares",
+                toDo);
     }
 
     private static GivenKey open(Path name, Content content, Integer threshold, boolean piped)
             throws KeyFaultException {
+        if (content.expanded() != null) {
+            return expanded(content.expanded(), threshold, piped);
+        }
         Passphrases passphrases = Passphrases.storedOrTyped(SecretFile.ofThisProcess());
         if (content.shares() == null && content.shard() == null) {
             SecretSeed seed = content.seed() != null
@@ -195,6 +242,7 @@ public final class GivenKey implements AutoCloseable {
 
     @Override
     public void close() {
+        expanded.ifPresent(ExpandedKey::close);
         seed.ifPresent(SecretSeed::destroy);
     }
 }

@@ -2,6 +2,7 @@ package io.raftkms.signer.cli.chain;
 
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.signer.cli.console.Text;
 import io.raftkms.signer.cli.keys.HorcruxConfiguration;
 import java.io.IOException;
@@ -9,7 +10,9 @@ import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -17,7 +20,7 @@ import java.util.stream.Stream;
  * The chains in the home of a Horcrux cosigner, for {@code chain add --from}: one for each key file. Horcrux 3 does not record
  * which node is on which chain, so the nodes are taken only from a home with one chain. A home of Horcrux 2 has one chain.
  */
-final class HorcruxChains {
+final class HorcruxChains implements OldSigner {
 
     private static final String SHARD = "_shard.json";
     private static final String WHOLE_KEY = "_priv_validator_key.json";
@@ -25,51 +28,66 @@ final class HorcruxChains {
     private final Path home;
     private final HorcruxConfiguration yaml;
 
-    HorcruxChains(Path home) {
-        this.home = home;
-        this.yaml = new HorcruxConfiguration(home);
-    }
+    private final boolean shards;
+    private final Integer threshold;
+
+    /** The key file of each chain. */
+    private final Map<String, Path> keys = new LinkedHashMap<>();
+
+    private final Optional<String> movedNote;
 
     /** @param split splits the keys of a Horcrux in single-signer mode; null to keep them whole */
-    List<IncomingChain> chains(Integer split) {
-        boolean v2 = yaml.isVersion2();
-        Optional<Integer> ofShards = yaml.threshold();
-        boolean shards = ofShards.isPresent();
-        Integer threshold = ofShards.orElse(split);
+    HorcruxChains(Path home, Integer split) {
+        this.home = home;
+        this.yaml = new HorcruxConfiguration(home);
+        this.shards = yaml.threshold().isPresent();
+        this.threshold = yaml.threshold().orElse(split);
         if (split != null && !split.equals(threshold)) {
             throw yaml.bad("its threshold is " + threshold
                     + ", and an import cannot change the threshold of shards: omit --threshold");
         }
-        if (v2) {
-            Path key = path("key-file", shards ? "share.json" : "priv_validator_key.json");
-            List<String> nodes = yaml.values("priv-val-addr");
-            return List.of(chain(yaml.values("chain-id").get(0), key, threshold, nodes, notes(shards, nodes)));
-        }
-        String suffix = shards ? SHARD : WHOLE_KEY;
-        List<Path> keys = keyFiles(suffix);
-        List<String> nodes = yaml.values("privValAddr");
-        List<IncomingChain> chains = new ArrayList<>();
-        for (Path key : keys) {
-            String name = key.getFileName().toString();
-            String id = name.substring(0, name.length() - suffix.length());
-            chains.add(chain(id, key, threshold, keys.size() == 1 ? nodes : List.of(), notes(shards, nodes)));
-        }
-        return chains;
+        this.movedNote = yaml.isVersion2() ? findOnlyKey() : findKeys();
     }
 
-    private IncomingChain chain(String id, Path key, Integer threshold, List<String> nodes, List<String> notes) {
+    private Optional<String> findOnlyKey() {
+        Path configured = path("key-file", shards ? "share.json" : "priv_validator_key.json");
+        Path found = OldSigner.findKey(configured, home).orElse(configured);
+        keys.put(yaml.values("chain-id").get(0), found);
+        return OldSigner.movedNote(configured, found);
+    }
+
+    private Optional<String> findKeys() {
+        Path configured = path("keyDir", "");
+        Path found = OldSigner.findKey(configured, home).orElse(home);
+        String suffix = shards ? SHARD : WHOLE_KEY;
+        for (Path key : keyFiles(found, suffix)) {
+            String name = key.getFileName().toString();
+            keys.put(name.substring(0, name.length() - suffix.length()), key);
+        }
+        return OldSigner.movedNote(configured, found);
+    }
+
+    @Override
+    public List<String> chainIds() {
+        return List.copyOf(keys.keySet());
+    }
+
+    @Override
+    public IncomingChain chain(String id) {
+        List<String> nodes = yaml.isVersion2()
+                ? yaml.values("chain-nodes", "priv-val-addr")
+                : yaml.values("chainNodes", "privValAddr");
         List<Path> stateFiles = Stream.of("_priv_validator_state.json", "_share_sign_state.json")
                 .map(end -> resolve("state/" + id + end, "chain-id"))
                 .filter(Files::exists)
                 .toList();
         return new IncomingChain(
                 id,
-                () -> GivenKey.ofFile(key, threshold),
-                IncomingChain.withNodes(
-                        id, nodes.stream().filter(node -> !isSocket(node)).toList()),
-                nodes.stream().filter(HorcruxChains::isSocket).toList(),
+                new IncomingChain.InFile(() -> GivenKey.ofFile(keys.get(id), threshold)),
+                IncomingChain.defaults(id),
+                keys.size() == 1 ? nodes : List.of(),
                 stateFiles,
-                notes);
+                notes(id, nodes));
     }
 
     private Path path(String key, String otherwise) {
@@ -84,12 +102,14 @@ final class HorcruxChains {
         }
     }
 
-    private static List<String> notes(boolean shards, List<String> nodes) {
+    private List<String> notes(String id, List<String> nodes) {
         List<String> notes = new ArrayList<>();
+        movedNote.ifPresent(notes::add);
         if (shards) {
             notes.add("The shard is stored only on this member. Run the same command on the host of every"
                     + " other cosigner. Never copy a shard to another host.");
-            notes.add("Keep Horcrux running until `raftkms chain show` says that the threshold is verified.");
+            notes.add("Keep Horcrux running until `"
+                    + Remedy.local("chain show").with(id) + "` says that the threshold is verified.");
             notes.add("After Horcrux has stopped, pass the state files of all cosigners to `chain take-over`"
                     + " with --state.");
         }
@@ -99,8 +119,7 @@ final class HorcruxChains {
         return notes;
     }
 
-    private List<Path> keyFiles(String suffix) {
-        Path directory = path("keyDir", "");
+    private static List<Path> keyFiles(Path directory, String suffix) {
         try (Stream<Path> files = Files.list(directory)) {
             List<Path> keys = files.filter(one -> one.getFileName().toString().endsWith(suffix))
                     .sorted()
@@ -112,9 +131,5 @@ final class HorcruxChains {
         } catch (IOException e) {
             throw Text.notRead(directory, e);
         }
-    }
-
-    private static boolean isSocket(String node) {
-        return node.startsWith("unix://");
     }
 }

@@ -1,7 +1,9 @@
 package io.raftkms.signer.cli.chain;
 
+import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.signer.cli.chain.PushPlan.Item;
 import io.raftkms.signer.cli.connection.MemberConnection;
 import io.raftkms.signer.cli.console.Table;
@@ -158,7 +160,11 @@ public final class KeyPush {
                             ? CommandException.Failure.of(
                                     one.code(),
                                     one.detail(),
-                                    undone + " " + one.toDo().orElse("Fix this, and repeat the command."))
+                                    Advice.of(
+                                            undone + " ",
+                                            one.toDo().isPresent()
+                                                    ? one.advice()
+                                                    : "Fix this, and repeat the command."))
                             : one)
                     .toList());
         }
@@ -183,12 +189,13 @@ public final class KeyPush {
         }
         plan.notes().forEach(err::println);
         err.flush();
+        if (yes) {
+            requireKnown(plan);
+        }
         if (!dryRun && !plan.items().isEmpty()) {
-            if (yes) {
-                requireKnown(plan);
-            } else {
-                err.println(
-                        "Compare each fingerprint with the output of `raftkms cluster cert show`" + " on that member.");
+            if (!yes) {
+                err.println("Compare each fingerprint with the output of `" + Remedy.local("cluster cert show")
+                        + "` on that member.");
                 err.flush();
                 confirm(piped);
             }
@@ -252,8 +259,10 @@ public final class KeyPush {
                 throw new CommandException(
                         QUESTION.unconfirmed(),
                         one.name() + " is a new receiver of keys, and --yes is not enough to confirm a new receiver",
-                        "Run `raftkms cluster cert show` on " + one.name()
-                                + ", and give its fingerprint with --to. Or run this command without --yes.");
+                        Advice.of(
+                                "Run this command without --yes, or give the fingerprint with --to. To see it, run on "
+                                        + one.name() + ": ",
+                                Remedy.local("cluster cert show").asOptional()));
             }
         }
     }
@@ -347,7 +356,10 @@ public final class KeyPush {
                             .orElse(own.file());
                     commands.put(
                             helper.name(),
-                            "raftkms cluster shares repair " + lacking.name() + " -c " + Text.shellWord(file));
+                            Remedy.run("cluster shares repair")
+                                    .with(lacking.name())
+                                    .at(file)
+                                    .toString());
                 }
             }
             repairs.add(new Repair(lacking.name(), threshold, commands));

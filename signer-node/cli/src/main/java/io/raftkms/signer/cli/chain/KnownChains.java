@@ -1,7 +1,9 @@
 package io.raftkms.signer.cli.chain;
 
+import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.names.SocketAddressText;
 import io.raftkms.signer.cli.connection.MemberConnection;
 import io.raftkms.signer.cli.home.NetworkChoice;
@@ -27,6 +29,7 @@ import io.raftkms.signer.signing.link.ValidatorAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -36,7 +39,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.ToIntFunction;
-import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
 /**
@@ -62,6 +64,7 @@ final class KnownChains {
     private final Map<String, String> nodesInFiles = new HashMap<>();
 
     private final Set<Integer> portsInFiles = new HashSet<>();
+    private final Set<Integer> proposedPorts = new HashSet<>();
 
     /** Read on first use. */
     private LedgerReport ledger;
@@ -95,6 +98,18 @@ final class KnownChains {
 
     MembersReport status() {
         return status;
+    }
+
+    Path file() {
+        return file.file();
+    }
+
+    /** The members that should have keys, ordered by name. */
+    List<ClusterReport.Member> holders() {
+        return status.members().stream()
+                .filter(member -> !member.witness() && !"listener".equals(member.role()))
+                .sorted(Comparator.comparing(ClusterReport.Member::name))
+                .toList();
     }
 
     Path home() {
@@ -138,16 +153,37 @@ final class KnownChains {
 
     /** Whether the cluster does not define the chain, and a member's file has a key for it. */
     boolean isOnlyInFiles(String id) {
-        return !planned.containsKey(id) && (!file.keysOf(id).isEmpty() || !keys(id).isEmpty());
+        return planned.containsKey(id)
+                ? hasYielded(planned.get(id))
+                : !file.keysOf(id).isEmpty() || !keys(id).isEmpty();
+    }
+
+    /** A member has keys for a removed chain only if its file applies again. The asked member has seen the removal. */
+    private boolean hasYielded(ChainDefinition chain) {
+        return chain.removed()
+                && keys(chain.id()).containsKey(status.self())
+                && status.answering().stream()
+                        .filter(member -> member.name().equals(status.self()))
+                        .flatMap(member -> member.facts().chains().defined().stream())
+                        .noneMatch(defined -> defined.chainId().equals(chain.id()));
+    }
+
+    /** As {@link #definition}, but empty if a removed definition has yielded to the file. */
+    Optional<ChainDefinition> inForce(String id) {
+        return definition(id).filter(chain -> !hasYielded(chain));
     }
 
     /** @throws CommandException if a definition would replace the settings in the members' files */
-    void requireNotInFiles(String id, UnaryOperator<String> commandLine) {
+    void requireNotInFiles(String id) {
         if (isOnlyInFiles(id)) {
             throw new CommandException(
                     MessageCode.DEFINITION_REFUSED,
                     id + " is configured in the raftkms.toml of a member",
-                    "Move it into the cluster first. On that member, run: " + commandLine.apply("chain adopt " + id));
+                    Advice.of(
+                            "For a second validator, add its key and node to that file; see "
+                                    + ChainChanges.SECOND_VALIDATOR
+                                    + ". Otherwise move the chain into the cluster first. On that member, run: ",
+                            Remedy.run("chain adopt").with(id)));
         }
     }
 
@@ -176,6 +212,13 @@ final class KnownChains {
     ToIntFunction<String> defaultPorts(String id) {
         Iterator<Integer> free = freePorts();
         return relay -> presentPort(relay, id).or(() -> formerPort(relay, id)).orElseGet(free::next);
+    }
+
+    /** A free port for advice. No other chain of this command gets it. */
+    int proposePort() {
+        int port = freePorts().next();
+        proposedPorts.add(port);
+        return port;
     }
 
     /** The node of a chain that is added again still listens on its port. */
@@ -231,6 +274,7 @@ final class KnownChains {
      */
     private Iterator<Integer> freePorts() {
         Set<Integer> used = new HashSet<>(portsInFiles);
+        used.addAll(proposedPorts);
         planned.values().forEach(chain -> chain.relays().forEach(node -> used.add(node.port())));
         return IntStream.iterate(FIRST_RELAY_PORT, port -> port + 1)
                 .filter(port -> !used.contains(port))
@@ -299,14 +343,15 @@ final class KnownChains {
     private String howToAdmit(String relay) {
         if (status.relays().stream().anyMatch(heard -> heard.name().equals(relay))) {
             return "The relay uses a certificate, and serves this chain only after you admit the relay's key. To see"
-                    + " the command that admits the key, run `raftkms config check relay.toml` on the relay's host.";
+                    + " the command that admits the key, run `"
+                    + Remedy.local("config check").with("relay.toml") + "` on the relay's host.";
         }
         return "Create it on the node's host: "
                 + connection.get(AdminRoute.RELAYS).initCommand(relay);
     }
 
     private void addDirect(String chainId, String address) {
-        if (!planned.containsKey(chainId)) {
+        if (inForce(chainId).isEmpty()) {
             ChainChanges.node(address).ifPresent(node -> nodesInFiles.put(node, chainId));
         }
     }

@@ -1,8 +1,10 @@
 package io.raftkms.signer.cli.chain;
 
+import io.raftkms.consensus.message.Advice;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.names.SocketAddressText;
 import io.raftkms.protocol.network.Network;
-import io.raftkms.signer.cli.console.Text;
+import io.raftkms.signer.cli.home.KeyFileStep;
 import io.raftkms.signer.cli.home.NoiseIdentities;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.config.ValidatorSettings;
@@ -16,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.IntSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -66,7 +69,7 @@ public final class NodeSteps {
         steps.add("If the node uses a remote signer, stop that signer now. Disable its service, or delete " + chain.id()
                 + " from its configuration, so that a reboot cannot bring it back.");
         steps.add("Stop the node.");
-        steps.add(keyFileStep(network, chain.id()));
+        steps.add(KeyFileStep.of(network, chain.id()));
         List<String> settings = settings();
         steps.addAll(
                 settings.isEmpty()
@@ -82,17 +85,6 @@ public final class NodeSteps {
                 .collect(Collectors.joining("\n"));
     }
 
-    /** What to do with the node's own key file and state file. */
-    public static String keyFileStep(Network network, String chainId) {
-        String files = network.keyFile() + " and " + network.stateFile();
-        return network.keyFileUse(chainId)
-                .map(use -> "Keep " + files + " on the node. " + use + " The node does not start with a key file but no"
-                        + " state file.\nNever start the node without " + network.signerSettingName()
-                        + ". It would vote with its key file, and could double-sign.")
-                .orElse("Move " + files + " out of the node's home, even if the node already uses a remote signer."
-                        + "\nA node that loses its signer setting votes with a leftover key file.");
-    }
-
     /**
      * A warning for each relay port that the old signer may dial too. A takeover does not know the old signer's
      * configuration, so this covers every port outside the range from which {@code chain add} chooses.
@@ -100,21 +92,28 @@ public final class NodeSteps {
     public List<String> warnings() {
         return chain.relays().stream()
                 .filter(node -> !KnownChains.isOwnPort(node.port()))
-                .map(node -> "The old signer may use port " + node.port() + " too. " + sharedPort(node))
+                .map(node -> "The old signer may use port " + node.port() + " too. " + danger(node) + ".")
                 .toList();
     }
 
-    /** A warning for each relay port that is among the ports that the old signer is known to dial. */
-    List<String> warnings(Set<Integer> oldPorts) {
+    /** A warning if a relay has a port that the old signer is known to dial, with the command that changes the port. */
+    Optional<Advice> sharedPort(Set<Integer> oldPorts, IntSupplier freePort) {
+        List<String> moved = new ArrayList<>();
+        for (RelayNode node : chain.relays()) {
+            int port = oldPorts.contains(node.port()) ? freePort.getAsInt() : node.port();
+            moved.addAll(List.of("--relay", new RelayNode(node.relay(), port, node.rpcPort()).text()));
+        }
         return chain.relays().stream()
                 .filter(node -> oldPorts.contains(node.port()))
-                .map(node -> "The old signer uses port " + node.port() + " too. " + sharedPort(node))
-                .toList();
+                .findFirst()
+                .map(node -> Advice.of(
+                        "warning: the old signer uses port " + node.port() + " too. " + danger(node) + ": ",
+                        Remedy.run("chain set").with(chain.id(), moved).asOptional()));
     }
 
-    private static String sharedPort(RelayNode node) {
+    private static String danger(RelayNode node) {
         return "If that signer is started again, it can take the node from relay " + node.relay()
-                + " and double-sign. To prevent that, give the relay a different port before the takeover.";
+                + " and double-sign. To prevent that, give the relay a different port before the takeover";
     }
 
     List<NodeLine> lines() {
@@ -155,8 +154,8 @@ public final class NodeSteps {
     private String identityNote(String signer, Path identity) {
         return network.signerList()
                 .map(list -> "In the same table, set " + list + " to a list with only the public_key_hex of " + signer
-                        + ". To see that value, run this in its home: raftkms softsign show --json "
-                        + Text.shellWord(identity))
+                        + ". To see that value, run this in its home: "
+                        + Remedy.local("softsign show").with("--json", identity))
                 .orElse(null);
     }
 }

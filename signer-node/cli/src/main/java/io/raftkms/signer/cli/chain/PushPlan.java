@@ -1,11 +1,12 @@
 package io.raftkms.signer.cli.chain;
 
 import com.google.protobuf.ByteString;
+import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.files.ConsensusAddress;
-import io.raftkms.protocol.files.SecretSeed;
 import io.raftkms.protocol.threshold.KeyShare;
 import io.raftkms.protocol.threshold.Shares;
 import io.raftkms.signer.service.api.KeyGift;
@@ -15,6 +16,7 @@ import io.raftkms.signer.service.api.KeyHolding;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -45,6 +47,9 @@ final class PushPlan implements AutoCloseable {
     private final Set<String> notes = new LinkedHashSet<>();
     private final Set<String> problems = new LinkedHashSet<>();
     private final Map<Holder, Integer> repairs = new LinkedHashMap<>();
+
+    /** Horcrux splits one key again for each of its chains. A member keeps only the first of those shards. */
+    private final Set<String> ownShares = new HashSet<>();
 
     PushPlan(KeyHoldersReport report, SecureRandom random) {
         this.random = random;
@@ -100,7 +105,10 @@ final class PushPlan implements AutoCloseable {
                     MessageCode.KEY_NOT_STORED,
                     "no reachable member has the key given in --public-key. The value is not used,"
                             + " because it could be a private key given by mistake",
-                    "Add the device or the share under [providers] on a member, run raftkms reload there, and repeat the command. For a file, use --key.");
+                    Advice.of(
+                            "For a key file, use --key. Otherwise add the device or the share under [providers] on a"
+                                    + " member, and reload it before you repeat the command: ",
+                            Remedy.run("reload")));
         }
         int count = report.holders().size();
         if (key.threshold() != null && key.threshold() > count) {
@@ -112,8 +120,8 @@ final class PushPlan implements AutoCloseable {
         if (key.seed().isPresent() && key.threshold() == null) {
             lacking(address)
                     .forEach(holder -> give(holder, KeyGift.whole(key.seed().get())));
-        } else if (key.seed().isPresent()) {
-            split(key.seed().get(), key.threshold(), address);
+        } else if (key.seed().isPresent() || key.isExpanded()) {
+            split(key, address);
         } else {
             List<Holder> lacking = new ArrayList<>(lacking(address));
             if (key.share().isPresent()) {
@@ -123,13 +131,16 @@ final class PushPlan implements AutoCloseable {
             if (!lacking.isEmpty()) {
                 notes.add("Key " + address + " is not on " + names(lacking) + " yet. "
                         + (key.threshold() == null
-                                ? "Add its device or file under [providers] there, and run raftkms reload."
+                                ? "Add its device or file under [providers] there, and reload."
                                 : "Run this command there with --key and that member's own share."));
             }
         }
     }
 
     private void ownShare(KeyShare share, String address) {
+        if (!ownShares.add(address)) {
+            return;
+        }
         for (Holder holder : reachable()) {
             Optional<KeyHolding> held = holder.holding(address);
             if (holder.equals(report.asked())) {
@@ -145,7 +156,8 @@ final class PushPlan implements AutoCloseable {
         }
     }
 
-    private void split(SecretSeed seed, int threshold, String address) {
+    private void split(GivenKey key, String address) {
+        int threshold = key.threshold();
         List<Holder> holders = report.holders();
         for (Holder holder : holders) {
             if (holder.unreachable() != null) {
@@ -153,7 +165,8 @@ final class PushPlan implements AutoCloseable {
                         MessageCode.KEY_NOT_STORED,
                         "splitting a key needs every member with keys, but " + holder.name() + " is unreachable: "
                                 + holder.unreachable() + ". Nothing was sent",
-                        "Start " + holder.name() + ", and repeat the command.");
+                        Advice.of("Start " + holder.name() + ", and repeat the command.")
+                                .then(Remedy.startMember(holder.name())));
             }
         }
         notes.add("This host has seen the whole key " + address + ". Take the key file offline, or the shares will not"
@@ -163,14 +176,13 @@ final class PushPlan implements AutoCloseable {
                     "With threshold " + threshold + " of " + holders.size() + ", signing stops when one member fails.");
         }
         // A broken member can plant shares that only seem to fit. Those of an enrolled key may have been refreshed.
-        if (report.enrolled().contains(address) && allFit(seed.publicKey(), threshold, address)) {
+        if (report.enrolled().contains(address) && allFit(key.publicKey(), threshold, address)) {
             return;
         }
         // Never the id that another member reports: it could name an old split, of which a share was stolen.
         String id =
                 report.asked().holding(address).map(KeyHolding::splitId).orElseGet(() -> RepeatableSplit.newId(random));
-        List<KeyShare> shares = RepeatableSplit.of(
-                seed, threshold, holders.stream().map(Holder::id).toList(), id);
+        List<KeyShare> shares = key.split(holders.stream().map(Holder::id).toList(), id);
         for (int i = 0; i < holders.size(); i++) {
             Holder holder = holders.get(i);
             Optional<KeyHolding> held = holder.holding(address);
@@ -182,10 +194,12 @@ final class PushPlan implements AutoCloseable {
                         holder.name() + " has " + held.get().place()
                                 + " from a different split or a refresh, and shares are never mixed or"
                                 + " overwritten. Nothing was sent",
-                        "If a split was interrupted, repeat it on the member where you started it. To use these shares"
-                                + " as they are, give --public-key instead of --key. If a chain uses the key, run"
-                                + " `raftkms chain push` to see how to repair a missing share. If no chain has ever"
-                                + " used these shares, shred that file on every member, and repeat the command.");
+                        Advice.of(
+                                "If a split was interrupted, repeat it on the member where you started it. To use these shares"
+                                        + " as they are, give --public-key instead of --key. If no chain has ever used these"
+                                        + " shares, shred that file on every member, and repeat the command. If a chain uses"
+                                        + " the key, this shows how to repair a missing share: ",
+                                Remedy.run("chain push").asOptional()));
             }
         }
     }
@@ -237,7 +251,7 @@ final class PushPlan implements AutoCloseable {
             lacking.forEach(holder -> add(new Item(holder, address, "whole key", null, chain.id())));
         } else if (own.isPresent() && !lacking.isEmpty()) {
             notes.add("The key of " + chain.id() + " is in " + own.get().place() + " and cannot be sent. Add the device"
-                    + " under [providers] on " + names(lacking) + ", and run raftkms reload there.");
+                    + " under [providers] on " + names(lacking) + ", and reload there.");
         } else if (!lacking.isEmpty()) {
             List<Holder> having = reachable().stream()
                     .filter(holder ->

@@ -1,31 +1,50 @@
 package io.raftkms.signer.cli.chain;
 
+import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.CommandException.Failure;
+import io.raftkms.consensus.message.ExitCode;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.signer.service.api.RemedyReport;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * A chain that a command for several chains has left out. One chain's problem does not hold up the others.
  *
  * @param next what to do; null if the cause says it
  */
-public record RefusedChain(String chainId, String cause, String next) {
-    static RefusedChain of(String chainId, CommandException failed) {
-        Failure first = failed.failures().get(0);
-        return new RefusedChain(chainId, first.detail(), first.toDo().orElse(null));
-    }
+public record RefusedChain(String chainId, String cause, String next, List<RemedyReport> remedies) {
+    /** Collects the chains that one command leaves out. */
+    static final class Collector {
+        private final List<RefusedChain> chains = new ArrayList<>();
+        private final List<Failure> failures = new ArrayList<>();
 
-    /** @throws CommandException with one failure for each chain */
-    static void requireNone(List<RefusedChain> refused) {
-        if (!refused.isEmpty()) {
-            throw new CommandException(refused.stream()
-                    .map(one -> new Failure(
-                            MessageCode.DEFINITION_REFUSED,
-                            one.chainId + " was skipped: " + one.cause,
-                            Optional.ofNullable(one.next)))
-                    .toList());
+        void add(String chainId, CommandException failed, Path configuration) {
+            Failure first = failed.failures().get(0);
+            Advice advice = first.advice().at(configuration);
+            chains.add(new RefusedChain(
+                    chainId,
+                    first.detail(),
+                    first.toDo().isPresent() ? advice.sentence() : null,
+                    RemedyReport.of(advice)));
+            for (Failure one : failed.failures()) {
+                MessageCode code =
+                        one.code().exitCode() == ExitCode.CONFIGURATION ? one.code() : MessageCode.DEFINITION_REFUSED;
+                failures.add(Failure.of(code, chainId + " was skipped: " + one.detail(), one.advice()));
+            }
+        }
+
+        List<RefusedChain> chains() {
+            return List.copyOf(chains);
+        }
+
+        /** @throws CommandException with the failures of all chains */
+        void requireNone() {
+            if (!failures.isEmpty()) {
+                throw new CommandException(failures);
+            }
         }
     }
 }

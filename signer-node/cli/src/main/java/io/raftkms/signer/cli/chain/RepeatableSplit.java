@@ -1,6 +1,7 @@
 package io.raftkms.signer.cli.chain;
 
 import io.raftkms.protocol.Sha256;
+import io.raftkms.protocol.files.ExpandedKey;
 import io.raftkms.protocol.files.SecretSeed;
 import io.raftkms.protocol.threshold.KeyShare;
 import io.raftkms.protocol.threshold.Shares;
@@ -30,16 +31,31 @@ final class RepeatableSplit {
     /** @param holders ids of the members, which no two clusters have in common; the first one gets share 1 */
     static List<KeyShare> of(SecretSeed key, int threshold, List<String> holders, String id) {
         byte[] seed = key.copy();
-        String purpose = "raftkms split 1\n" + id + "\n" + threshold + "\n" + String.join("\n", holders);
         try {
             return Shares.split(
-                    seed,
-                    threshold,
-                    holders.size(),
-                    new Hashes(seed, Sha256.of(purpose.getBytes(StandardCharsets.UTF_8))));
+                    seed, threshold, holders.size(), hashes(seed, "raftkms split 1", threshold, holders, id));
         } finally {
             Arrays.fill(seed, (byte) 0);
         }
+    }
+
+    /** The scalar takes the place of the seed. */
+    static List<KeyShare> of(ExpandedKey key, int threshold, List<String> holders, String id) {
+        byte[] scalar = key.scalar();
+        try {
+            return Shares.splitScalar(
+                    scalar,
+                    threshold,
+                    holders.size(),
+                    hashes(scalar, "raftkms scalar split 1", threshold, holders, id));
+        } finally {
+            Arrays.fill(scalar, (byte) 0);
+        }
+    }
+
+    private static Hashes hashes(byte[] secret, String domain, int threshold, List<String> holders, String id) {
+        String purpose = domain + "\n" + id + "\n" + threshold + "\n" + String.join("\n", holders);
+        return new Hashes(secret, Sha256.of(purpose.getBytes(StandardCharsets.UTF_8)));
     }
 
     /** SHA-256 of a counter, the seed and the purpose, each of fixed length: the one-step derivation of NIST SP 800-56C. */

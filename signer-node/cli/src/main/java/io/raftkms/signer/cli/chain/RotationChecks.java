@@ -1,17 +1,19 @@
 package io.raftkms.signer.cli.chain;
 
+import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Placeholder;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.signer.cli.connection.MemberConnection;
 import io.raftkms.signer.cli.rpc.ChainReading;
-import io.raftkms.signer.config.ChainSettings;
 import io.raftkms.signer.service.admin.ChainChanges;
 import io.raftkms.signer.service.api.ChainDefinition;
 import io.raftkms.signer.service.chain.ChainObservation;
-import io.raftkms.signer.service.definitions.DefinedChains;
+import io.raftkms.signer.service.definitions.ResolvedChain;
 import io.raftkms.signer.service.report.ClusterReport;
 import io.raftkms.signer.service.report.MemberFacts;
 import io.raftkms.signer.service.rpc.Commit;
@@ -21,12 +23,12 @@ import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * What must hold before an operator sends the transaction of a rotation, which no chain can take back. Every method fails
@@ -37,15 +39,13 @@ record RotationChecks(MemberConnection connection, ChainDefinition chain) {
     private static final Duration PATIENCE = Duration.ofSeconds(10);
 
     /** Only RPC tells the cluster when to switch. The leader's view counts: this host may reach other nodes. */
-    void requireRpc(String setCommand) {
-        String advice = "Set the RPC address of a node of this chain, preferably the validator's own node. Run"
-                + " this command with " + (chain.relays().isEmpty() ? "--rpc" : "--rpc or --relay-rpc") + ": "
-                + setCommand;
-        boolean configured = !chain.relays().isEmpty()
-                || DefinedChains.addTo(connection.configuration(), Map.of(chain.id(), chain))
-                        .chain(chain.id())
-                        .flatMap(ChainSettings::commits)
-                        .isPresent();
+    void requireRpc() {
+        Advice advice = Advice.of(
+                "Set the RPC address of a node of this chain, preferably the validator's own node"
+                        + (chain.relays().isEmpty() ? ": " : ". Use --relay-rpc, or run: "),
+                Remedy.run("chain set").with(chain.id(), "--rpc", Placeholder.URL));
+        boolean configured =
+                !ResolvedChain.of(connection.configuration(), chain).rpc().isEmpty();
         ClusterReport status = configured
                 ? await(report ->
                         observed(report).filter(RotationChecks::answers).isPresent())
@@ -63,7 +63,7 @@ record RotationChecks(MemberConnection connection, ChainDefinition chain) {
                     "the leader cannot read " + chain.id()
                             + " through RPC, so it cannot detect when the chain changes the key: "
                             + Objects.requireNonNullElse(seen.get().trouble(), "no answer yet"),
-                    "Fix the node and repeat the command. " + advice);
+                    Advice.of("Fix the node and repeat the command. ", advice));
         }
     }
 
@@ -111,6 +111,23 @@ record RotationChecks(MemberConnection connection, ChainDefinition chain) {
         });
     }
 
+    /** Ends a dry run as {@link #requireUsableEverywhere} would end the real run. */
+    void requireAllReached(KeyPush.Result planned) {
+        List<String> lacking = Stream.concat(
+                        planned.unreachable().stream(),
+                        planned.repairs().stream().map(KeyPush.Repair::member))
+                .toList();
+        if (!lacking.isEmpty()) {
+            throw new CommandException(
+                    MessageCode.ROTATION_NOT_READY,
+                    "the new key of " + chain.id() + " would be missing on " + String.join(", ", lacking),
+                    Advice.of("Start all members, repair any missing share, and repeat the command.")
+                            .then(planned.unreachable().stream()
+                                    .map(Remedy::startMember)
+                                    .toList()));
+        }
+    }
+
     /**
      * Waits until every voter with keys can sign with the next key.
      *
@@ -142,8 +159,11 @@ record RotationChecks(MemberConnection connection, ChainDefinition chain) {
                     MessageCode.ROTATION_NOT_READY,
                     "the rotation of " + chain.id() + " to key " + ConsensusAddress.of(next.publicKey())
                             + " is pending, but " + cause + ". Do not send the transaction yet",
-                    "Fix the cause, and repeat the command. The command keeps the same new key, and prints the"
-                            + " transaction. `raftkms cluster status` says why a member cannot use a key.");
+                    Advice.of(
+                                    "Fix the cause, and repeat the command. The command keeps the same new key, and prints the"
+                                            + " transaction. To see why a member cannot use a key, run: ",
+                                    Remedy.run("cluster status").asOptional())
+                            .then(unreachable.stream().map(Remedy::startMember).toList()));
         }
     }
 

@@ -4,6 +4,7 @@ import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.CommandException.Failure;
 import io.raftkms.consensus.message.ExitCode;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.storage.DataDirectory;
 import io.raftkms.signer.cli.config.RelayFiles;
 import io.raftkms.signer.cli.connection.ConfigurationOption;
 import io.raftkms.signer.cli.connection.MemberConnection;
@@ -24,6 +25,7 @@ import io.raftkms.signer.config.ClusterSettings;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.config.RelayConfiguration;
 import io.raftkms.signer.service.calls.AdminRoute;
+import io.raftkms.signer.service.definitions.AcceptedDefinitions;
 import io.raftkms.signer.service.report.ClusterReport;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -98,6 +100,8 @@ public final class DoctorCommand extends BaseCommand {
             findings.add(DataDirectoryCheck.of(data));
             findings.addAll(DiskChecks.of(data, configuration.disk()));
         }
+        findings.addAll(SecondSignerCheck.findings(
+                configuration, AcceptedDefinitions.read(new DataDirectory(data)).chains()));
         Optional<RunningMember> running = running(configuration, findings);
         running.ifPresent(member -> findings.addAll(new EnrolmentChecks(configuration).against(member.status())));
         // The tables in the file are those of the first start; members may have come and gone since.

@@ -3,6 +3,7 @@ package io.raftkms.signer.cli.doctor;
 import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.message.CommandException.Failure;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.storage.DataDirectory;
 import io.raftkms.consensus.storage.Identity;
@@ -24,6 +25,7 @@ import io.raftkms.signer.devices.KeyStores;
 import io.raftkms.signer.service.api.KeyReport;
 import io.raftkms.signer.service.definitions.AcceptedDefinitions;
 import io.raftkms.signer.service.origin.FirstMarks;
+import io.raftkms.signer.service.report.ChainStatus;
 import io.raftkms.signer.service.report.ClusterReport;
 import io.raftkms.signer.service.report.MemberFacts;
 import io.raftkms.signer.service.report.NotReady;
@@ -153,7 +155,9 @@ final class FileChecks {
                 CERTIFICATES,
                 text,
                 first.equals(own)
-                        ? "raftkms cluster cert request -c " + Text.shellWord(configuration.file())
+                        ? Remedy.run("cluster cert request")
+                                .at(configuration.file())
+                                .toString()
                         : "run raftkms cluster cert new-ca on the machine that holds the CA key");
     }
 
@@ -325,12 +329,13 @@ final class FileChecks {
         List<Finding> against(ClusterReport status) {
             List<Finding> findings = new ArrayList<>();
             findings.add(signing(status));
-            String showStatus = "raftkms cluster status -c " + Text.shellWord(configuration.file());
+            String showStatus =
+                    Remedy.run("cluster status").at(configuration.file()).toString();
             status.verdict().warnings().forEach(warning -> findings.add(Finding.warn("cluster", warning, showStatus)));
             // The status covers the chains that the cluster defines. For them, a sealed key can be as intended.
             AcceptedDefinitions defined = AcceptedDefinitions.read(new DataDirectory(configuration.dataDirectory()));
             keys().filter(key -> defined.chain(key.chainId()).isEmpty())
-                    .map(key -> compare(key, status.keys()))
+                    .map(key -> compare(key, status))
                     .forEach(findings::add);
             return findings;
         }
@@ -349,16 +354,16 @@ final class FileChecks {
                     : Finding.warn("cluster", runs + ", but " + verdict.cause(), verdict.next());
         }
 
-        private Finding compare(MemberFacts.Key own, List<KeyReport> enrolled) {
-            List<KeyReport> ofChain = enrolled.stream()
+        private Finding compare(MemberFacts.Key own, ClusterReport status) {
+            List<KeyReport> ofChain = status.keys().stream()
                     .filter(key -> key.chainId().equals(own.chainId()))
                     .toList();
             Optional<KeyReport> same = ofChain.stream()
                     .filter(key -> key.publicKey().equals(own.publicKey()))
                     .findFirst();
-            String options = " -c " + Text.shellWord(configuration.file()) + " --chain-id " + own.chainId();
+
             if (same.isPresent()) {
-                return enrolled(same.get(), options);
+                return enrolled(same.get(), status);
             }
             if (ofChain.stream().anyMatch(key -> !key.state().equals("sealed"))) {
                 String detail = "the file holds key " + ConsensusPublicKey.brief(own.publicKey()) + " for chain "
@@ -374,13 +379,23 @@ final class FileChecks {
                             .replace("-c FILE", "-c " + Text.shellWord(configuration.file())));
         }
 
-        private static Finding enrolled(KeyReport key, String options) {
+        private Finding enrolled(KeyReport key, ClusterReport status) {
             String text = "key " + key.address() + " is " + key.state() + " on chain " + key.chainId()
                     + ", last position " + Text.mark(key.mark());
             return switch (key.state()) {
                 case "sealed" ->
                     Finding.fail(CHECK, text, "to use a sealed key again, see docs/operate/chains/move-out.md");
-                case "paused" -> Finding.warn(CHECK, text, "raftkms resume" + options);
+                // The status knows the cause. A pause for a second signer needs more than a resume.
+                case "paused" ->
+                    Finding.warn(
+                            CHECK,
+                            text,
+                            status.chain(key.chainId())
+                                    .map(ChainStatus::next)
+                                    .orElseGet(() -> Remedy.run("chain show")
+                                            .with(key.chainId())
+                                            .at(configuration.file())
+                                            .toString()));
                 default -> Finding.pass(CHECK, text);
             };
         }

@@ -8,6 +8,7 @@ import io.raftkms.signer.cli.home.ClusterHomes.MemberPlan;
 import io.raftkms.signer.cli.home.ClusterPlan;
 import io.raftkms.signer.cli.home.HomeLayout;
 import io.raftkms.signer.cli.home.HostScripts;
+import io.raftkms.signer.cli.home.KeyFileStep;
 import io.raftkms.signer.cli.home.NoiseIdentities;
 import io.raftkms.signer.cli.home.NoiseIdentities.Admission;
 import io.raftkms.signer.cli.init.ThresholdOptions.SharedKey;
@@ -181,7 +182,7 @@ public record NewClusterReport(
                     + (scripts ? " Omit --relay from install.sh for now." : ""));
         } else {
             steps.add("If the node already uses a remote signer, such as tmkms, block the members' access to its"
-                    + "\npriv_validator_laddr for now. Otherwise a member can take that signer's place too early.");
+                    + "\nsigner port for now. Otherwise a member can take that signer's place too early.");
         }
         steps.add(startStep());
         MemberPlan first = firstWithKeys();
@@ -207,6 +208,7 @@ public record NewClusterReport(
     }
 
     private List<String> switchOver() {
+        Network network = Network.ofNode(plan.network().network(), plan.chainId());
         MemberPlan first = firstWithKeys();
         String options = configurationOption(first) + " --chain-id " + Text.shellWord(plan.chainId());
         boolean relayed = plan.relay().isPresent();
@@ -222,7 +224,11 @@ public record NewClusterReport(
                         + "\n  raftkms state init" + options + " --new-chain",
                 "Check that the first line of the status is READY:\n  raftkms cluster status"
                         + configurationOption(first),
-                "Remove the key file and the state file from the node. Set priv_validator_laddr in its config.toml."
+                KeyFileStep.of(network, plan.chainId()) + "\nIn the node's config.toml, set "
+                        + network.signerSettingName() + "."
+                        + (network.signerList().isPresent()
+                                ? " For the rest of that table, see docs/reference/networks.md."
+                                : "")
                         + (relayed ? "\nThe relay" : "\nThe members") + " must now be able to reach the node at "
                         + String.join(", ", plan.validators()) + "."
                         + (NoiseIdentities.admissions(plan, directory).isEmpty()

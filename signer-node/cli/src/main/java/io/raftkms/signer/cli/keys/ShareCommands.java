@@ -2,6 +2,8 @@ package io.raftkms.signer.cli.keys;
 
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Placeholder;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.protocol.files.ExpandedKey;
@@ -320,7 +322,7 @@ final class ShareCommands {
                 "Combine key shares or Horcrux shards into the whole key.",
                 "Run this command on an offline machine. You need enough shares to reach the threshold.",
                 "Before you give the key to another signer, seal the key in the cluster with `raftkms"
-                        + " state export --final`."
+                        + " chain remove`."
             })
     static final class CombineCommand extends BaseCommand {
         /** The forms that the key may get. */
@@ -400,7 +402,8 @@ final class ShareCommands {
                                     ? ". Only tmkms can read this file, with key_format = \"base64\""
                                     : "")
                             + ". Two signers with the same key can double-sign. Before another signer uses"
-                            + " the key, run raftkms state export --final and give that signer the"
+                            + " the key, run " + Remedy.local("chain remove").with(Placeholder.CHAIN_ID)
+                            + " and give that signer the"
                             + " exported state file",
                     out,
                     first.publicKey());

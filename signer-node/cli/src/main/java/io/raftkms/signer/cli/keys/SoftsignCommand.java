@@ -3,6 +3,8 @@ package io.raftkms.signer.cli.keys;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Placeholder;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.KeyType;
 import io.raftkms.protocol.files.ConsensusAddress;
@@ -273,8 +275,8 @@ public final class SoftsignCommand extends CommandGroup {
             description = {
                 "Export a key file as a priv_validator_key.json.",
                 "With the exported file (mode 0600), a validator node can sign without a remote signer.",
-                "Before you start a node with the exported key, seal the key with `raftkms state export --final`."
-                        + " Replace the node's data/priv_validator_state.json with the file that `state export`"
+                "Before you start a node with the exported key, seal the key with `raftkms chain remove`."
+                        + " Replace the node's data/priv_validator_state.json with the file that `chain remove`"
                         + " wrote."
             })
     public static final class ExportCommand extends BaseCommand {
@@ -324,8 +326,8 @@ public final class SoftsignCommand extends CommandGroup {
                 }
                 output.print(
                         "exported " + in + " into " + out
-                                + ". Two signers with the same key can double-sign. Before you start the node, run"
-                                + " raftkms state export --final and replace the node's"
+                                + ". Two signers with the same key can double-sign. Before you start the node, run "
+                                + Remedy.local("chain remove").with(Placeholder.CHAIN_ID) + " and replace the node's"
                                 + " data/priv_validator_state.json with the exported state file. The node's current"
                                 + " state file is outdated, and starting with it can cause a double signature",
                         out,

@@ -3,7 +3,10 @@ package io.raftkms.signer.cli.chain;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.protocol.KeyType;
+import io.raftkms.protocol.files.ExpandedKey;
+import io.raftkms.protocol.files.KeyFiles;
 import io.raftkms.protocol.files.PrivValidatorKeyFile;
 import io.raftkms.protocol.files.SecretSeed;
 import io.raftkms.protocol.files.SoftsignKey;
@@ -13,6 +16,8 @@ import java.io.ByteArrayInputStream;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
+import java.util.Base64;
+import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -59,6 +64,44 @@ class GivenKeyTest {
                 .isEqualTo(shares.get(0).value())
                 .isNotEqualTo(first(2, "d#4"))
                 .isNotEqualTo(first(3, "c#3"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void expandedKeyBecomesRepeatableSharesOfTheSameKey(boolean exported) throws Exception {
+        byte[] file = OldHomes.expanded(seed, exported).getBytes(StandardCharsets.UTF_16);
+        List<String> holders = List.of("a#1", "b#2", "c#3");
+        GivenKey key = piped(file, 2);
+        List<KeyShare> shares = key.split(holders, "1");
+
+        assertThat(key.publicKey()).isEqualTo(seed.publicKey());
+        assertThat(Shares.combine(shares.subList(1, 3)).orElseThrow().seed()).isEmpty();
+        assertThat(Shares.combine(shares.subList(0, 1))).isEmpty();
+        assertThat(shares.get(0).value())
+                .isEqualTo(key.split(holders, "1").get(0).value())
+                .isNotEqualTo(key.split(holders, "2").get(0).value());
+        assertThat(KeyFiles.holds(file, seed.publicKey())).isTrue();
+        assertThatThrownBy(() -> piped(file, null)).hasMessageStartingWith(MessageCode.KEY_TYPE_UNSUPPORTED.toString());
+        key.close();
+        assertThatThrownBy(() -> key.split(holders, "1")).isInstanceOf(IllegalStateException.class);
+    }
+
+    @Test
+    void doubtfulExpandedKeyIsRefused() throws Exception {
+        byte[] unclamped = Base64.getDecoder().decode(OldHomes.expanded(seed, false));
+        unclamped[0] |= 1;
+        byte[] wrongPublicKey = Base64.getDecoder().decode(OldHomes.expanded(seed, true));
+        wrongPublicKey[95] ^= 1;
+        byte[] ofGo = HexFormat.of()
+                .parseHex(
+                        HexFormat.of().formatHex(seed.copy()) + seed.publicKey().hex());
+        Base64.Encoder base64 = Base64.getEncoder();
+
+        assertThat(ExpandedKey.parse(base64.encode(unclamped), true).map(ExpandedKey::publicKey))
+                .contains(seed.publicKey());
+        assertThat(ExpandedKey.parse(base64.encode(unclamped), false)).isEmpty();
+        assertThat(ExpandedKey.parse(base64.encode(wrongPublicKey), true)).isEmpty();
+        assertThat(ExpandedKey.parse(base64.encode(ofGo), true)).isEmpty();
     }
 
     private byte[] first(int threshold, String third) {

@@ -34,12 +34,14 @@ class HorcruxChainsTest {
                 - priv-val-addr: tcp://127.0.0.1:4
                 """);
 
-        assertThat(new HorcruxChains(home).chains(null)).singleElement().satisfies(chain -> {
+        OldSigner old = new HorcruxChains(home, null);
+        assertThat(old.chainIds().stream().map(old::chain)).singleElement().satisfies(chain -> {
             assertThat(chain.id()).isEqualTo("old-1");
-            assertThat(chain.settings().validators()).containsExactly("tcp://127.0.0.1:4");
+            assertThat(chain.nodes()).containsExactly("tcp://127.0.0.1:4");
             assertThat(chain.stateFiles()).containsExactly(state);
-            assertThat(chain.key().get().share().orElseThrow().index()).isEqualTo(2);
-            assertThat(chain.key().get().threshold()).isEqualTo(2);
+            GivenKey key = ((IncomingChain.InFile) chain.key()).read().get();
+            assertThat(key.share().orElseThrow().index()).isEqualTo(2);
+            assertThat(key.threshold()).isEqualTo(2);
         });
     }
 
@@ -47,6 +49,6 @@ class HorcruxChainsTest {
     void otherYamlIsNamed() throws Exception {
         Files.writeString(home.resolve("config.yaml"), "chains: []\n");
 
-        assertThatThrownBy(() -> new HorcruxChains(home).chains(null)).hasMessageContainingAll("signMode", "chain-id");
+        assertThatThrownBy(() -> new HorcruxChains(home, null)).hasMessageContainingAll("signMode", "chain-id");
     }
 }

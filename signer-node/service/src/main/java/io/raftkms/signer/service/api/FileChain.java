@@ -40,8 +40,8 @@ public record FileChain(
         List<ValidatorSettings> nodes = file.validators().stream()
                 .filter(node -> node.chainId().equals(chain.id()))
                 .toList();
-        return new FileChain(
-                chain.id(),
+        return of(
+                chain,
                 file.keysOf(chain.id()).size(),
                 nodes.stream()
                         .map(ValidatorSettings::address)
@@ -49,17 +49,25 @@ public record FileChain(
                         .map(ValidatorAddress::toString)
                         .sorted()
                         .toList(),
+                nodes.stream()
+                        .map(node -> node.maxHeight().orElse(0))
+                        .distinct()
+                        .sorted()
+                        .toList());
+    }
+
+    public static FileChain of(ChainSettings chain, int keys, List<String> validators, List<Long> maxHeights) {
+        return new FileChain(
+                chain.id(),
+                keys,
+                validators,
                 chain.commits().stream()
                         .flatMap(commits -> commits.addresses().stream())
                         .filter(FileChain::canBeDefined)
                         .map(address -> address.toString().replaceFirst("/$", ""))
                         .distinct()
                         .toList(),
-                nodes.stream()
-                        .map(node -> node.maxHeight().orElse(0))
-                        .distinct()
-                        .sorted()
-                        .toList(),
+                maxHeights,
                 chain.sharedKey(),
                 chain.network().equals(Network.ofRawBytes()),
                 chain.guessVotes(),

@@ -4,8 +4,10 @@ import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.RaftRole;
 import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.consensus.ledger.Definition;
+import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.rule.KnownVersions;
 import io.raftkms.signer.service.calls.PeerCalls.AppendReply;
 import io.raftkms.signer.service.definitions.DefinitionFollower.Problem;
@@ -61,7 +63,9 @@ final class DefinitionChanges {
                     MessageCode.DEFINITION_REFUSED,
                     "the log has version " + member.ledger().version() + ", but definitions need version "
                             + KnownVersions.firstWithDefinitions(),
-                    "When all members run this version of raftkms, run: raftkms cluster finalize-upgrade");
+                    Advice.of(
+                            "When all members run this version of raftkms, run: ",
+                            Remedy.run("cluster finalize-upgrade")));
         }
     }
 

@@ -4,8 +4,10 @@ import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings;
 import io.raftkms.consensus.PlainCause;
 import io.raftkms.consensus.cluster.RatisClusterMember;
+import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.names.HostPort;
 import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.signer.config.Configuration;
@@ -308,7 +310,8 @@ public final class KeySender {
             throw new CommandException(
                     MessageCode.DEFINITION_REFUSED,
                     chain == null ? "the cluster defines no chain " + id : id + " was removed",
-                    "`raftkms chain list` shows the chains.");
+                    Advice.of(
+                            "To see the chains, run: ", Remedy.run("chain list").asOptional()));
         }
         return chain;
     }

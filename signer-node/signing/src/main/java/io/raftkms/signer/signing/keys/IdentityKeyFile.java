@@ -1,5 +1,6 @@
 package io.raftkms.signer.signing.keys;
 
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.protocol.files.FileKind;
 import io.raftkms.protocol.files.IdentityKeyText;
 import io.raftkms.protocol.files.SecretSeed;
@@ -43,8 +44,8 @@ public final class IdentityKeyFile {
                                     + " members must share that key",
                             "Copy the file from another member. If no member has the file, create it on one member,"
                                     + " and then configure the node with the line that \"raftkms config check\""
-                                    + " prints. To create the file, run: raftkms softsign keygen "
-                                    + file);
+                                    + " prints. To create the file, run: "
+                                    + Remedy.local("softsign keygen").with(file));
                 default -> e;
             };
         }
@@ -60,7 +61,7 @@ public final class IdentityKeyFile {
      * install the consensus key as the identity key.
      */
     private static KeyFaultException withItsOwnRemedy(Path file, KeyFaultException e) {
-        String command = "raftkms softsign keygen " + file;
+        Remedy command = Remedy.local("softsign keygen").with(file);
         return switch (e.fault()) {
             case KEY_MISSING ->
                 new KeyFaultException(
