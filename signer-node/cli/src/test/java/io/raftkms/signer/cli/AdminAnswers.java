@@ -12,6 +12,7 @@ import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -35,6 +36,11 @@ public final class AdminAnswers implements AutoCloseable {
         thread.start();
     }
 
+    /** An answer that depends on the body of the request. */
+    public interface Computed {
+        Object answer(byte[] body);
+    }
+
     private void serve() {
         while (server.isOpen()) {
             try (SocketChannel channel = server.accept()) {
@@ -47,7 +53,7 @@ public final class AdminAnswers implements AutoCloseable {
 
     /** A command first looks whether somebody listens: it connects and says nothing. */
     private void answer(SocketChannel channel) throws IOException {
-        ByteBuffer request = ByteBuffer.allocate(8192);
+        ByteBuffer request = ByteBuffer.allocate(65_536);
         String text = "";
         while (!text.contains("\r\n\r\n")) {
             if (channel.read(request) < 0) {
@@ -63,6 +69,9 @@ public final class AdminAnswers implements AutoCloseable {
             }
         }
         Object answer = answerTo(text.split(" ")[1]);
+        if (answer instanceof Computed computed) {
+            answer = computed.answer(Arrays.copyOfRange(request.array(), text.indexOf("\r\n\r\n") + 4, end));
+        }
         byte[] body = AdminJson.bytes(answer);
         String status = answer instanceof FailureReport ? "409 Conflict" : "200 OK";
         String head = "HTTP/1.1 " + status + "\r\nConnection: close\r\nContent-Length: " + body.length + "\r\n\r\n";

@@ -36,11 +36,6 @@ final class NewChainOption {
         command.require(first() >= 1, "--initial-height must be 1 or more, not " + initialHeight);
     }
 
-    /** Null if the option was not given. */
-    Long initialHeight() {
-        return initialHeight;
-    }
-
     long first() {
         return initialHeight == null ? 1 : initialHeight;
     }
@@ -61,10 +56,5 @@ final class NewChainOption {
                 line);
         Optional.ofNullable(report.note()).ifPresent(note -> say.accept("note: " + note));
         return report.mark();
-    }
-
-    /** The same options as command line arguments. */
-    String arguments() {
-        return (given ? " --new-chain" : "") + (initialHeight == null ? "" : " --initial-height " + initialHeight);
     }
 }

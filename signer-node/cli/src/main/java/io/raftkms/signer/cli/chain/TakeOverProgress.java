@@ -1,7 +1,9 @@
 package io.raftkms.signer.cli.chain;
 
+import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.protocol.signbytes.Step;
@@ -31,6 +33,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -75,6 +78,7 @@ final class TakeOverProgress {
     private boolean unreadable;
 
     private boolean haltTold;
+    private boolean confirmationRefused;
 
     /**
      * What was seen.
@@ -100,10 +104,20 @@ final class TakeOverProgress {
         this.say = say;
     }
 
-    /** Looks once, and does not wait for a vote. */
+    /**
+     * Looks once, and does not wait for a vote.
+     *
+     * @throws CommandException {@code TAKE_OVER_UNFINISHED} if the key is paused or sealed
+     */
     Seen glance() {
         awaitEnrolment();
         look(true);
+        // The leader refuses a confirmation when its alarm pauses the key. A follower applies that pause a moment
+        // later.
+        if (confirmationRefused) {
+            awaitKey(KeyHolders::isPaused);
+        }
+        KeyHolders.find(connection.ledger().keys(), key).ifPresent(this::requireNotPaused);
         return seen();
     }
 
@@ -146,13 +160,17 @@ final class TakeOverProgress {
 
     /** The usual RPC port behind a relay is only tried, so a take-over ends without it too. */
     private boolean awaitsBlock() {
-        return chain.hasRpc() && !(chain.sources().isOptional() && unreadable);
+        return chain.hasRpc() && !(chain.sources().triesUsualPort() && unreadable);
     }
 
     /** A follower applies the enrolment or the unsealing a moment after the leader. */
     private void awaitEnrolment() {
+        awaitKey(one -> !KeyHolders.isSealed(one));
+    }
+
+    private void awaitKey(Predicate<KeyReport> expected) {
         long began = System.nanoTime();
-        while (KeyHolders.find(connection.ledger().keys(), key).stream().allMatch(KeyHolders::isSealed)
+        while (KeyHolders.find(connection.ledger().keys(), key).filter(expected).isEmpty()
                 && System.nanoTime() - began < CONNECT.toNanos()) {
             pause();
         }
@@ -234,10 +252,14 @@ final class TakeOverProgress {
         if (KeyHolders.isPaused(now)) {
             throw new CommandException(
                     MessageCode.TAKE_OVER_UNFINISHED,
-                    "the key of " + key.chainId() + " is paused: by an operator, by a recovery, or because another"
-                            + " signer still uses it",
-                    "Make sure that no other signer runs. Then resume the key, and repeat this command: raftkms resume -c "
-                            + Text.shellWord(connection.configuration().file()) + " --chain-id " + key.chainId());
+                    "the key of " + key.chainId() + " is paused"
+                            + (Boolean.TRUE.equals(now.secondSigner()) ? ", because another signer still uses it" : ""),
+                    Advice.of(
+                                    "Make sure that no other signer runs. Then resume the key, and repeat this command: ",
+                                    Remedy.run("resume")
+                                            .chain(key.chainId())
+                                            .at(connection.configuration().file()))
+                            .after(Remedy.stopOtherSigner(key.chainId())));
         }
     }
 
@@ -269,6 +291,7 @@ final class TakeOverProgress {
             if (failed.failures().get(0).code() != MessageCode.CONFIRMATION_REFUSED) {
                 throw failed;
             }
+            confirmationRefused = true;
             once("RPC cannot confirm the mark: " + failed.failures().get(0).detail());
         }
     }

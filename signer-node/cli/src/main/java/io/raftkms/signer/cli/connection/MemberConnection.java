@@ -1,8 +1,10 @@
 package io.raftkms.signer.cli.connection;
 
+import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.CommandException.Failure;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.signer.cli.console.Text;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.config.ConfigurationFile;
@@ -154,6 +156,20 @@ public final class MemberConnection implements AutoCloseable {
      * @param limit how long the command itself may take
      */
     public <Q, T> T onLeader(AdminRoute<Q, T> route, Q request, Duration limit, UnaryOperator<String> lineFor) {
+        return repeatOnLeader(route, request, limit, there(lineFor));
+    }
+
+    /** @param command the running command, for the advice to run it on the leader */
+    public <Q, T> T onLeader(AdminRoute<Q, T> route, Q request, Remedy command) {
+        return onLeader(route, request, LEADER_WAIT, command);
+    }
+
+    /** @param limit how long the command itself may take */
+    public <Q, T> T onLeader(AdminRoute<Q, T> route, Q request, Duration limit, Remedy command) {
+        return repeatOnLeader(route, request, limit, there(command));
+    }
+
+    private <Q, T> T repeatOnLeader(AdminRoute<Q, T> route, Q request, Duration limit, Function<Path, Advice> lineFor) {
         long deadline = System.nanoTime() + LEADER_WAIT.toNanos();
         while (true) {
             String leader = awaitLeader(this::onlyMembers).leader();
@@ -176,7 +192,7 @@ public final class MemberConnection implements AutoCloseable {
                         && !leader.equals(onlyMembers().leader()));
     }
 
-    private <Q, T> T askLeader(AdminRoute<Q, T> route, Q request, Duration limit, UnaryOperator<String> lineFor) {
+    private <Q, T> T askLeader(AdminRoute<Q, T> route, Q request, Duration limit, Function<Path, Advice> lineFor) {
         try {
             return answered(() -> client.call(route, request, limit.plus(MARGIN)));
         } catch (CommandException failed) {
@@ -215,20 +231,44 @@ public final class MemberConnection implements AutoCloseable {
      * @throws CommandException {@code NOT_THE_LEADER} with the command line to run on the leader
      */
     public void requireLeader(UnaryOperator<String> lineFor) {
+        requireOwnLeadership(there(lineFor));
+    }
+
+    /** @param command the running command, for the advice to run it on the leader */
+    public void requireLeader(Remedy command) {
+        requireOwnLeadership(there(command));
+    }
+
+    private void requireOwnLeadership(Function<Path, Advice> lineFor) {
         MembersReport report = awaitLeader(this::onlyMembers);
         if (!report.leader().equals(report.self())) {
             throw notTheLeader(report.leader(), lineFor);
         }
     }
 
-    private CommandException notTheLeader(String leader, UnaryOperator<String> lineFor) {
-        String file = siblingConfiguration(configuration, leader)
-                .map(Text::shellWord)
-                .orElseGet(() -> configuration.file().getFileName().toString());
+    /** Completes a refusal that arrived inside an answer: with this member's file, or with the command for the leader. */
+    public CommandException explained(CommandException refused, Remedy command) {
+        Failure first = refused.failures().get(0);
+        return first.code() == MessageCode.NOT_THE_LEADER
+                ? notTheLeader(first.detail(), there(command))
+                : withRealPath(refused, configuration.file());
+    }
+
+    private static Function<Path, Advice> there(Remedy command) {
+        return file -> Advice.of(command.onLeader().at(file));
+    }
+
+    private static Function<Path, Advice> there(UnaryOperator<String> lineFor) {
+        return file -> Advice.of(lineFor.apply(Text.shellWord(file)));
+    }
+
+    private CommandException notTheLeader(String leader, Function<Path, Advice> lineFor) {
+        Path file = siblingConfiguration(configuration, leader)
+                .orElseGet(() -> configuration.file().getFileName());
         return new CommandException(
                 MessageCode.NOT_THE_LEADER,
                 "member " + leader + " is the leader, but the command was run with " + configuration.file(),
-                "run on " + leader + ": " + lineFor.apply(file));
+                Advice.of("run on " + leader + ": ", lineFor.apply(file)));
     }
 
     /** The configuration file of another member, if its home is where {@code cluster init} put it: next to this one. */
@@ -250,6 +290,11 @@ public final class MemberConnection implements AutoCloseable {
     /** As {@link #awaitLeader()}, for a command that needs the facts of one chain only. */
     public MembersReport awaitLeader(String chainId) {
         return awaitLeader(() -> members(List.of(chainId)));
+    }
+
+    /** As {@link #awaitLeader()}, for a command that needs no facts. */
+    public void awaitAnyLeader() {
+        awaitLeader(this::onlyMembers);
     }
 
     /** A member of an older release has no shorter answer than its status. */
@@ -292,7 +337,8 @@ public final class MemberConnection implements AutoCloseable {
         }
     }
 
-    private static void pause() {
+    /** Waits between two questions to a member. */
+    public static void pause() {
         try {
             TimeUnit.NANOSECONDS.sleep(CHECK_INTERVAL.toNanos());
         } catch (InterruptedException e) {

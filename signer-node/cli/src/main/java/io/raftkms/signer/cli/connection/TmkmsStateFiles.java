@@ -1,7 +1,9 @@
 package io.raftkms.signer.cli.connection;
 
+import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.protocol.files.FileFormatException;
 import io.raftkms.protocol.files.FileKind;
 import io.raftkms.protocol.files.StateFile;
@@ -70,9 +72,17 @@ public final class TmkmsStateFiles {
                             MessageCode.IMPORT_REFUSED,
                             file + ", but " + other + ". According to this configuration, the second file is where"
                                     + " tmkms keeps the state of " + chainId,
-                            "import the file that the old signer wrote last. If you are not"
-                                    + " certain which file that is, run: " + FirstMarks.WITHOUT_STATE_FILE);
+                            Advice.of(
+                                    "import the file that the old signer wrote last. If you are not certain which file that is, ",
+                                    withoutStateFile(chainId)));
                 });
+    }
+
+    /** The end of a sentence about a state file that is lost or doubtful. */
+    public static Advice withoutStateFile(Object chainId) {
+        return Advice.of(
+                "let RPC find the mark. Add --rpc if the chain has no RPC address: ",
+                Remedy.run("chain take-over").with(chainId).asOptional());
     }
 
     private List<FoundStateFile> found(TmkmsState state) {

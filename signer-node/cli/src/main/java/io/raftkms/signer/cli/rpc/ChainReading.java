@@ -21,13 +21,11 @@ import io.raftkms.signer.service.rpc.RpcReply;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.Function;
 
 /**
  * What a command reads from a chain before it sets a mark. A chain without RPC, or one that cannot be read,
@@ -98,10 +96,6 @@ public final class ChainReading {
         };
     }
 
-    public ChainReading withoutAddresses() {
-        return new ChainReading("", RpcAddresses.NONE, clock, say);
-    }
-
     /** Whether there is anything to read from. Only a read shows whether it works. */
     public boolean hasRpc() {
         return chain.isPresent();
@@ -150,42 +144,6 @@ public final class ChainReading {
     }
 
     /**
-     * Refuses a mark below a vote that a node has of the key for the height that is being decided. No commit has such a
-     * vote yet.
-     *
-     * @param address of the key, upper-case hex
-     * @param required whether votes that cannot be read refuse the command too
-     * @param next what to do once no other signer runs, given the last vote
-     */
-    public void requireNoVoteAbove(
-            HeightRoundStep mark, String address, boolean required, Function<HeightRoundStep, String> next) {
-        ChainQuery<HeightRoundStep> lastVote = rpc -> {
-            long newest = rpc.status().height();
-            return newest == 0
-                    ? Optional.empty()
-                    : HaltedChain.votesAbove(rpc, newest).votesOf(address).stream()
-                            .max(Comparator.naturalOrder());
-        };
-        Optional<HeightRoundStep> last;
-        try {
-            last = required ? tryRepeatedly(lastVote) : read(lastVote);
-        } catch (IOException e) {
-            throw new CommandException(
-                    MessageCode.WATCH_NOT_DONE,
-                    "the votes for the halted height cannot be read: " + e.getMessage() + "; nothing was changed",
-                    "Give the address of another node with --rpc. If you have no other node, and"
-                            + " you know what the key has signed, add --ignore-rpc.");
-        }
-        last.filter(vote -> vote.compareTo(mark) > 0).ifPresent(vote -> {
-            throw new CommandException(
-                    MessageCode.MARK_BELOW_SIGNATURE,
-                    "a node of chain " + chain.orElseThrow().chainId() + " has a vote by " + address + " at " + vote
-                            + ", but the key would sign above " + mark.asMark() + "; nothing was changed",
-                    "stop every other signer of the key; then " + next.apply(vote));
-        });
-    }
-
-    /**
      * Warns before a mark closes the height at which the chain is halted, or one at which it would halt without this key.
      * Asks if there is a terminal.
      *
@@ -209,6 +167,12 @@ public final class ChainReading {
                                 .require("continue", "Type \"continue\" to set this mark anyway: ", "\"continue\"");
                     }
                 });
+    }
+
+    /** Ends the command unless the operator accepts a mark that may keep the chain halted. */
+    public static void askToAcceptHalt() {
+        new TerminalQuestion(MessageCode.HALT_NOT_CONFIRMED, null)
+                .require("continue", "Type \"continue\" to set this mark anyway: ", "\"continue\"");
     }
 
     /** Some networks' nodes never show their votes, so a chain without new blocks is warned of without them too. */

@@ -45,6 +45,11 @@ public final class RpcCaOption {
         return authorities;
     }
 
+    /** The same option as the words of a command. */
+    public List<Object> words() {
+        return given() ? List.of("--rpc-ca", file) : List.of();
+    }
+
     /** The same option as command line arguments, with a space before them. */
     public String arguments() {
         return given() ? " --rpc-ca " + Text.shellWord(file) : "";

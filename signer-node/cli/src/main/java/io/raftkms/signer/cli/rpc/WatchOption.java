@@ -1,27 +1,28 @@
 package io.raftkms.signer.cli.rpc;
 
+import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
-import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.signer.cli.console.BaseCommand;
 import io.raftkms.signer.cli.console.Text;
-import io.raftkms.signer.service.api.EnrolmentReport;
-import io.raftkms.signer.service.api.LedgerReport;
+import io.raftkms.signer.service.chain.BlockWatch;
+import io.raftkms.signer.service.chain.RpcProbe;
+import io.raftkms.signer.service.chain.WatchProgress;
+import io.raftkms.signer.service.plan.ChainGuards;
 import io.raftkms.signer.service.rpc.NodeRpc;
 import io.raftkms.signer.service.rpc.RpcAddresses;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.URI;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -90,35 +91,42 @@ public final class WatchOption {
         String address = ConsensusAddress.of(key).hex();
         Lines err = new Lines(command.commandLine().getErr());
         err.say("watching " + blocks + " blocks of chain " + chainId + " for signatures by " + address);
-        new ForeignSignatures(nodes(), chainId, BETWEEN, System::nanoTime)
+        new BlockWatch(nodes(), chainId, BETWEEN, System::nanoTime)
                 .watch(address, blocks, FOR_ONE.multipliedBy(blocks + 2L), err);
     }
 
-    /** As the other method, for the mark that an import would give a key; a key that signs here already passes. */
-    public void requireAbove(EnrolmentReport plan) {
-        if (plan.already() || plan.action().equals(EnrolmentReport.RAISE)) {
-            return;
-        }
-        LedgerReport.Mark mark = plan.mark();
-        Step step = Stream.of(Step.values())
-                .filter(one -> one.toString().equals(mark.step()))
-                .findFirst()
-                .orElseThrow();
-        requireAbove(
-                new KeyId(plan.chainId(), ConsensusPublicKey.ofHex(plan.publicKey())),
-                new HeightRoundStep(mark.height(), mark.round(), step),
-                "import the state file of the signer that signed last");
-    }
-
     /**
-     * Refuses a mark below a signature of the key that a node of {@code --rpc} has.
+     * For a command without a running member: refuses a mark below a signature that a node of {@code --rpc} has.
      *
      * @param next what to do once no other signer runs
      */
     public void requireAbove(KeyId key, HeightRoundStep mark, String next) {
-        new SignaturesAbove(nodes(), System::nanoTime)
-                .requireMarkAbove(
-                        key, mark, next, new Lines(command.commandLine().getErr())::say);
+        guards(key, Clock.systemUTC())
+                .requireNoSignatureAbove(mark, found -> Advice.of(next))
+                .ifPresent(new Lines(command.commandLine().getErr())::say);
+    }
+
+    /**
+     * For a command without a running member: warns of a mark that would halt the chain. Asks if there is a terminal.
+     *
+     * @param instead what to do if the chain waits for this validator
+     */
+    public void warnIfHaltedBelow(KeyId key, HeightRoundStep mark, Clock clock, String instead) {
+        guards(key, clock).haltBelow(mark).ifPresent(warning -> {
+            new Lines(command.commandLine().getErr())
+                    .say("warning: " + warning.text() + (warning.halted() ? " " + instead : ""));
+            if (System.console() != null) {
+                ChainReading.askToAcceptHalt();
+            }
+        });
+    }
+
+    private ChainGuards guards(KeyId key, Clock clock) {
+        try {
+            return new ChainGuards(key, RpcProbe.of(key, addresses(), clock), clock.instant());
+        } catch (IllegalArgumentException e) {
+            throw usage("--rpc: " + e.getMessage());
+        }
     }
 
     /**
@@ -146,7 +154,7 @@ public final class WatchOption {
         return newest;
     }
 
-    private record Lines(PrintWriter err) implements ForeignSignatures.Progress {
+    private record Lines(PrintWriter err) implements WatchProgress {
         @Override
         public void noSignature(long height) {
             say("block " + height + ": none");
@@ -163,10 +171,12 @@ public final class WatchOption {
         }
     }
 
-    /** The same options as command line arguments, to run the command on another member. */
-    public String arguments() {
-        String nodes = rpc.stream().map(url -> " --rpc " + Text.shellWord(url)).collect(Collectors.joining());
-        return (watches() ? " --watch-blocks " + blocks : "") + nodes + ca.arguments();
+    /** The same options as the words of a command. */
+    public List<Object> words() {
+        List<Object> words = new ArrayList<>(watches() ? List.of("--watch-blocks", blocks) : List.of());
+        rpc.forEach(url -> words.addAll(List.of("--rpc", url)));
+        words.addAll(ca.words());
+        return words;
     }
 
     /** The arguments that name only the first node. */

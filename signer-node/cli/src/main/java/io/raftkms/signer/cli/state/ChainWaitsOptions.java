@@ -1,9 +1,15 @@
 package io.raftkms.signer.cli.state;
 
+import io.raftkms.consensus.message.Remedy;
+import io.raftkms.signer.service.plan.PlanRequest;
+import io.raftkms.signer.service.plan.Statement;
 import picocli.CommandLine.Option;
 
 /** {@code --chain-waits}, and the options that go with it. */
 public final class ChainWaitsOptions {
+    /** The last line of a command that has succeeded with {@code --chain-waits}. */
+    static final String RESTART = "Restart the validator node now: it never repeats a request that was refused.";
+
     @Option(
             names = "--chain-waits",
             description = "Confirm that the chain is halted and waiting for this validator. You also confirm that"
@@ -28,17 +34,18 @@ public final class ChainWaitsOptions {
         return chainWaits;
     }
 
-    /** The same options as command line arguments, to run the command on another member. */
-    public String arguments() {
-        return (chainWaits ? " --chain-waits" : "") + (ignoreRpc ? " --ignore-rpc" : "");
+    /** Adds the same options to a command. */
+    public Remedy addTo(Remedy command) {
+        return command.withIf(chainWaits, "--chain-waits")
+                .withIf(ignoreRpc, "--ignore-rpc")
+                .withIf(yes, "--yes");
     }
 
-    /** Whether the operator accepts a height without being asked. */
-    public boolean yes() {
-        return yes;
-    }
-
-    boolean ignoresRpc() {
-        return ignoreRpc;
+    /** Adds what these options state to a request. */
+    public PlanRequest addTo(PlanRequest request) {
+        return request.statingIf(chainWaits, Statement.CHAIN_WAITS)
+                .statingIf(ignoreRpc, Statement.IGNORE_RPC)
+                .statingIf(yes, Statement.CHAIN_HEIGHT)
+                .statingIf(yes, Statement.HALTED_HEIGHT);
     }
 }

@@ -1,5 +1,6 @@
 package io.raftkms.signer.cli.state;
 
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.signer.cli.connection.MemberConnection;
 import io.raftkms.signer.cli.console.Environment;
 import io.raftkms.signer.cli.console.ExitHelp;
@@ -44,7 +45,6 @@ public final class PauseCommand extends KeysCommand {
         return connection.onLeader(
                 AdminRoute.PAUSE,
                 new PauseRequest(chainId, publicKey(), atHeight),
-                file -> "raftkms pause -c " + file + arguments()
-                        + (atHeight == null ? "" : " --at-height " + atHeight));
+                withKeys(Remedy.run("pause")).withIf(atHeight != null, "--at-height", atHeight));
     }
 }

@@ -1,9 +1,9 @@
 package io.raftkms.signer.cli.state;
 
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.signer.cli.connection.MemberCommand;
 import io.raftkms.signer.cli.console.Environment;
 import io.raftkms.signer.cli.console.PublicKeyArgument;
-import io.raftkms.signer.cli.console.Text;
 import io.raftkms.signer.service.api.KeyReport;
 import io.raftkms.signer.service.api.PauseReport;
 import java.io.PrintWriter;
@@ -42,10 +42,10 @@ final class PauseCommands {
             return PublicKeyArgument.toChoose(command, publicKey);
         }
 
-        /** The same options as command line arguments, to run the command on another member. */
-        final String arguments() {
-            return (chainId == null ? "" : " --chain-id " + Text.shellWord(chainId))
-                    + (publicKey == null ? "" : " --public-key " + Text.shellWord(publicKey()));
+        /** Adds the same options to a command. */
+        final Remedy withKeys(Remedy same) {
+            return same.withIf(chainId != null, "--chain-id", chainId)
+                    .withIf(publicKey != null, "--public-key", publicKey());
         }
 
         @Override

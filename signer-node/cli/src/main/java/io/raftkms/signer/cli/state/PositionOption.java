@@ -1,5 +1,6 @@
 package io.raftkms.signer.cli.state;
 
+import java.util.List;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -44,8 +45,10 @@ public final class PositionOption {
         return step;
     }
 
-    /** The same options as command line arguments, to run the command on another member. */
-    String arguments() {
-        return " --height " + height + (round == null ? "" : " --round " + round + " --step " + step);
+    /** The same options as the words of a command. */
+    List<Object> words() {
+        return round == null
+                ? List.of("--height", height)
+                : List.of("--height", height, "--round", round, "--step", step);
     }
 }

@@ -1,5 +1,6 @@
 package io.raftkms.signer.cli.state;
 
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.signer.cli.connection.MemberConnection;
 import io.raftkms.signer.cli.console.Environment;
 import io.raftkms.signer.cli.console.ExitHelp;
@@ -29,8 +30,6 @@ public final class ResumeCommand extends KeysCommand {
     @Override
     protected PauseReport ask(MemberConnection connection) {
         return connection.onLeader(
-                AdminRoute.RESUME,
-                new ResumeRequest(chainId, publicKey()),
-                file -> "raftkms resume -c " + file + arguments());
+                AdminRoute.RESUME, new ResumeRequest(chainId, publicKey()), withKeys(Remedy.run("resume")));
     }
 }

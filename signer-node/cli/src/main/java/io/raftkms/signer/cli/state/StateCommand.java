@@ -3,7 +3,7 @@ package io.raftkms.signer.cli.state;
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
-import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.signer.cli.connection.MemberCommand;
@@ -14,7 +14,6 @@ import io.raftkms.signer.cli.console.ExitHelp;
 import io.raftkms.signer.cli.console.PublicKeyArgument;
 import io.raftkms.signer.cli.console.TerminalQuestion;
 import io.raftkms.signer.cli.console.Text;
-import io.raftkms.signer.cli.rpc.ChainReading;
 import io.raftkms.signer.cli.state.StateCommand.StateInitCommand;
 import io.raftkms.signer.cli.state.StateCommand.StateLowerCommand;
 import io.raftkms.signer.cli.state.StateCommand.StateShowCommand;
@@ -31,6 +30,8 @@ import io.raftkms.signer.service.api.LowerRequest;
 import io.raftkms.signer.service.api.MarkReport;
 import io.raftkms.signer.service.calls.AdminRoute;
 import io.raftkms.signer.service.definitions.DefinedChains;
+import io.raftkms.signer.service.plan.PlanReport;
+import io.raftkms.signer.service.plan.PlanRequest;
 import io.raftkms.signer.service.rpc.RpcAddresses;
 import java.io.Console;
 import java.io.PrintWriter;
@@ -179,26 +180,25 @@ public final class StateCommand extends CommandGroup {
 
         @Override
         protected EnrolmentReport ask(MemberConnection connection) {
-            warnIfHalted(connection);
-            return connection.onLeader(
-                    AdminRoute.INIT, request(), file -> "raftkms state init -c " + file + arguments());
+            EnrolRequest given = request();
+            PlanRequest.Wanted wanted = start.newChain != null
+                    ? PlanRequest.Wanted.newChain(given.initialHeight())
+                    : PlanRequest.Wanted.firstMark(LedgerCommands.usage(
+                            () -> LedgerCommands.position(given.height(), given.round(), given.step())));
+            Remedy same = Remedy.run("state init")
+                    .with(key.words())
+                    .withIf(start.newChain != null, "--new-chain", "--initial-height", given.initialHeight())
+                    .withIf(given.height() != null, "--height", given.height())
+                    .withIf(given.round() != null, "--round", given.round(), "--step", given.step());
+            return new MarkChange(connection, same, this::say)
+                    .runOrSend(
+                            PlanRequest.of(key.chainId(), key.publicKey(), wanted, RpcAddresses.NONE),
+                            new PlanReport.Call(given, null, null));
         }
 
         @Override
         protected void print(EnrolmentReport report, PrintWriter out) {
             StateCommand.print(report, out);
-        }
-
-        private void warnIfHalted(MemberConnection connection) {
-            if (start.floor != null) {
-                Floor floor = start.floor;
-                ChainReading.of(connection, key.chainId(), RpcAddresses.NONE, environment.clock(), this::say)
-                        .warnIfHaltedBelow(
-                                LedgerCommands.usage(
-                                        () -> LedgerCommands.position(floor.height, floor.round, floor.step)),
-                                Optional.empty(),
-                                "In that case import the old signer's state file with --chain-waits.");
-            }
         }
 
         private EnrolRequest request() {
@@ -210,15 +210,6 @@ public final class StateCommand extends CommandGroup {
                     "--round and --step must be used together");
             return new EnrolRequest(
                     key.chainId(), key.publicKey(), null, start.floor.height, start.floor.round, start.floor.step);
-        }
-
-        private String arguments() {
-            if (start.newChain != null) {
-                return key.arguments() + " --new-chain --initial-height " + start.newChain.initialHeight;
-            }
-            Floor floor = start.floor;
-            return key.arguments() + " --height " + floor.height
-                    + (floor.round == null ? "" : " --round " + floor.round + " --step " + floor.step);
         }
     }
 
@@ -265,9 +256,9 @@ public final class StateCommand extends CommandGroup {
 
         @Override
         protected MarkReport ask(MemberConnection connection) {
-            connection.requireLeader(this::line);
-            connection.onLeader(AdminRoute.CHECK_LOWER, request(null), this::line);
-            return connection.onLeader(AdminRoute.LOWER, request(confirm()), this::line);
+            connection.requireLeader(sameCommand());
+            connection.onLeader(AdminRoute.CHECK_LOWER, request(null), sameCommand());
+            return connection.onLeader(AdminRoute.LOWER, request(confirm()), sameCommand());
         }
 
         private LowerRequest request(String reason) {
@@ -281,10 +272,10 @@ public final class StateCommand extends CommandGroup {
                     reason);
         }
 
-        /** The same command for another member's configuration file. */
-        private String line(String file) {
-            return "raftkms state lower -c " + file + key.arguments() + position.arguments()
-                    + (forgetRecent ? " --forget-recent" : "");
+        private Remedy sameCommand() {
+            return Remedy.run("state lower")
+                    .with(key.words(), position.words())
+                    .withIf(forgetRecent, "--forget-recent");
         }
 
         @Override
@@ -396,14 +387,6 @@ public final class StateCommand extends CommandGroup {
                         + PublicKeyArgument.FORMS + ". `raftkms softsign show` prints the public key.")
         private String publicKey;
 
-        /** For a command that names its key in another way. */
-        static KeyOption of(KeyId key) {
-            KeyOption option = new KeyOption();
-            option.chainId = key.chainId();
-            option.publicKey = key.publicKey().hex();
-            return option;
-        }
-
         String chainId() {
             return chainId;
         }
@@ -426,15 +409,11 @@ public final class StateCommand extends CommandGroup {
             return PublicKeyArgument.toChoose(spec, publicKey);
         }
 
-        /** The key in a ledger; empty if it is not enrolled, or if the options fit several keys. */
-        Optional<KeyReport> in(LedgerReport ledger) {
-            List<KeyReport> meant = ledger.keys().stream()
-                    .filter(one -> one.chainId().equals(chainId))
-                    .filter(one -> publicKey == null
-                            ? !one.state().equals("sealed")
-                            : one.publicKey().equalsIgnoreCase(publicKey()))
-                    .toList();
-            return meant.size() == 1 ? Optional.of(meant.get(0)) : Optional.empty();
+        /** The same options as the words of a command. */
+        List<String> words() {
+            return publicKey == null
+                    ? List.of("--chain-id", chainId)
+                    : List.of("--chain-id", chainId, "--public-key", publicKey());
         }
 
         /** The same options as command line arguments, to run the command on another member. */

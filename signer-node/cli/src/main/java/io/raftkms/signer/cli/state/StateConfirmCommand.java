@@ -2,6 +2,7 @@ package io.raftkms.signer.cli.state;
 
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.signer.cli.connection.MemberCommand;
 import io.raftkms.signer.cli.connection.MemberConnection;
 import io.raftkms.signer.cli.console.Environment;
@@ -16,7 +17,7 @@ import io.raftkms.signer.service.calls.AdminRoute;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.List;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -79,7 +80,7 @@ final class StateConfirmCommand extends MemberCommand<ConfirmReport> {
                             key.publicKey(),
                             rpc,
                             rpcCa.authorities().pem()),
-                    this::line);
+                    sameCommand());
             if (report.confirmed()) {
                 return report;
             }
@@ -95,10 +96,12 @@ final class StateConfirmCommand extends MemberCommand<ConfirmReport> {
         }
     }
 
-    private String line(String file) {
-        return "raftkms state confirm -c " + file + key.arguments()
-                + rpc.stream().map(url -> " --rpc " + Text.shellWord(url)).collect(Collectors.joining())
-                + rpcCa.arguments();
+    private Remedy sameCommand() {
+        return Remedy.run("state confirm")
+                .with(
+                        key.words(),
+                        rpc.stream().flatMap(url -> Stream.of("--rpc", url)).toList(),
+                        rpcCa.words());
     }
 
     @Override

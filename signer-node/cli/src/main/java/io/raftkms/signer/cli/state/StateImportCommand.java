@@ -2,13 +2,13 @@ package io.raftkms.signer.cli.state;
 
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.ExitCode;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.signer.cli.connection.ConfigurationOption;
 import io.raftkms.signer.cli.connection.MemberConnection;
 import io.raftkms.signer.cli.console.BaseCommand;
 import io.raftkms.signer.cli.console.Environment;
 import io.raftkms.signer.cli.console.ExitHelp;
 import io.raftkms.signer.cli.console.ResultOption;
-import io.raftkms.signer.cli.console.Text;
 import io.raftkms.signer.cli.rpc.WatchOption;
 import io.raftkms.signer.cli.state.StateCommand.KeyOption;
 import io.raftkms.signer.config.ConfigurationReading;
@@ -16,6 +16,8 @@ import io.raftkms.signer.service.api.ConfirmReport;
 import io.raftkms.signer.service.api.ConfirmRequest;
 import io.raftkms.signer.service.api.EnrolmentReport;
 import io.raftkms.signer.service.calls.AdminRoute;
+import io.raftkms.signer.service.plan.PlanRequest;
+import io.raftkms.signer.service.plan.Statement;
 import io.raftkms.signer.service.rpc.RpcAddresses;
 import java.nio.file.Path;
 import java.util.List;
@@ -103,21 +105,27 @@ final class StateImportCommand extends BaseCommand {
                         + " appears in every block");
         ConfigurationReading.Valid read = config.load();
         List<Path> files = given.stream().map(environment::path).toList();
+        StateImport importing = new StateImport(environment, read, key.chainId(), files, watch);
         try (MemberConnection connection = new MemberConnection(read.configuration(), err())) {
             if (!dryRun) {
                 InheritedChains.ofGrowth(connection, files, environment.clock(), this::say);
             }
             key.requireConfigured(read.configuration());
-            StateImport.Choices choices = new StateImport.Choices(oldSignerStopped, raise, neverUsedElsewhere, dryRun);
-            StateImport.Imported imported = new StateImport(environment, connection, key, chainWaits, watch, this::say)
-                    .run(read, files, choices, this::line);
-            EnrolmentReport report =
-                    !dryRun && !chainWaits.given() ? confirmed(connection, imported.report()) : imported.report();
+            PlanRequest request = PlanRequest.of(
+                            key.chainId(), key.publicKey(), importing.wanted(raise), watch.addresses())
+                    .statingIf(oldSignerStopped, Statement.OLD_SIGNER_STOPPED)
+                    .statingIf(neverUsedElsewhere, Statement.NEVER_USED_ELSEWHERE)
+                    .statingIf(watch.watches(), Statement.WATCH_BLOCKS)
+                    .dryRunIf(dryRun);
+            EnrolmentReport imported = new MarkChange(connection, sameCommand(files), this::say)
+                    .from(importing)
+                    .run(chainWaits.addTo(request));
+            EnrolmentReport report = !dryRun && !chainWaits.given() ? confirmed(connection, imported) : imported;
             result.print(report, out -> {
-                imported.description().ifPresent(out::println);
+                importing.takeDescription().ifPresent(out::println);
                 StateCommand.print(report, out);
                 if (chainWaits.given() && !dryRun) {
-                    out.println(WaitingChain.RESTART);
+                    out.println(ChainWaitsOptions.RESTART);
                 }
             });
         }
@@ -149,12 +157,14 @@ final class StateImportCommand extends BaseCommand {
         return report;
     }
 
-    /** Contains the whole path: with the name alone, the operator could import an older copy from another directory. */
-    private String line(String configuration, Path file) {
-        return "raftkms state import -c " + configuration + key.arguments()
-                + (raise ? " --raise" : "")
-                + (neverUsedElsewhere ? " --never-used-elsewhere" : "")
-                + chainWaits.arguments()
-                + " --old-signer-stopped" + watch.arguments() + " " + Text.shellWord(file);
+    /** Contains whole paths: with a name alone, the operator could import an older copy from another directory. */
+    private Remedy sameCommand(List<Path> files) {
+        return chainWaits
+                .addTo(Remedy.run("state import")
+                        .with(key.words())
+                        .withIf(raise, "--raise")
+                        .withIf(neverUsedElsewhere, "--never-used-elsewhere"))
+                .withIf(oldSignerStopped, "--old-signer-stopped")
+                .with(watch.words(), files);
     }
 }

@@ -1,25 +1,20 @@
 package io.raftkms.signer.cli.state;
 
-import io.raftkms.consensus.message.CommandException;
-import io.raftkms.protocol.ConsensusPublicKey;
-import io.raftkms.protocol.files.ConsensusAddress;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.cli.connection.MemberCommand;
 import io.raftkms.signer.cli.connection.MemberConnection;
 import io.raftkms.signer.cli.console.Environment;
 import io.raftkms.signer.cli.console.ExitHelp;
 import io.raftkms.signer.cli.console.Text;
-import io.raftkms.signer.cli.rpc.ChainReading;
 import io.raftkms.signer.cli.rpc.RpcCaOption;
 import io.raftkms.signer.cli.state.StateCommand.KeyOption;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.service.admin.LedgerCommands;
-import io.raftkms.signer.service.api.KeyReport;
 import io.raftkms.signer.service.api.MarkReport;
 import io.raftkms.signer.service.api.RaiseRequest;
-import io.raftkms.signer.service.calls.AdminRoute;
-import io.raftkms.signer.service.report.ClusterReport;
-import io.raftkms.signer.service.report.MemberFacts;
+import io.raftkms.signer.service.plan.PlanReport;
+import io.raftkms.signer.service.plan.PlanRequest;
 import io.raftkms.signer.service.rpc.RpcAddresses;
 import java.io.PrintWriter;
 import java.net.URI;
@@ -97,66 +92,31 @@ final class StateRaiseCommand extends MemberCommand<MarkReport> {
 
     @Override
     protected MarkReport ask(MemberConnection connection) {
-        ChainReading chain = ChainReading.of(
-                connection, key.chainId(), new RpcAddresses(rpc, rpcCa.authorities()), environment.clock(), this::say);
-        Optional<KeyReport> enrolled = key.in(connection.ledger());
-        if (chainWaits.given()) {
-            WaitingChain waiting = new WaitingChain(connection, key, chainWaits, chain, this::say);
-            HeightRoundStep floor = height != null
-                    ? position()
-                    : HeightRoundStep.endOf(waiting.height().orElseThrow(this::noHeight) - 1);
-            enrolled.ifPresentOrElse(
-                    one -> waiting.check(floor, reached(one), one.address()),
-                    () -> possibleAddresses(connection).forEach(address -> waiting.check(floor, floor, address)));
-            if (height == null) {
-                waiting.ask(floor.nextHeight());
-            }
-            return waiting.raise(floor);
+        Optional<HeightRoundStep> at = height == null ? Optional.empty() : Optional.of(position());
+        PlanRequest request = chainWaits.addTo(PlanRequest.of(
+                key.chainId(),
+                key.publicKey(),
+                PlanRequest.Wanted.higherMark(at),
+                new RpcAddresses(rpc, rpcCa.authorities())));
+        Remedy same = Remedy.run("state raise")
+                .with(key.words())
+                .withIf(height != null, "--height", height)
+                .withIf(round != null, "--round", round, "--step", step)
+                .with(
+                        rpc.stream()
+                                .flatMap(url -> Stream.of("--rpc", url.toString()))
+                                .toList(),
+                        rpcCa.words());
+        MarkChange change = new MarkChange(connection, chainWaits.addTo(same), this::say);
+        if (chainWaits.given() || !rpc.isEmpty()) {
+            return change.run(request).asRaise();
         }
-        HeightRoundStep mark = position();
-        chain.warnIfHaltedBelow(
-                mark, enrolled.map(KeyReport::address), "In that case give --chain-waits, not --height.");
-        return connection.onLeader(
-                AdminRoute.RAISE,
-                RaiseRequest.of(key.chainId(), key.publicKey(), mark, false),
-                file -> "raftkms state raise -c " + file + key.arguments() + Text.positionOptions(mark));
-    }
-
-    /**
-     * The keys that the leader may take for the meant one, when this member's ledger does not show it: the member may be
-     * behind, or the chain has several keys.
-     */
-    private List<String> possibleAddresses(MemberConnection connection) {
-        ClusterReport status = connection.status();
-        Stream<String> held = status.answering().stream()
-                .flatMap(member -> member.facts().keys().stream())
-                .filter(one -> one.chainId().equals(key.chainId()))
-                .map(MemberFacts.Key::publicKey);
-        Stream<String> known = status.keys().stream()
-                .filter(one -> one.chainId().equals(key.chainId()))
-                .map(KeyReport::publicKey);
-        return Stream.concat(held, known)
-                .filter(hex -> key.publicKey() == null || hex.equalsIgnoreCase(key.publicKey()))
-                .distinct()
-                .map(hex -> ConsensusAddress.of(ConsensusPublicKey.ofHex(hex)).hex())
-                .toList();
-    }
-
-    /** A vote that was guessed here may have been signed here. */
-    private static HeightRoundStep reached(KeyReport key) {
-        return (key.guesses() == null
-                        ? key.mark()
-                        : key.guesses().get(key.guesses().size() - 1).at())
-                .position();
+        RaiseRequest plain = RaiseRequest.of(key.chainId(), key.publicKey(), at.orElseThrow(), false);
+        return change.runOrSend(request, new PlanReport.Call(null, null, plain)).asRaise();
     }
 
     private HeightRoundStep position() {
         return LedgerCommands.usage(() -> LedgerCommands.position(height, round, step));
-    }
-
-    private CommandException noHeight() {
-        return WaitingChain.notWaiting("there is no sign that chain " + key.chainId()
-                + " is halted: no request from its node was refused, and no RPC address shows a halt");
     }
 
     @Override
@@ -166,7 +126,7 @@ final class StateRaiseCommand extends MemberCommand<MarkReport> {
             out.println("note: " + report.note());
         }
         if (chainWaits.given()) {
-            out.println(WaitingChain.RESTART);
+            out.println(ChainWaitsOptions.RESTART);
         }
     }
 }

@@ -133,7 +133,7 @@ class TmkmsStateFilesTest {
 
         assertThat(imported(copy).err())
                 .startsWith("RK-2202 ")
-                .contains(run.resolve("state/hub.json") + " is damaged", "state init --height");
+                .contains(run.resolve("state/hub.json") + " is damaged", "chain take-over hub");
     }
 
     @Test
@@ -142,7 +142,7 @@ class TmkmsStateFilesTest {
 
         assertThat(imported(directory.resolve("none.json")).err())
                 .startsWith("RK-1102 ")
-                .contains("state init --height");
+                .contains("chain take-over hub");
     }
 
     /** The superuser may search every directory, but nobody can follow a link to itself. */

@@ -3,17 +3,15 @@ package io.raftkms.signer.cli.rpc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.service.rpc.ChainRpc;
 import io.raftkms.signer.service.rpc.FakeNode;
+import io.raftkms.signer.service.rpc.HaltedChain;
 import io.raftkms.signer.service.rpc.RpcAddresses;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.ZoneOffset;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -62,21 +60,6 @@ class HaltedChainTest {
         assertThatThrownBy(() -> HaltedChain.votesAbove(chain, 100))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("do not report their votes");
-    }
-
-    @Test
-    void markAboveAChainWithoutNewBlocksIsWarnedOfEvenIfItsVotesCannotBeRead() {
-        node.times(100, FakeNode.GENESIS, Duration.ofMillis(1));
-        node.fail("/consensus_state");
-        List<String> said = new ArrayList<>();
-
-        new ChainReading(CHAIN, RpcAddresses.of(node.uri()), after(0), said::add)
-                .warnIfHaltedBelow(HeightRoundStep.endOf(110), Optional.empty(), "Wait.");
-
-        assertThat(said)
-                .singleElement()
-                .asString()
-                .startsWith("warning: chain chain-1 may be halted: there is no new block after 100");
     }
 
     @Test

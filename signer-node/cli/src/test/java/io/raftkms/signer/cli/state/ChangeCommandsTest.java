@@ -3,6 +3,7 @@ package io.raftkms.signer.cli.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.signer.RecordedKey;
 import io.raftkms.signer.cli.AdminAnswers;
 import io.raftkms.signer.cli.CommandRun;
 import io.raftkms.signer.cli.Home;
@@ -153,7 +154,8 @@ class ChangeCommandsTest {
     void anImportThatAsksDescribesTheFileOnce() throws Exception {
         Path script = Path.of("/usr/bin/script");
         Assumptions.assumeTrue(Files.isExecutable(script), "no program that gives a terminal");
-        Path file = Files.writeString(directory.resolve("state.json"), "{}");
+        Path file = Files.writeString(directory.resolve("state.json"), "{\"height\":\"5\",\"round\":0,\"step\":3}");
+        answers.put(EmptyLedgerPlans.PATH, new EmptyLedgerPlans(new RecordedKey(1).publicKey()));
         answers.put(
                 "/v1/state/import",
                 new EnrolmentReport(
@@ -177,7 +179,10 @@ class ChangeCommandsTest {
             assertThat(asked.waitFor()).as(shown).isZero();
         }
 
-        assertThat(shown).contains("Type \"stopped\"").containsOnlyOnce(file + ": of a node, last changed ");
+        assertThat(shown)
+                .contains("Type \"stopped\"")
+                .containsOnlyOnce(file + ": ")
+                .contains("last changed ");
     }
 
     private static FailureReport refusal(MessageCode code, String text) {

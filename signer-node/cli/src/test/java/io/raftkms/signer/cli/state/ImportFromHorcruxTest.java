@@ -2,6 +2,7 @@ package io.raftkms.signer.cli.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.signer.cli.AdminAnswers;
 import io.raftkms.signer.cli.CommandRun;
 import io.raftkms.signer.cli.Home;
@@ -105,8 +106,13 @@ class ImportFromHorcruxTest {
                 false,
                 "Horcrux state file",
                 null);
-        Map<String, Object> answers =
-                Map.of("/api/status", SampleStatus.ready("00", "admitted"), "/v1/state/import", plan);
+        Map<String, Object> answers = Map.of(
+                "/api/status",
+                SampleStatus.ready("00", "admitted"),
+                EmptyLedgerPlans.PATH,
+                new EmptyLedgerPlans(ConsensusPublicKey.ofHex(plan.publicKey())),
+                "/v1/state/import",
+                plan);
         Files.deleteIfExists(scene.file("c/a/data/admin.sock"));
         try (AdminAnswers member = new AdminAnswers(scene.file("c/a/data/admin.sock"), answers)) {
             return scene.run("state import --chain-id horcrux-1 --old-signer-stopped -c @/c/a/raftkms.toml " + files);

@@ -3,6 +3,7 @@ package io.raftkms.signer.cli.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.protocol.files.StateFile;
 import io.raftkms.protocol.signbytes.CanonicalMessage.CanonicalVote;
@@ -91,7 +92,8 @@ class ImportWithRpcTest {
     }
 
     private CommandRun imports(long height) throws IOException {
-        return imports(height, "{}".getBytes(StandardCharsets.UTF_8));
+        return imports(
+                height, ("{\"height\":\"" + height + "\",\"round\":0,\"step\":3}").getBytes(StandardCharsets.UTF_8));
     }
 
     private CommandRun imports(long height, byte[] content) throws IOException {
@@ -109,6 +111,8 @@ class ImportWithRpcTest {
         Map<String, Object> answers = Map.of(
                 "/api/status",
                 SampleStatus.ready("00", "admitted"),
+                EmptyLedgerPlans.PATH,
+                new EmptyLedgerPlans(ConsensusPublicKey.ofHex(plan.publicKey())),
                 "/v1/state/import",
                 plan,
                 "/v1/state/confirm",

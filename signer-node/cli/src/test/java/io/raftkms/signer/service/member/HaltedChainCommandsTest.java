@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftkms.consensus.cluster.Submission;
 import io.raftkms.consensus.ledger.Answer;
 import io.raftkms.consensus.ledger.Command;
+import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.rule.Decision;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.consensus.rule.Reservation;
@@ -97,11 +98,11 @@ class HaltedChainCommandsTest {
 
     /** A member that is behind does not see an enrolment, while the leader would raise the mark. */
     @Test
-    void chainWaitsIsCheckedAlsoIfThisMembersLedgerLacksTheKey() {
+    void chainWaitsIsNotSubmittedIfThisMembersLedgerLacksTheKey() {
         node.hasVote(address, 501, 0, Step.PREVOTE);
 
         assertThat(run(22, "state raise --height 500 --chain-waits --rpc " + node.uri()))
-                .contains("RK-2516", "vote by " + address);
+                .contains("RK-2501");
     }
 
     @Test
@@ -138,6 +139,22 @@ class HaltedChainCommandsTest {
                 .contains("at or below height 500", "Restart the validator node");
 
         assertThat(signs(501, Step.PREVOTE, BlockId.NIL)).isTrue();
+    }
+
+    @Test
+    void aChainInTheFileIsTakenOverAndADryRunHasTheSameGuards() throws IOException {
+        Path file = Files.writeString(directory.resolve("state.json"), "{\"height\":\"500\",\"round\":0,\"step\":3}");
+        String takeOver = "chain take-over " + TestMembers.CHAIN + " --old-signer-stopped --no-wait --state " + file;
+        node.hasVote(address, 501, 0, Step.PREVOTE);
+
+        assertThat(runAsIs(22, takeOver + " --dry-run --rpc " + node.uri())).contains("RK-2516");
+        assertThat(runAsIs(MessageCode.FILE_MISSING.exitCode().code(), takeOver + ".lost"))
+                .doesNotContain("state init");
+
+        Files.writeString(file, "{\"height\":\"501\",\"round\":0,\"step\":2}");
+        runAsIs(0, takeOver);
+        runAsIs(0, takeOver);
+        assertThat(state().mark()).isEqualTo(new HeightRoundStep(501, 0, Step.PREVOTE));
     }
 
     @Test

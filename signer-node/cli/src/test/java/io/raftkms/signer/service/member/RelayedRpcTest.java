@@ -64,8 +64,11 @@ class RelayedRpcTest {
         Path file = Files.writeString(directory.resolve("chains.toml"), exported);
         assertThat(scene.works(onA("chain apply " + file))).contains("nothing to change");
         awaitRefusal("the relay is not connected");
+        assertThat(scene.run(onA("chain take-over " + CHAIN + " --dry-run --json"))
+                        .out())
+                .contains("RK-2545", "start_relay");
         scene.startRelay();
-        assertThat(awaitRefusal("different chain")).contains("--relay-rpc PORT").doesNotContain("other-1");
+        assertThat(awaitRefusal("different chain")).contains("--relay-rpc").doesNotContain("other-1");
 
         rpc.network(CHAIN);
         rpc.times(height -> Instant.now());

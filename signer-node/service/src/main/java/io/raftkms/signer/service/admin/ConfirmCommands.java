@@ -4,18 +4,16 @@ import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.rule.KeyId;
-import io.raftkms.consensus.rule.KeyState;
-import io.raftkms.signer.io.ExtraAuthorities;
 import io.raftkms.signer.service.api.ConfirmReport;
 import io.raftkms.signer.service.api.ConfirmRequest;
-import io.raftkms.signer.service.api.LedgerReport;
 import io.raftkms.signer.service.calls.AdminRoute;
 import io.raftkms.signer.service.chain.MarkConfirmations;
+import io.raftkms.signer.service.plan.Plan;
+import io.raftkms.signer.service.plan.Planned;
 import io.raftkms.signer.service.rpc.RpcAddresses;
 import io.vertx.ext.web.Router;
-import java.net.URI;
 import java.time.Duration;
-import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -46,21 +44,12 @@ public final class ConfirmCommands implements RouteGroup {
     public CompletableFuture<ConfirmReport> confirm(ConfirmRequest request) {
         KeyId key = ledger.configuredOrEnrolled(request.chainId(), request.publicKey());
         ledger.requireLeader();
-        if (unstopped(key).awaitsConfirmation().isEmpty()) {
-            return CompletableFuture.completedFuture(report(key));
+        ConfirmReport before = report(key);
+        if (before.confirmed()) {
+            return CompletableFuture.completedFuture(before);
         }
-        if (!member.ledger().hasConfirmations()) {
-            throw new CommandException(
-                    MessageCode.CONFIRMATION_REFUSED,
-                    "this cluster still writes log entries of version "
-                            + member.ledger().version() + ", so only the validator node can confirm a mark",
-                    "Run `raftkms cluster finalize-upgrade`, then run this command again.");
-        }
-        List<String> given = request.rpc() == null ? List.of() : request.rpc();
-        return LedgerCommands.usage(() -> confirmations.confirm(
-                        key,
-                        new RpcAddresses(
-                                given.stream().map(URI::create).toList(), ExtraAuthorities.ofPem(request.rpcCa()))))
+        return LedgerCommands.usage(
+                        () -> confirmations.confirm(key, RpcAddresses.parse(request.rpc(), request.rpcCa())))
                 .map(ended -> ended.completeOnTimeout(null, WAIT.toMillis(), TimeUnit.MILLISECONDS)
                         .thenApply(done -> report(key)))
                 .orElseGet(() -> notRead(key));
@@ -79,30 +68,19 @@ public final class ConfirmCommands implements RouteGroup {
     }
 
     private ConfirmReport report(KeyId key) {
-        KeyState state = unstopped(key);
-        boolean confirmed = state.awaitsConfirmation().isEmpty();
+        Planned planned = ledger.planning().confirmation(key);
+        Optional<String> progress = confirmations.progress(key);
+        if (planned.plan() instanceof Plan.Refuse refuse) {
+            // After an alarm, the progress says what has paused the key.
+            throw progress.map(alarm -> new CommandException(refuse.code(), alarm))
+                    .orElseGet(refuse::toException);
+        }
+        boolean confirmed = planned.plan() instanceof Plan.Done;
         return new ConfirmReport(
                 key.chainId(),
                 key.publicKey().hex(),
-                LedgerReport.Mark.of(state.mark()),
+                planned.result().orElseThrow().mark(),
                 confirmed,
-                confirmed ? null : confirmations.progress(key).orElse("the leader has changed"));
-    }
-
-    private KeyState unstopped(KeyId key) {
-        String subject = "the key of chain " + key.chainId();
-        KeyState state = member.ledger()
-                .key(key)
-                .orElseThrow(
-                        () -> new CommandException(MessageCode.CONFIRMATION_REFUSED, subject + " is not enrolled"));
-        if (state.sealed() || (state.paused() && state.awaitsConfirmation().isPresent())) {
-            throw new CommandException(
-                    MessageCode.CONFIRMATION_REFUSED,
-                    confirmations
-                            .progress(key)
-                            .orElse(subject + " is " + (state.sealed() ? "sealed" : "paused")
-                                    + ", so another signer may be using it"));
-        }
-        return state;
+                confirmed ? null : progress.orElse("the leader has changed"));
     }
 }

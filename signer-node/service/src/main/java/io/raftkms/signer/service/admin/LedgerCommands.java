@@ -4,19 +4,13 @@ import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.consensus.cluster.Submission;
 import io.raftkms.consensus.ledger.Answer;
 import io.raftkms.consensus.ledger.Command;
-import io.raftkms.consensus.ledger.Entry;
 import io.raftkms.consensus.ledger.KeySelection;
-import io.raftkms.consensus.ledger.LedgerState;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
-import io.raftkms.consensus.rule.KnownVersions;
 import io.raftkms.consensus.rule.Pause;
-import io.raftkms.protocol.files.FileFormatException;
-import io.raftkms.protocol.files.ImportedState;
-import io.raftkms.protocol.files.StateFile;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.signer.service.admin.UpgradeCommands.LedgerUpgrade;
@@ -31,9 +25,14 @@ import io.raftkms.signer.service.api.PauseRequest;
 import io.raftkms.signer.service.api.RaiseRequest;
 import io.raftkms.signer.service.api.ResumeRequest;
 import io.raftkms.signer.service.calls.AdminRoute;
-import io.raftkms.signer.service.chain.MarkCheck;
-import io.raftkms.signer.service.export.SealedFile;
 import io.raftkms.signer.service.origin.FirstMarks;
+import io.raftkms.signer.service.plan.Claim;
+import io.raftkms.signer.service.plan.Intent;
+import io.raftkms.signer.service.plan.Plan;
+import io.raftkms.signer.service.plan.Planner;
+import io.raftkms.signer.service.plan.Rehearsal;
+import io.raftkms.signer.service.plan.SignerFile;
+import io.raftkms.signer.service.plan.Statement;
 import io.raftkms.signer.service.report.DefinedChain;
 import io.raftkms.signer.service.status.ClusterView;
 import io.vertx.ext.web.Router;
@@ -41,11 +40,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
 /**
- * The commands that enrol keys and change how they sign.
+ * The commands that enrol keys and change how they sign. The {@link Planner} decides whether a mark is safe.
  *
  * They run on the leader; on another member they fail and name the leader. Most calls never get there, because
  * {@link CommandForwarding} passes them on first. Every command fails with {@link CommandException}.
@@ -54,26 +52,16 @@ public final class LedgerCommands implements RouteGroup {
     private final ClusterMember member;
     private final ClusterView view;
     private final Supplier<List<KeyId>> configuredKeys;
-    private final Supplier<FirstMarks> firstMarks;
     private final LedgerUpgrade upgrade;
-    private final MarkCheck marks;
+    private final Planning planning;
 
     public LedgerCommands(ClusterMember member, ClusterView view, Supplier<List<KeyId>> configuredKeys) {
-        this(member, view, configuredKeys, () -> FirstMarks.ANY, MarkCheck.none(member));
+        this(member, view, configuredKeys, Planning.withoutRpc(member, () -> FirstMarks.ANY));
     }
 
-    /**
-     * @param firstMarks what the home says now about the first marks of its keys
-     * @param marks refuses what would let a key sign twice, as the chain shows
-     */
     public LedgerCommands(
-            ClusterMember member,
-            ClusterView view,
-            Supplier<List<KeyId>> configuredKeys,
-            Supplier<FirstMarks> firstMarks,
-            MarkCheck marks) {
-        this.firstMarks = firstMarks;
-        this.marks = marks;
+            ClusterMember member, ClusterView view, Supplier<List<KeyId>> configuredKeys, Planning planning) {
+        this.planning = planning;
         this.member = member;
         this.view = view;
         this.configuredKeys = configuredKeys;
@@ -94,17 +82,10 @@ public final class LedgerCommands implements RouteGroup {
     public CompletableFuture<EnrolmentReport> enrol(EnrolRequest request) {
         KeyId key = key(request.chainId(), request.publicKey());
         Enrolment enrolment = usage(() -> enrolmentOf(request));
-        requireLeader();
-        firstMark(key).ifPresent(first -> first.requireInit(key, enrolment));
-        Command command = new Command.Enrol(key, enrolment);
-        String note = upgrade.isNeededFor(command) ? LedgerUpgrade.NOTE : null;
-        return submit(command, (answer, unread) -> {
-            if (answer instanceof Answer.Enrolled enrolled) {
-                return EnrolmentReport.done(key, enrolled.mark(), EnrolmentReport.ENROL, enrolled.already(), null, note)
-                        .with(unread);
-            }
-            throw new CommandException(MessageCode.ENROLMENT_REFUSED, ((Answer.EnrolmentRefused) answer).reason());
-        });
+        Optional<String> note =
+                Optional.of(LedgerUpgrade.NOTE).filter(any -> upgrade.isNeededFor(new Command.Enrol(key, enrolment)));
+        return carryOut(Intent.of(key, new Claim.FirstMark(enrolment)), false, MessageCode.ENROLMENT_REFUSED)
+                .thenApply(report -> report.with(note));
     }
 
     private static Enrolment enrolmentOf(EnrolRequest request) {
@@ -119,11 +100,6 @@ public final class LedgerCommands implements RouteGroup {
             throw new IllegalArgumentException("either --new-chain or --height is required");
         }
         return floor(request.height(), request.round(), request.step());
-    }
-
-    /** Where the key's first mark must come from; empty if it has one. */
-    private Optional<FirstMarks> firstMark(KeyId key) {
-        return member.ledger().key(key).isPresent() ? Optional.empty() : Optional.of(firstMarks.get());
     }
 
     /**
@@ -141,157 +117,31 @@ public final class LedgerCommands implements RouteGroup {
 
     private CompletableFuture<EnrolmentReport> importState(ImportRequest request, boolean mayUnseal) {
         KeyId key = key(request.chainId(), request.publicKey());
-        if (request.file() == null && request.chainHeight() != null) {
-            return importOrRehearse(
-                    key, withoutFile(key, request.chainHeight()), CheckedStateFile.NONE, request, mayUnseal);
-        }
-        if (request.file() == null) {
+        if (request.file() == null && request.chainHeight() == null) {
             throw new CommandException(MessageCode.USAGE, "no state file was given");
         }
-        CheckedStateFile judged = judge(request, key);
-        firstMark(key)
-                .ifPresent(first ->
-                        first.requireFile(key, judged.enrolment().mark(), Optional.ofNullable(request.handedOverTo())));
-        // By the state on this member; the ledger decides again when it applies the command.
-        Optional<KeyState> state = member.ledger().key(key);
-        Command command;
-        if (state.isPresent() && state.get().sealed()) {
-            // An export can be read as a position above the seal, at which nobody has signed.
-            Enrolment.Floor floor = SealedFile.of(state.get()).isUnusedExport(request.file())
-                    ? new Enrolment.Floor(state.get().mark(), Optional.empty())
-                    : judged.floor();
-            command = new Command.Unseal(key, floor, request.neverUsedElsewhere());
-        } else if (state.filter(KeyState::lacksStateFile).isPresent()) {
-            command = new Command.Raise(key, judged.floor(), false, true);
-        } else if (state.isPresent() && request.raise()) {
-            command = new Command.Raise(key, judged.floor());
-        } else {
-            command = new Command.Enrol(key, judged.enrolment());
-        }
-        return importOrRehearse(key, command, judged, request, mayUnseal);
-    }
-
-    /** The command for a take-over at the chain's height. */
-    private Command withoutFile(KeyId key, long chainHeight) {
-        Enrolment.Floor floor = usage(() -> floor(chainHeight, null, null));
-        LedgerState now = member.ledger();
-        if (!now.hasConfirmations() && !now.keys().isEmpty()) {
-            throw new CommandException(
-                    MessageCode.ENROLMENT_REFUSED,
-                    "this cluster still writes log entries of version " + now.version()
-                            + ", so RPC cannot confirm a mark",
-                    "Give the state file, or run `raftkms cluster finalize-upgrade` and then repeat this command.");
-        }
-        firstMark(key).ifPresent(first -> first.requireInit(key, floor));
-        return now.key(key).filter(KeyState::sealed).isPresent()
-                ? new Command.Unseal(key, floor, false, true)
-                : new Command.Enrol(key, floor, false, true);
-    }
-
-    private CompletableFuture<EnrolmentReport> importOrRehearse(
-            KeyId key, Command command, CheckedStateFile judged, ImportRequest request, boolean mayUnseal) {
-        if (request.dryRun()) {
-            return CompletableFuture.completedFuture(
-                    imported(key, command, rehearse(command), judged).notDone());
-        }
-        requireLeader();
-        if (command instanceof Command.Unseal && !mayUnseal) {
-            throw new CommandException(MessageCode.NOT_THE_LEADER, member.self().name());
-        }
-        return submit(
-                command,
-                (answer, unread) -> imported(key, command, answer, judged).with(unread));
-    }
-
-    /** What a state file says, and which program wrote it. */
-    private record CheckedStateFile(Enrolment enrolment, String file, String note) {
-        private static final CheckedStateFile NONE = new CheckedStateFile(null, null, null);
-
-        private Enrolment.Floor floor() {
-            if (enrolment instanceof Enrolment.Floor floor) {
-                return floor;
-            }
-            throw nothingSigned();
-        }
-    }
-
-    private static CheckedStateFile judge(ImportRequest request, KeyId key) {
-        StateFile file;
-        try {
-            file = StateFile.parse(request.file());
-        } catch (FileFormatException e) {
-            throw new CommandException(MessageCode.STATE_FILE_DAMAGED, e.getMessage());
-        }
-        ImportedState found = ImportedState.of(file, key.chainId(), key.publicKey());
-        String kind = file.kind().toString();
-        if (found instanceof ImportedState.NothingSigned) {
-            if (request.handedOverTo() == null) {
-                throw nothingSigned();
-            }
-            return new CheckedStateFile(new Enrolment.NewChain(1), kind, null);
-        }
-        if (found instanceof ImportedState.Foreign foreign) {
-            throw new CommandException(
-                    MessageCode.IMPORT_FOREIGN, "the " + kind + " does not belong to this key: " + foreign.why());
-        }
-        if (found instanceof ImportedState.Reusable reusable) {
-            return new CheckedStateFile(
-                    new Enrolment.Floor(reusable.at(), Optional.of(reusable.signBytes())), kind, null);
-        }
-        ImportedState.FloorOnly only = (ImportedState.FloorOnly) found;
-        return new CheckedStateFile(
-                new Enrolment.Floor(only.at(), Optional.empty()),
-                kind,
-                "imported only the position, without the last signature, because " + only.why());
-    }
-
-    private static CommandException nothingSigned() {
-        return new CommandException(MessageCode.IMPORT_HEIGHT_ZERO, "the file's height is 0");
-    }
-
-    private static EnrolmentReport imported(KeyId key, Command command, Answer answer, CheckedStateFile judged) {
-        if (answer instanceof Answer.Enrolled enrolled) {
-            return EnrolmentReport.done(
-                    key, enrolled.mark(), EnrolmentReport.ENROL, enrolled.already(), judged.file(), judged.note());
-        }
-        if (answer instanceof Answer.Raised raised) {
-            return EnrolmentReport.done(
-                    key, raised.mark(), EnrolmentReport.RAISE, raised.already(), judged.file(), judged.note());
-        }
-        if (answer instanceof Answer.Unsealed unsealed) {
-            return EnrolmentReport.done(
-                    key, unsealed.mark(), EnrolmentReport.UNSEAL, false, judged.file(), judged.note());
-        }
-        if (answer instanceof Answer.EnrolmentRefused refused) {
-            throw new CommandException(MessageCode.ENROLMENT_REFUSED, refused.reason());
-        }
-        if (answer instanceof Answer.Refused refused) {
-            throw new CommandException(MessageCode.IMPORT_REFUSED, refused.reason());
-        }
-        throw new IllegalStateException("the ledger answered " + command.getClass() + " with " + answer);
+        Claim claim = request.file() == null
+                ? new Claim.ChainHeight(Optional.of(request.chainHeight()))
+                : new Claim.FromFiles(
+                        List.of(new SignerFile("", request.file(), request.handedOverTo())), request.raise());
+        Intent intent = request.neverUsedElsewhere()
+                ? Intent.of(key, claim, Statement.NEVER_USED_ELSEWHERE)
+                : Intent.of(key, claim);
+        return request.dryRun()
+                ? planning.submission(intent, false)
+                        .thenApply(planned -> planned.result()
+                                .orElseThrow()
+                                .with(planned.unchecked())
+                                .notDone())
+                : carryOut(intent, !mayUnseal, MessageCode.IMPORT_REFUSED);
     }
 
     public CompletableFuture<MarkReport> raise(RaiseRequest request) {
         KeyId key = key(request.chainId(), request.publicKey());
-        HeightRoundStep asked = usage(() -> position(request.height(), request.round(), request.step()));
-        Enrolment.Floor floor = usage(
-                () -> new Enrolment.Floor(request.chainWaits() ? waitingMark(key, asked) : asked, Optional.empty()));
-        // Before an upgrade is final, a mark cannot be in doubt until the chain confirms it.
-        boolean doubt = request.chainWaits() && member.ledger().version() >= KnownVersions.firstWithUnconfirmedMarks();
-        requireLeader();
-        return submit(new Command.Raise(key, floor, doubt), (answer, unread) -> {
-            Answer.Raised raised = (Answer.Raised) accepted(answer, MessageCode.RAISE_REFUSED);
-            return MarkReport.of(key, raised.mark(), 0, raised.already()).with(unread);
-        });
-    }
-
-    /** The key may have signed already at the height at which the chain waits; then its mark stays where it is. */
-    private HeightRoundStep waitingMark(KeyId key, HeightRoundStep asked) {
-        return member.ledger()
-                .key(key)
-                .map(KeyState::mark)
-                .filter(mark -> mark.compareTo(asked) > 0 && mark.nextHeight() == asked.nextHeight())
-                .orElse(asked);
+        Claim claim = new Claim.HigherMark(
+                Optional.of(usage(() -> position(request.height(), request.round(), request.step()))));
+        Intent intent = request.chainWaits() ? Intent.of(key, claim, Statement.CHAIN_WAITS) : Intent.of(key, claim);
+        return carryOut(intent, false, MessageCode.RAISE_REFUSED).thenApply(EnrolmentReport::asRaise);
     }
 
     public CompletableFuture<MarkReport> lower(LowerRequest request) {
@@ -301,7 +151,7 @@ public final class LedgerCommands implements RouteGroup {
         }
         Command command = lowering(key, request, request.reason());
         requireLeader();
-        return submit(command, (answer, unread) -> lowered(key, answer));
+        return submit(command).thenApply(answer -> lowered(key, answer));
     }
 
     /**
@@ -329,14 +179,35 @@ public final class LedgerCommands implements RouteGroup {
         OptionalLong from = request.atHeight() == null ? OptionalLong.empty() : OptionalLong.of(request.atHeight());
         Pause pause = usage(() -> new Pause(from));
         requireLeader();
-        return submit(new Command.Pause(keys, pause), LedgerCommands::pauses);
+        return submit(new Command.Pause(keys, pause)).thenApply(answer -> pauses(answer, Optional.empty()));
     }
 
-    /** Ends pauses. */
+    /** Ends pauses, unless the planner refuses one of the keys. A resumption of all chains leaves a recovery's pauses alone. */
     public CompletableFuture<PauseReport> resume(ResumeRequest request) {
-        KeySelection keys = selection(request.chainId(), request.publicKey());
+        KeySelection selection = selection(request.chainId(), request.publicKey());
         requireLeader();
-        return submit(new Command.Resume(keys), LedgerCommands::pauses);
+        List<KeyState> selected = member.ledger().keys().stream()
+                .filter(state -> selection.includes(state.key()))
+                .toList();
+        List<KeyState> others =
+                selected.stream().filter(state -> !state.pausedForRecovery()).toList();
+        boolean partly = request.chainId() == null && !others.isEmpty() && others.size() < selected.size();
+        CompletableFuture<Optional<String>> unchecked = CompletableFuture.completedFuture(Optional.empty());
+        for (KeyState state : partly ? others : selected) {
+            unchecked = unchecked.thenCombine(
+                    planning.submission(Intent.of(state.key(), new Claim.Resumption()), false),
+                    (note, planned) -> note.or(planned::unchecked));
+        }
+        return unchecked.thenCompose(note -> (partly ? resumeEach(others) : submit(new Command.Resume(selection)))
+                .thenApply(answer -> pauses(answer, note)));
+    }
+
+    /** The answer lists all keys, so that it shows which are still paused. */
+    private CompletableFuture<Answer> resumeEach(List<KeyState> keys) {
+        return CompletableFuture.allOf(keys.stream()
+                        .map(state -> submit(new Command.Resume(new KeySelection.One(state.key()))))
+                        .toArray(CompletableFuture<?>[]::new))
+                .thenApply(done -> new Answer.Pauses(member.ledger().keys()));
     }
 
     /** Accepts any chain, not only those in this member's configuration: a pause must never fail because of that. */
@@ -364,33 +235,24 @@ public final class LedgerCommands implements RouteGroup {
         return answer;
     }
 
-    /** What the ledger would answer to the command, as this member has applied it; the ledger does not change. */
     private Answer rehearse(Command command) {
-        if (command instanceof Command.Enrol enrolment) {
-            upgrade.requireAllowed(enrolment);
-        }
-        LedgerState now = member.ledger();
-        long next = member.status().appliedIndex() + 1;
-        if (upgrade.isDue(command)) {
-            // The first enrolment follows an upgrade, and only the newest version reads the sign bytes of forks.
-            now = now.apply(new Entry(now.version(), new Command.FinalizeUpgrade(KnownVersions.newest())), next++)
-                    .next();
-        }
-        Entry entry = new Entry(Math.max(now.version(), command.firstVersion()), command);
-        return now.apply(entry, next).answer();
+        return Rehearsal.of(member.ledger(), command).answer();
     }
 
-    /**
-     * Compares the marks of a command with the chain, submits it, and makes a report of the ledger's answer.
-     *
-     * @param report also gets the note that the chain could not be read, if it could not
-     */
-    private <T> CompletableFuture<T> submit(Command command, BiFunction<Answer, Optional<String>, T> report) {
-        if (upgrade.isNeededFor(command)) {
-            rehearse(command); // fails if the operator has to upgrade the ledger first
-        }
-        return marks.require(command)
-                .thenCompose(unread -> submit(command).thenApply(answer -> report.apply(answer, unread)));
+    /** Submits the planner's command for an intent, and reports the ledger's answer. */
+    private CompletableFuture<EnrolmentReport> carryOut(Intent intent, boolean forwarded, MessageCode refusal) {
+        requireLeader();
+        return planning.submission(intent, forwarded).thenCompose(planned -> {
+            EnrolmentReport expected = planned.result().orElseThrow();
+            return submit(((Plan.Submit) planned.plan()).command())
+                    .thenApply(
+                            answer -> Rehearsal.report(intent.key(), answer, expected.file(), expected.note(), refusal)
+                                    .with(planned.unchecked()));
+        });
+    }
+
+    Planning planning() {
+        return planning;
     }
 
     /**

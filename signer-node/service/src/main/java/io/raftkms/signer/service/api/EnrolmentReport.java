@@ -40,6 +40,11 @@ public record EnrolmentReport(
         return new EnrolmentReport(chainId, publicKey, raised, action, done, already, file, note);
     }
 
+    /** The same result, as {@code state raise} reports it. */
+    public MarkReport asRaise() {
+        return new MarkReport(chainId, publicKey, mark, 0, already, note);
+    }
+
     public EnrolmentReport notDone() {
         return new EnrolmentReport(chainId, publicKey, mark, action, false, already, file, note);
     }

@@ -2,7 +2,6 @@ package io.raftkms.signer.service.api;
 
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
-import java.util.Optional;
 
 /**
  * The result of a command that moves a mark.
@@ -13,9 +12,5 @@ public record MarkReport(
         String chainId, String publicKey, LedgerReport.Mark mark, int binding, boolean already, String note) {
     public static MarkReport of(KeyId key, HeightRoundStep mark, int binding, boolean already) {
         return new MarkReport(key.chainId(), key.publicKey().hex(), LedgerReport.Mark.of(mark), binding, already, null);
-    }
-
-    public MarkReport with(Optional<String> more) {
-        return new MarkReport(chainId, publicKey, mark, binding, already, more.orElse(note));
     }
 }

@@ -67,6 +67,8 @@ import io.raftkms.signer.service.api.TransferRequest;
 import io.raftkms.signer.service.api.UpgradeReport;
 import io.raftkms.signer.service.api.UpgradeRequest;
 import io.raftkms.signer.service.metrics.SignerMetrics.PhaseTotals;
+import io.raftkms.signer.service.plan.PlanReport;
+import io.raftkms.signer.service.plan.PlanRequest;
 import io.raftkms.signer.service.report.ClusterReport;
 import io.raftkms.signer.service.report.MemberFacts;
 import io.raftkms.signer.service.report.MembersReport;
@@ -125,6 +127,10 @@ public record AdminRoute<Q, R>(
     /** Unlike the status, it waits for no other member. */
     public static final AdminRoute<Void, LeaderReport> DRILL_LEADER =
             report("/v1/drill/leader", LeaderReport.class, Served.SOCKET);
+
+    /** Changes nothing. The answer names the calls that would carry the intent out. */
+    public static final AdminRoute<PlanRequest, PlanReport> PLAN =
+            command("/v1/state/plan", PlanRequest.class, PlanReport.class, ForwardedBy.NOBODY);
 
     public static final AdminRoute<EnrolRequest, EnrolmentReport> INIT =
             keyCommand("/v1/state/init", EnrolRequest.class, EnrolmentReport.class, ForwardedBy.VOTERS_WITH_KEYS);
@@ -276,6 +282,7 @@ public record AdminRoute<Q, R>(
             CERTIFICATES,
             PROCESS,
             DRILL_LEADER,
+            PLAN,
             INIT,
             IMPORT,
             CONFIRM,

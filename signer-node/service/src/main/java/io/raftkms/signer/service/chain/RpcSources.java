@@ -87,9 +87,12 @@ public record RpcSources(
      * behaves like one without RPC, and nothing warns of that.
      */
     public boolean isOptional() {
-        return usesRelays()
-                && !stopOnForeignSignature
-                && relays.stream().allMatch(node -> node.port() == RelayNode.USUAL_RPC);
+        return triesUsualPort() && !stopOnForeignSignature;
+    }
+
+    /** Whether nobody has named an address or a port, so that the node may well serve no RPC. */
+    public boolean triesUsualPort() {
+        return usesRelays() && relays.stream().allMatch(node -> node.port() == RelayNode.USUAL_RPC);
     }
 
     /**

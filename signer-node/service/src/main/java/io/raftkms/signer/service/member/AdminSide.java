@@ -21,6 +21,8 @@ import io.raftkms.signer.service.admin.LedgerCommands;
 import io.raftkms.signer.service.admin.MemberRoutes;
 import io.raftkms.signer.service.admin.MovePlans;
 import io.raftkms.signer.service.admin.PageRoutes;
+import io.raftkms.signer.service.admin.PlanCommands;
+import io.raftkms.signer.service.admin.Planning;
 import io.raftkms.signer.service.admin.RecoveryCommands;
 import io.raftkms.signer.service.admin.RelayAdmissions;
 import io.raftkms.signer.service.admin.RelayReads;
@@ -31,7 +33,6 @@ import io.raftkms.signer.service.admin.UpgradeCommands;
 import io.raftkms.signer.service.api.ChainDefinition;
 import io.raftkms.signer.service.api.ReloadReport;
 import io.raftkms.signer.service.calls.PeerCalls;
-import io.raftkms.signer.service.chain.MarkCheck;
 import io.raftkms.signer.service.origin.FirstMarks;
 import io.raftkms.signer.service.plan.ExitRule;
 import io.raftkms.signer.service.status.ClusterView;
@@ -90,8 +91,12 @@ final class AdminSide {
                 member,
                 view,
                 () -> withoutNextKeys(keys, member.ledger()),
-                () -> FirstMarks.of(startup.configuration().home()),
-                new MarkCheck(member, signing.readers(), links.blocking(), System::nanoTime));
+                new Planning(
+                        member,
+                        () -> FirstMarks.of(startup.configuration().home()),
+                        signing.readers(),
+                        startup.open().addThreads(Executors.newCachedThreadPool(DaemonThreads.named("plan"))),
+                        startup.clock()));
         ExportSignatures signatures =
                 new ExportSignatures(keys, startup.configuration().tls(), startup.random());
         Function<KeyId, ExitRule.Home> homes = key -> ExportCommands.home(
@@ -124,6 +129,7 @@ final class AdminSide {
                         signing.confirmations()::confirm,
                         startup.open().addThreads(Executors.newCachedThreadPool(DaemonThreads.named("recovery")))),
                 commands,
+                new PlanCommands(member, view, commands, keys::resolve),
                 new ConfirmCommands(member, commands, signing.confirmations()),
                 exports,
                 new ExitCommands(

@@ -103,7 +103,8 @@ public record SignedHeights(int format, String note, List<Key> keys, String orig
         List<Key> next = new ArrayList<>(keys);
         for (KeyState state : ledger) {
             // What came with the enrolment was signed elsewhere, and the same file may bring it again.
-            boolean signed = state.mark().compareTo(state.enrolment().mark()) > 0;
+            boolean signed = state.mark().compareTo(state.enrolment().mark()) > 0
+                    || state.lowering().isPresent();
             if ((signed || state.sealed()) && !says(state)) {
                 long mark = state.mark().height();
                 next.removeIf(key -> key.is(state.key()));

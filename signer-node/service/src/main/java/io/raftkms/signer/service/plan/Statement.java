@@ -4,8 +4,8 @@ package io.raftkms.signer.service.plan;
 public enum Statement {
     /** The previous signer of the key is permanently stopped. */
     OLD_SIGNER_STOPPED,
-    /** A watch of new blocks has found no signature of the key. */
-    BLOCKS_WATCHED,
+    /** New blocks must be watched first. The reply says that the watch has found no signature of the key. */
+    WATCH_BLOCKS,
     /** The chain is at the height that RPC shows. */
     CHAIN_HEIGHT,
     /** The chain is halted and waits for this validator, and the key has not signed there above the mark. */

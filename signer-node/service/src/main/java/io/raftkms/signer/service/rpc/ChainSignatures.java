@@ -1,7 +1,5 @@
 package io.raftkms.signer.service.rpc;
 
-import io.raftkms.consensus.message.CommandException;
-import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.KeyType;
 import io.raftkms.protocol.SignatureVerifier;
@@ -113,31 +111,6 @@ public final class ChainSignatures {
     public Search search(NodeRpc node, HeightRoundStep mark, Duration limit, LongSupplier nanoTime)
             throws InterruptedException {
         return search(node.of(key.chainId()), mark, limit, nanoTime);
-    }
-
-    /**
-     * Refuses a mark that is below a signature that was found.
-     *
-     * @param mark the mark that the key would have
-     * @param next what to do once no other signer runs
-     */
-    public CommandException refusal(HeightRoundStep mark, Search found, String next) {
-        HeightRoundStep signed = found.highest().orElseThrow();
-        return new CommandException(
-                MessageCode.MARK_BELOW_SIGNATURE,
-                "the commit of block " + signed.height() + " on chain " + key.chainId()
-                        + " contains a signature from " + address + caveat(found.onlyClaimed())
-                        + ", but the key would "
-                        + (mark.equals(HeightRoundStep.ZERO)
-                                ? "start as if it had never signed"
-                                : "sign above " + mark.asMark())
-                        + ", and could double-sign at that height; nothing was changed",
-                "stop every other signer of the key; then " + next);
-    }
-
-    /** The note for an answer that a search could not confirm. */
-    public String unconfirmedNote(String why) {
-        return "could not check for signatures from " + address + " on chain " + key.chainId() + ": " + why;
     }
 
     /**

@@ -1,10 +1,8 @@
 package io.raftkms.signer.service.rpc;
 
-import io.raftkms.protocol.signbytes.HeightRoundStep;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
@@ -114,24 +112,5 @@ public record HaltedChain(String chainId, long waitsAt, ValidatorSet validators,
         return older >= newest.height()
                 ? SHORTEST_WATCH
                 : Duration.between(chain.commit(older).time(), newest.time()).dividedBy(newest.height() - older);
-    }
-
-    /** Whether a key with this mark can never vote at the height that the chain waits at. */
-    public boolean isClosedBy(HeightRoundStep mark) {
-        return mark.compareTo(HeightRoundStep.endOf(waitsAt)) >= 0;
-    }
-
-    /**
-     * Says that the chain is halted, and what a mark that closes its height would do.
-     *
-     * @param address of the key, upper-case hex, if it is known
-     */
-    public String warning(Optional<String> address) {
-        Optional<Double> share = address.map(known -> validators.share(List.of(known)));
-        return "chain " + chainId + " is halted at height " + waitsAt
-                + share.map(part -> ", and this validator has " + Math.round(part * 100) + " % of the voting power")
-                        .orElse("")
-                + ". With this mark the key never votes at that height. If the chain needs this validator's vote,"
-                + " the chain stays halted";
     }
 }

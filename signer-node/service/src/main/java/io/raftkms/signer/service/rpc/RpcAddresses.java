@@ -17,6 +17,16 @@ public record RpcAddresses(List<URI> addresses, ExtraAuthorities authorities) {
         return new RpcAddresses(List.of(addresses), ExtraAuthorities.NONE);
     }
 
+    /**
+     * From the fields of a request, which may be null.
+     *
+     * @throws IllegalArgumentException if an address or a certificate is malformed
+     */
+    public static RpcAddresses parse(List<String> texts, String pem) {
+        return new RpcAddresses(
+                texts == null ? List.of() : texts.stream().map(URI::create).toList(), ExtraAuthorities.ofPem(pem));
+    }
+
     public boolean isEmpty() {
         return addresses.isEmpty();
     }

@@ -19,12 +19,12 @@ import io.raftkms.signer.service.api.PauseRequest;
 import io.raftkms.signer.service.api.RaiseRequest;
 import io.raftkms.signer.service.api.ResumeRequest;
 import io.raftkms.signer.service.chain.ChainReaders;
-import io.raftkms.signer.service.chain.MarkCheck;
 import io.raftkms.signer.service.origin.FirstMarks;
 import io.raftkms.signer.service.rpc.FakeNode;
 import io.raftkms.signer.signing.leader.Requests;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -45,8 +45,8 @@ class ComparedMarksTest {
             member,
             TestLedger.view(member, List::of),
             () -> List.of(new KeyId(CHAIN, key.publicKey())),
-            () -> FirstMarks.ANY,
-            new MarkCheck(member, ChainReaders.of(this::chains), Runnable::run, () -> 7));
+            new Planning(
+                    member, () -> FirstMarks.ANY, ChainReaders.of(this::chains), Runnable::run, Clock.systemUTC()));
 
     @AutoClose
     private FakeNode node;

@@ -11,6 +11,7 @@ import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
+import io.raftkms.consensus.rule.KnownVersions;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.KeyType;
 import io.raftkms.protocol.files.StateFile.PrivValidatorStateFile;
@@ -25,7 +26,7 @@ import io.raftkms.signer.service.api.EnrolRequest;
 import io.raftkms.signer.service.api.EnrolmentReport;
 import io.raftkms.signer.service.api.ImportRequest;
 import io.raftkms.signer.service.api.LedgerReport;
-import io.raftkms.signer.service.chain.MarkCheck;
+import io.raftkms.signer.service.api.ResumeRequest;
 import io.raftkms.signer.service.origin.FirstMarks;
 import io.raftkms.signer.service.origin.HomeOrigin;
 import io.raftkms.signer.service.report.MemberFacts;
@@ -311,6 +312,21 @@ class LedgerCommandsTest {
     }
 
     @Test
+    void resumptionOfAllChainsLeavesThePauseOfARecovery() {
+        Enrolment floor = new Enrolment.Floor(HeightRoundStep.endOf(5), Optional.empty());
+        member.commit(new Command.FinalizeUpgrade(KnownVersions.newest()));
+        member.commit(new Command.Enrol(FIRST, floor, true, true));
+        member.commit(new Command.Enrol(OTHER_CHAIN, floor, true));
+
+        commands.resume(new ResumeRequest(null, null)).join();
+
+        assertThat(member.ledger().keys())
+                .filteredOn(KeyState::paused)
+                .extracting(KeyState::key)
+                .containsExactly(FIRST);
+    }
+
+    @Test
     void importWithoutAFileIsRefused() {
         assertThatThrownBy(() -> commands.importState(new ImportRequest("chain-1", null, null, false, false, false)))
                 .satisfies(failed -> assertCode(failed, MessageCode.USAGE));
@@ -350,7 +366,7 @@ class LedgerCommandsTest {
                 () -> List.of(keys),
                 () -> true,
                 Duration.ofMillis(1500));
-        return new LedgerCommands(of, view, () -> List.of(keys), marks, MarkCheck.none(of));
+        return new LedgerCommands(of, view, () -> List.of(keys), Planning.withoutRpc(of, marks));
     }
 
     private static byte[] state(String height, int step) {

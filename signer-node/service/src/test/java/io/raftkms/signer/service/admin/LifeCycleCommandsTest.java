@@ -75,7 +75,8 @@ class LifeCycleCommandsTest {
 
         assertThat(report.mark().height()).isEqualTo(50);
         assertThat(report.already()).isFalse();
-        assertThatThrownBy(ledger.raise(new RaiseRequest("chain-1", null, 49L, null, null, false))::join)
+        assertThatThrownBy(() -> ledger.raise(new RaiseRequest("chain-1", null, 49L, null, null, false))
+                        .join())
                 .satisfies(failed -> assertCode(failed, MessageCode.RAISE_REFUSED))
                 .hasMessageContaining("the high-water mark is already at ");
     }
@@ -111,7 +112,7 @@ class LifeCycleCommandsTest {
         member.commit(new Command.Raise(KEY, new Enrolment.Floor(at(12), Optional.empty())));
         member.commit(new Command.Seal(KEY));
 
-        assertThatThrownBy(ledger.importState(file(12, false))::join)
+        assertThatThrownBy(() -> ledger.importState(file(12, false)).join())
                 .satisfies(failed -> assertCode(failed, MessageCode.IMPORT_REFUSED))
                 .hasMessageContaining("the key is sealed at ")
                 .hasMessageContaining("another signer may be using it")
@@ -125,14 +126,15 @@ class LifeCycleCommandsTest {
         member.commit(new Command.Seal(KEY));
         byte[] exported = SealedFile.of(member.ledger().key(KEY).orElseThrow()).tmkms();
 
-        assertThatThrownBy(ledger.importState(new ImportRequest("chain-1", null, exported, false, false, false))::join)
+        assertThatThrownBy(() -> ledger.importState(new ImportRequest("chain-1", null, exported, false, false, false))
+                        .join())
                 .hasMessageContaining("the key is sealed at ");
         assertThat(member.ledger().key(KEY)).get().matches(KeyState::sealed);
     }
 
     @Test
     void enrolledKeyIsImportedAgainOnlyToRaiseIt() {
-        assertThatThrownBy(ledger.importState(file(12, false))::join)
+        assertThatThrownBy(() -> ledger.importState(file(12, false)).join())
                 .satisfies(failed -> assertCode(failed, MessageCode.ENROLMENT_REFUSED))
                 .hasMessageContaining("the key is already enrolled on chain chain-1 as ")
                 .hasMessageContaining("--raise");

@@ -1,4 +1,4 @@
-package io.raftkms.signer.cli.rpc;
+package io.raftkms.signer.service.chain;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -15,7 +15,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-class ForeignSignaturesTest {
+class BlockWatchTest {
     private static final String OURS = "00112233445566778899AABBCCDDEEFF00112233";
     private static final Duration LIMIT = Duration.ofSeconds(30);
 
@@ -146,7 +146,7 @@ class ForeignSignaturesTest {
 
     @Test
     void nodesThatStayAwayEndTheWatchWithTheirReason() {
-        ForeignSignatures impatient = new ForeignSignatures(
+        BlockWatch impatient = new BlockWatch(
                 List.of(new NodeRpc(node.uri())), "chain-1", Duration.ofMillis(1), Duration.ZERO, System::nanoTime);
 
         assertThatThrownBy(() -> impatient.watch(OURS, 3, LIMIT, new Heard() {
@@ -168,11 +168,11 @@ class ForeignSignaturesTest {
 
     private void watch(List<FakeNode> nodes, int blocks, Duration limit) {
         List<NodeRpc> asked = nodes.stream().map(one -> new NodeRpc(one.uri())).toList();
-        new ForeignSignatures(asked, "chain-1", Duration.ofMillis(1), System::nanoTime)
+        new BlockWatch(asked, "chain-1", Duration.ofMillis(1), System::nanoTime)
                 .watch(OURS, blocks, limit, new Heard());
     }
 
-    private class Heard implements ForeignSignatures.Progress {
+    private class Heard implements WatchProgress {
         @Override
         public void noSignature(long height) {
             looked.add(height);

@@ -1,7 +1,9 @@
-package io.raftkms.signer.cli.rpc;
+package io.raftkms.signer.service.chain;
 
+import io.raftkms.consensus.chain.RpcEvidence;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.signer.service.plan.SecondSignerRule;
 import io.raftkms.signer.service.rpc.Commit;
 import io.raftkms.signer.service.rpc.NodeRpc;
 import java.io.IOException;
@@ -14,18 +16,13 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.stream.LongStream;
 
 /**
  * Watches new blocks for signatures of a key, while no signer that we know of uses the key. A signature proves that
  * another signer is running. The absence of signatures proves little, and does not replace fencing.
  */
-public final class ForeignSignatures {
-    /**
-     * The number of blocks to ignore at first. The block that is being voted on when the watch begins may contain a
-     * vote that the old signer made before it was stopped. So may the next block, if the node is a little behind the
-     * others.
-     */
-    static final int SETTLING = 2;
+public final class BlockWatch {
 
     /** All nodes may be unreachable at once for this long, for example while the only node restarts. */
     private static final Duration PATIENCE = Duration.ofMinutes(1);
@@ -41,26 +38,17 @@ public final class ForeignSignatures {
      * @param between pause between two checks
      * @param nanoTime as {@link System#nanoTime}
      */
-    public ForeignSignatures(List<NodeRpc> nodes, String chainId, Duration between, LongSupplier nanoTime) {
+    public BlockWatch(List<NodeRpc> nodes, String chainId, Duration between, LongSupplier nanoTime) {
         this(nodes, chainId, between, PATIENCE, nanoTime);
     }
 
     /** @param patience how long all nodes may fail to answer */
-    ForeignSignatures(List<NodeRpc> nodes, String chainId, Duration between, Duration patience, LongSupplier nanoTime) {
+    BlockWatch(List<NodeRpc> nodes, String chainId, Duration between, Duration patience, LongSupplier nanoTime) {
         this.nodes = List.copyOf(nodes);
         this.chainId = chainId;
         this.between = between;
         this.patience = patience;
         this.nanoTime = nanoTime;
-    }
-
-    /** Receives the progress of a watch. */
-    public interface Progress {
-        /** A new block has no signature of the validator. */
-        void noSignature(long height);
-
-        /** A line about a node that fails or is behind; the watch goes on. */
-        void trouble(String line);
     }
 
     /**
@@ -72,11 +60,11 @@ public final class ForeignSignatures {
      *     {@code WATCH_NOT_DONE} if at the start no node answers that is on this chain and not catching up, if later no
      *     node answers for a minute, or when the time limit is over
      */
-    public void watch(String address, int blocks, Duration limit, Progress progress) {
+    public void watch(String address, int blocks, Duration limit, WatchProgress progress) {
         WatchedNodes watched = new WatchedNodes(nodes, chainId, patience, nanoTime, progress::trouble);
         long began = nanoTime.getAsLong();
         try {
-            long next = watched.newest() + SETTLING + 1;
+            long next = firstTelling(watched.newest());
             long end = next + blocks;
             while (next < end) {
                 if (nanoTime.getAsLong() - began > limit.toNanos()) {
@@ -94,6 +82,15 @@ public final class ForeignSignatures {
             Thread.currentThread().interrupt();
             throw notDone("the command was interrupted");
         }
+    }
+
+    /** The first block in which a signature proves a running signer. Earlier blocks can hold a stopped signer's last votes. */
+    private static long firstTelling(long newest) {
+        RpcEvidence start = SecondSignerRule.Watch.afterBlock(newest).start();
+        return LongStream.iterate(newest, height -> height + 1)
+                .filter(start::isPastLastVotes)
+                .findFirst()
+                .orElseThrow();
     }
 
     private CommandException foreign(String address, long height) {

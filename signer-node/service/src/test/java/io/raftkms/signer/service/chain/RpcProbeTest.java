@@ -1,8 +1,9 @@
-package io.raftkms.signer.cli.rpc;
+package io.raftkms.signer.service.chain;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.files.ConsensusAddress;
@@ -10,11 +11,15 @@ import io.raftkms.protocol.signbytes.CanonicalMessage.CanonicalVote;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.signer.RecordedKey;
+import io.raftkms.signer.service.plan.ChainGuards;
 import io.raftkms.signer.service.rpc.FakeNode;
-import io.raftkms.signer.service.rpc.NodeRpc;
+import io.raftkms.signer.service.rpc.RpcAddresses;
 import io.raftkms.signer.signing.leader.Requests;
 import java.io.IOException;
+import java.net.URI;
+import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -25,7 +30,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Two nodes at block 100; the second contains a signature from the key in every block up to 90. */
 @Timeout(60)
-class SignaturesAboveTest {
+class RpcProbeTest {
     private final RecordedKey key = new RecordedKey(1);
     private final String address = ConsensusAddress.of(key.publicKey()).hex();
     private final List<String> notes = new ArrayList<>();
@@ -43,7 +48,7 @@ class SignaturesAboveTest {
         node.makes(0);
         node.signedIn(
                 height -> height <= 90,
-                SignaturesAboveTest::precommit,
+                RpcProbeTest::precommit,
                 bytes -> key.sign(bytes, Duration.ZERO).join());
     }
 
@@ -81,12 +86,26 @@ class SignaturesAboveTest {
                 .contains("Internal error", "on chain \"chain-2\"");
     }
 
+    @Test
+    void chainWithoutNewBlocksMayBeHaltedIfItsVotesCannotBeRead() {
+        node.haltsAfter(100);
+        node.times(100, FakeNode.GENESIS, Duration.ofMillis(1));
+        node.fail("/consensus_state");
+
+        assertThat(guards(node).haltBelow(HeightRoundStep.endOf(110)).map(ChainGuards.HaltWarning::halted))
+                .contains(true);
+    }
+
     private void refuse(long mark, FakeNode... nodes) {
-        List<NodeRpc> asked =
-                Stream.of(nodes).map(one -> new NodeRpc(one.uri())).toList();
-        new SignaturesAbove(asked, () -> 7)
-                .requireMarkAbove(
-                        new KeyId("chain-1", key.publicKey()), HeightRoundStep.endOf(mark), "wait", notes::add);
+        guards(nodes)
+                .requireNoSignatureAbove(HeightRoundStep.endOf(mark), found -> Advice.NONE)
+                .ifPresent(notes::add);
+    }
+
+    private ChainGuards guards(FakeNode... nodes) {
+        KeyId id = new KeyId("chain-1", key.publicKey());
+        RpcAddresses given = RpcAddresses.of(Stream.of(nodes).map(FakeNode::uri).toArray(URI[]::new));
+        return new ChainGuards(id, RpcProbe.of(id, given, Clock.systemUTC()), Instant.EPOCH);
     }
 
     private static CanonicalVote precommit(long height) {

@@ -1,0 +1,85 @@
+package io.raftkms.signer.service.admin;
+
+import io.raftkms.consensus.MemberId;
+import io.raftkms.consensus.cluster.ClusterMember;
+import io.raftkms.consensus.message.Advice;
+import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Placeholder;
+import io.raftkms.consensus.message.Remedy;
+import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.protocol.ConsensusPublicKey;
+import io.raftkms.signer.service.api.ChainSelection;
+import io.raftkms.signer.service.calls.AdminRoute;
+import io.raftkms.signer.service.definitions.ResolvedChain;
+import io.raftkms.signer.service.plan.Holders;
+import io.raftkms.signer.service.plan.Intent;
+import io.raftkms.signer.service.plan.PlanReport;
+import io.raftkms.signer.service.plan.PlanRequest;
+import io.raftkms.signer.service.report.KeyReadiness;
+import io.raftkms.signer.service.report.MembersReport;
+import io.raftkms.signer.service.rpc.RpcAddresses;
+import io.raftkms.signer.service.status.ClusterView;
+import io.vertx.ext.web.Router;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/**
+ * Serves {@link AdminRoute#PLAN}. The asked member plans, so the operator's RPC addresses have to be reachable only from
+ * its host, and the leader may run an older release.
+ */
+public final class PlanCommands implements RouteGroup {
+    private final ClusterMember member;
+    private final ClusterView view;
+    private final LedgerCommands ledger;
+    private final Function<String, ResolvedChain> chains;
+
+    public PlanCommands(
+            ClusterMember member, ClusterView view, LedgerCommands ledger, Function<String, ResolvedChain> chains) {
+        this.member = member;
+        this.view = view;
+        this.ledger = ledger;
+        this.chains = chains;
+    }
+
+    @Override
+    public void addTo(Router router) {
+        AdminRoutes.post(router, AdminRoute.PLAN, this::plan);
+    }
+
+    private CompletableFuture<PlanReport> plan(PlanRequest request) {
+        if (request.wanted().takeOver()
+                && request.publicKey() == null
+                && chains.apply(request.chainId()).isRemoved()) {
+            throw new CommandException(
+                    MessageCode.DEFINITION_REFUSED,
+                    request.chainId() + " was removed",
+                    Advice.of(
+                            "To use the chain again, run: ",
+                            Remedy.run("chain add").with(request.chainId(), "--key", Placeholder.KEY_FILE)));
+        }
+        Intent intent = LedgerCommands.usage(() -> request.intent(key(request)));
+        RpcAddresses given = LedgerCommands.usage(
+                () -> RpcAddresses.parse(request.nodes().rpc(), request.nodes().rpcCa()));
+        Optional<String> remoteLeader =
+                view.leader().filter(leader -> !leader.equals(member.self())).map(MemberId::name);
+        return ledger.planning()
+                .prepare(intent, given, () -> holders(intent.key()), remoteLeader)
+                .thenApply(planned -> PlanReport.of(intent, planned));
+    }
+
+    /** A takeover can name a key that this member lacks, or has not opened yet. The holders then show that. */
+    private KeyId key(PlanRequest request) {
+        return request.wanted().takeOver() && request.publicKey() != null
+                ? new KeyId(request.chainId(), ConsensusPublicKey.ofHex(request.publicKey()))
+                : ledger.configuredOrEnrolled(request.chainId(), request.publicKey());
+    }
+
+    private Holders holders(KeyId key) {
+        MembersReport members =
+                view.members(new ChainSelection(Set.of(key.chainId()))).join();
+        return new KeyReadiness(members, key, chains.apply(key.chainId()).definition()).holders();
+    }
+}

@@ -1,0 +1,84 @@
+package io.raftkms.signer.service.plan;
+
+import io.raftkms.consensus.ledger.Command;
+import io.raftkms.consensus.ledger.LedgerState;
+import io.raftkms.consensus.message.Advice;
+import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Remedy;
+import io.raftkms.consensus.rule.Enrolment;
+import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.consensus.rule.KeyState;
+import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.signer.service.export.SealedFile;
+import java.util.Optional;
+
+/**
+ * Turns a claim into the ledger's command: the first table of {@link Planner}. A claim that the member's home or the
+ * ledger's version rules out fails with {@link CommandException}.
+ */
+final class Claims {
+    private Claims() {}
+
+    static Command firstMark(KeyId key, Enrolment enrolment, Facts facts) {
+        if (facts.ledger().key(key).isEmpty()) {
+            facts.home().get().requireInit(key, enrolment);
+        }
+        return new Command.Enrol(key, enrolment);
+    }
+
+    static Command fromFile(Intent intent, ChosenFile chosen, boolean mayRaise, Facts facts) {
+        KeyId key = intent.key();
+        Optional<KeyState> state = facts.ledger().key(key);
+        if (state.isEmpty()) {
+            facts.home()
+                    .get()
+                    .requireFile(
+                            key,
+                            chosen.enrolment().mark(),
+                            Optional.ofNullable(chosen.file().handedOverTo()));
+            return new Command.Enrol(key, chosen.enrolment());
+        }
+        if (state.get().sealed()) {
+            // An export can be read as a position above the seal, at which nobody has signed.
+            boolean unused =
+                    SealedFile.of(state.get()).isUnusedExport(chosen.file().content());
+            return new Command.Unseal(
+                    key,
+                    unused ? floor(state.get().mark()) : chosen.floor(),
+                    intent.has(Statement.NEVER_USED_ELSEWHERE));
+        }
+        if (state.get().lacksStateFile()) {
+            return new Command.Raise(key, chosen.floor(), false, true);
+        }
+        return mayRaise ? new Command.Raise(key, chosen.floor()) : new Command.Enrol(key, chosen.enrolment());
+    }
+
+    static Command chainHeight(KeyId key, long height, Facts facts) {
+        Enrolment.Floor floor = floor(HeightRoundStep.endOf(Math.max(0, height)));
+        LedgerState ledger = facts.ledger();
+        if (!ledger.hasConfirmations() && !ledger.keys().isEmpty()) {
+            throw new CommandException(
+                    MessageCode.ENROLMENT_REFUSED,
+                    "this cluster still writes log entries of version " + ledger.version()
+                            + ", so RPC cannot confirm a mark",
+                    Advice.of(
+                            "Give the state file, or finalize the upgrade first: ",
+                            Remedy.run("cluster finalize-upgrade")));
+        }
+        if (ledger.key(key).isEmpty()) {
+            facts.home().get().requireInit(key, floor);
+        }
+        return ledger.key(key).filter(KeyState::sealed).isPresent()
+                ? new Command.Unseal(key, floor, false, true)
+                : new Command.Enrol(key, floor, false, true);
+    }
+
+    static Enrolment.Floor floor(HeightRoundStep at) {
+        try {
+            return new Enrolment.Floor(at, Optional.empty());
+        } catch (IllegalArgumentException e) {
+            throw new CommandException(MessageCode.USAGE, e.getMessage());
+        }
+    }
+}

@@ -1,0 +1,69 @@
+package io.raftkms.signer.service.plan;
+
+import io.raftkms.consensus.ledger.LedgerState;
+import io.raftkms.consensus.message.Advice;
+import io.raftkms.consensus.message.Remedy;
+import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.consensus.rule.KeyState;
+import io.raftkms.consensus.rule.KnownVersions;
+import io.raftkms.protocol.signbytes.HeightRoundStep;
+import java.util.Optional;
+
+/** What to do about a mark that is below a signature, once no other signer runs. */
+final class MarkAdvice {
+    private static final int QUIET_BLOCKS = 3;
+    private static final String IMPORT = "import the state file of the signer that ran last";
+
+    private MarkAdvice() {}
+
+    /** The advised mark has no margin, because the chain may wait for this validator at the next height. */
+    static Advice afterSignature(KeyId key, LedgerState ledger, ChainProbe.Signature found) {
+        Optional<KeyState> state = ledger.key(key);
+        if (state.filter(one -> !one.sealed()).isEmpty()
+                && (ledger.hasConfirmations() || ledger.keys().isEmpty())) {
+            return Advice.of(
+                    IMPORT + ". If that file is lost, let RPC find the mark: ",
+                    Remedy.run("chain take-over").with(key.chainId()));
+        }
+        if (state.filter(KeyState::sealed).isPresent()) {
+            return Advice.of(IMPORT + ". If that file is lost, leave the key sealed here");
+        }
+        // Right above such a mark the key signs at once, so the other signer must have stopped some blocks ago.
+        boolean atOnce = state.isEmpty() || ledger.version() < KnownVersions.firstWithUnconfirmedMarks();
+        if (atOnce && found.newest() - found.at().height() < QUIET_BLOCKS) {
+            return Advice.of(IMPORT + ". If that file is lost, wait for " + QUIET_BLOCKS
+                    + " new blocks, and run this command again");
+        }
+        if (state.isEmpty()) {
+            return Advice.of(
+                    IMPORT + ". If that file is lost, run: ",
+                    Remedy.run("state init").chain(key.chainId()).with("--height", found.newest()));
+        }
+        String lowered = state.get().lowering().isEmpty()
+                ? ""
+                : " If the chain was restarted at a lower height, `rpc` must name a node of the restarted chain.";
+        return Advice.of(
+                IMPORT + " (with --raise)." + lowered + " If that file is lost, run: ",
+                Remedy.run("state raise").chain(key.chainId()).with("--height", found.newest()));
+    }
+
+    /** Only the operator can know whether the vote was the key's last, so the command is optional. */
+    static Advice afterVote(Intent intent, LedgerState ledger, HeightRoundStep vote) {
+        Optional<KeyState> state = ledger.key(intent.key());
+        if (state.filter(one -> one.sealed() || one.lacksStateFile()).isPresent()) {
+            return Advice.of(IMPORT);
+        }
+        Remedy remedy = state.isEmpty()
+                ? Remedy.run("state init")
+                        .chain(intent.chainId())
+                        .with("--height", vote.height(), "--round", vote.round(), "--step", vote.step())
+                : Remedy.run("state raise")
+                        .chain(intent.chainId())
+                        .with("--height", vote.height(), "--round", vote.round(), "--step", vote.step())
+                        .withIf(intent.has(Statement.CHAIN_WAITS), "--chain-waits");
+        return Advice.of(
+                IMPORT
+                        + ". If that file is lost, make sure that the key has signed nothing after this vote. Then run: ",
+                remedy.asOptional());
+    }
+}

@@ -1,0 +1,135 @@
+package io.raftkms.signer.service.plan;
+
+import io.raftkms.consensus.rule.Enrolment;
+import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.signer.service.api.LedgerReport;
+import io.raftkms.signer.service.rpc.RpcAddresses;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Body of {@code AdminRoute.PLAN}: an {@link Intent} in JSON. Stages and statements are given by their names.
+ *
+ * @param publicKey lower-case hex, null for the only key of the chain
+ */
+public record PlanRequest(
+        String chainId,
+        String publicKey,
+        Wanted wanted,
+        Nodes nodes,
+        String stage,
+        List<String> stated,
+        Map<String, Intent.Reply> replies) {
+    /**
+     * A {@link Claim}. Without a first height, a position, files or a raise, the mark comes from the chain's height.
+     *
+     * @param initialHeight of a new chain
+     * @param raise whether the mark of an enrolled key is to rise
+     */
+    public record Wanted(
+            boolean takeOver,
+            Long initialHeight,
+            LedgerReport.Mark position,
+            List<SignerFile> files,
+            boolean raise,
+            Long chainHeight) {
+        public static Wanted newChain(long initialHeight) {
+            return new Wanted(false, initialHeight, null, List.of(), false, null);
+        }
+
+        public static Wanted firstMark(HeightRoundStep at) {
+            return new Wanted(false, null, LedgerReport.Mark.of(at), List.of(), false, null);
+        }
+
+        public static Wanted higherMark(Optional<HeightRoundStep> at) {
+            return new Wanted(false, null, at.map(LedgerReport.Mark::of).orElse(null), List.of(), true, null);
+        }
+
+        public static Wanted fromFiles(List<SignerFile> files, boolean mayRaise) {
+            return new Wanted(false, null, null, files, mayRaise, null);
+        }
+
+        /** @param stated null if the operator has given no height */
+        public static Wanted fromChain(Long stated) {
+            return new Wanted(false, null, null, List.of(), false, stated);
+        }
+
+        public Wanted asTakeOver() {
+            return new Wanted(true, initialHeight, position, files, raise, chainHeight);
+        }
+
+        private Claim claim() {
+            Optional<HeightRoundStep> at = Optional.ofNullable(position).map(LedgerReport.Mark::position);
+            if (files != null && !files.isEmpty()) {
+                return new Claim.FromFiles(files, raise);
+            }
+            if (raise) {
+                return new Claim.HigherMark(at);
+            }
+            if (initialHeight != null) {
+                return new Claim.FirstMark(new Enrolment.NewChain(initialHeight));
+            }
+            return at.isPresent()
+                    ? new Claim.FirstMark(Claims.floor(at.get()))
+                    : new Claim.ChainHeight(Optional.ofNullable(chainHeight));
+        }
+    }
+
+    /**
+     * The nodes that the operator has named.
+     *
+     * @param rpcCa CA certificates in PEM that are also trusted; null for none
+     */
+    public record Nodes(List<String> rpc, String rpcCa) {}
+
+    public PlanRequest {
+        Stream.of(chainId, wanted, nodes, stage, stated, replies).forEach(Objects::requireNonNull);
+    }
+
+    /** The first request of a command. */
+    public static PlanRequest of(String chainId, String publicKey, Wanted wanted, RpcAddresses given) {
+        Nodes nodes = new Nodes(given.texts(), given.authorities().pem());
+        return new PlanRequest(chainId, publicKey, wanted, nodes, Stage.PREPARATION.name(), List.of(), Map.of());
+    }
+
+    public PlanRequest statingIf(boolean given, Statement statement) {
+        List<String> all =
+                Stream.concat(stated.stream(), Stream.of(statement.name())).toList();
+        return given ? new PlanRequest(chainId, publicKey, wanted, nodes, stage, all, replies) : this;
+    }
+
+    public PlanRequest at(Stage next) {
+        return new PlanRequest(chainId, publicKey, wanted, nodes, next.name(), stated, replies);
+    }
+
+    public PlanRequest dryRunIf(boolean dryRun) {
+        return dryRun ? at(Stage.DRY_RUN) : this;
+    }
+
+    public boolean dryRun() {
+        return stage.equals(Stage.DRY_RUN.name());
+    }
+
+    public PlanRequest answering(PlanReport.Question question, String typed) {
+        Map<String, Intent.Reply> all = new HashMap<>(replies);
+        all.put(question.statement(), new Intent.Reply(question.height(), typed));
+        return new PlanRequest(chainId, publicKey, wanted, nodes, stage, stated, all);
+    }
+
+    /** @throws IllegalArgumentException if a value or a name is not valid */
+    public Intent intent(KeyId key) {
+        return new Intent(
+                key,
+                wanted.claim(),
+                wanted.takeOver(),
+                Stage.valueOf(stage),
+                stated.stream().map(Statement::valueOf).collect(Collectors.toSet()),
+                replies.keySet().stream().collect(Collectors.toMap(Statement::valueOf, replies::get)));
+    }
+}
