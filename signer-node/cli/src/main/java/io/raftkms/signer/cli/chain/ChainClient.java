@@ -3,6 +3,7 @@ package io.raftkms.signer.cli.chain;
 import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Placeholder;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.signer.cli.connection.MemberConnection;
 import io.raftkms.signer.cli.console.Text;
@@ -68,7 +69,11 @@ public final class ChainClient {
             throw new CommandException(
                     MessageCode.DEFINITION_REFUSED,
                     id + " was removed",
-                    "To use the chain again, add it with `raftkms chain add`.");
+                    Advice.of(
+                            "To use the chain again, add it with its node: ",
+                            Remedy.run("chain add")
+                                    .with(id, "--key", Placeholder.KEY_FILE)
+                                    .asOptional()));
         }
         return chain;
     }
@@ -134,8 +139,7 @@ public final class ChainClient {
         if (dryRun || !definitions().upgradeDue()) {
             return;
         }
-        connection.onLeader(
-                AdminRoute.FIRST_UPGRADE, new UpgradeRequest(), file -> "raftkms cluster finalize-upgrade -c " + file);
+        connection.onLeader(AdminRoute.FIRST_UPGRADE, new UpgradeRequest(), Remedy.run("cluster finalize-upgrade"));
         long deadline = System.nanoTime() + UPGRADE_WAIT.toNanos();
         // A follower applies the upgrade after the leader.
         while (readAgain().upgradeDue() && System.nanoTime() - deadline < 0) {

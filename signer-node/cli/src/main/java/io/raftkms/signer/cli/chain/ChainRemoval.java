@@ -20,7 +20,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.UnaryOperator;
 import picocli.CommandLine.Option;
 
 /**
@@ -121,17 +120,17 @@ final class ChainRemoval {
 
     /**
      * @param chain empty for a chain in the members' files
-     * @param line the command line for another member's configuration file
+     * @param command what to run on the leader if the call cannot be forwarded
      */
     Removed run(
             Environment environment,
             ChainClient cluster,
             Optional<ChainDefinition> chain,
             ExitRequest request,
-            UnaryOperator<String> line,
+            Remedy command,
             Consumer<String> say) {
         chain.ifPresent(defined -> cluster.check(defined, defined.withRemoved(true)));
-        ExitReport left = cluster.connection().onLeader(AdminRoute.EXIT, request, line);
+        ExitReport left = cluster.connection().onLeader(AdminRoute.EXIT, request, command);
         left.warnings().forEach(warning -> say.accept("warning: " + warning));
         String written = null;
         if (left.content() != null) {

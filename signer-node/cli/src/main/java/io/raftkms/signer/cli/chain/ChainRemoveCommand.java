@@ -118,9 +118,9 @@ final class ChainRemoveCommand extends ChangingCommand<ChainRemoval.Removed> {
                 && enrolled.stream().allMatch(ChainRemoveCommand::isSealed);
         ExitRequest request = exit.request(environment, id, key, removal.format(), need(gone));
 
-        removal.confirm(environment, id, connection.onLeader(AdminRoute.EXIT, request, this::line), dryRun());
-        ChainRemoval.Removed removed =
-                removal.run(environment, cluster, chain, dryRun() ? request : request.forReal(), this::line, this::say);
+        removal.confirm(environment, id, connection.onLeader(AdminRoute.EXIT, request, sameCommand()), dryRun());
+        ChainRemoval.Removed removed = removal.run(
+                environment, cluster, chain, dryRun() ? request : request.forReal(), sameCommand(), this::say);
 
         if (removed.mark() != null && removed.state() == null && !retire) {
             say("Another signer's own state file may not be safe alone. Before such a signer starts, run: "
@@ -167,9 +167,11 @@ final class ChainRemoveCommand extends ChangingCommand<ChainRemoval.Removed> {
         String tables = file.keysOf(id).size() > 1
                 ? "delete the [[validator]] tables of this key on " + id
                 : "delete the [[chain]] table with id = \"" + id + "\" and the [[validator]] tables with that chain_id";
-        return "In every member's raftkms.toml, " + tables + ". Take " + id
-                + " out of the key's chain_ids, and delete its [[providers]] table if no"
-                + " other chain uses the key. Then run on every member: "
+        String provider = file.keysOf(id).isEmpty()
+                ? ""
+                : " Take " + id
+                        + " out of the key's chain_ids, and delete its [[providers]] table if no other chain uses the key.";
+        return "In every member's raftkms.toml, " + tables + "." + provider + " Then run on every member: "
                 + Remedy.run("reload").at(file.file());
     }
 
@@ -182,12 +184,12 @@ final class ChainRemoveCommand extends ChangingCommand<ChainRemoval.Removed> {
         return advised.arguments().contains("--retire") ? chosen : removal.addFileTo(exit.addTo(chosen));
     }
 
-    private String line(String configuration) {
+    private Remedy sameCommand() {
         Remedy same = Remedy.run("chain remove")
                 .with(id)
                 .withIf(retire, "--retire")
                 .withIf(publicKey != null, "--public-key", publicKey);
-        return ExitOptions.line(removal.addTo(exit.addTo(same)), configuration);
+        return removal.addTo(exit.addTo(same));
     }
 
     @Override

@@ -10,7 +10,6 @@ import io.raftkms.signer.cli.console.Environment;
 import io.raftkms.signer.cli.console.ExitHelp;
 import io.raftkms.signer.cli.console.TerminalQuestion;
 import io.raftkms.signer.cli.console.Text;
-import io.raftkms.signer.cli.state.ExitOptions;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.service.api.ChainDefinition;
 import io.raftkms.signer.service.api.ExitReport;
@@ -102,7 +101,7 @@ final class ChainRenameCommand extends ChangingCommand<ChainRenameCommand.Result
         boolean enrols = isNew && plan.mayEnrol();
         String need = plan.old().removed() ? ExitRequest.NOTHING : ExitRequest.RECORD;
         ExitRequest exit = new ExitRequest(oldId, publicKey, removal.format(), need, List.of(), false, true);
-        ExitReport planned = connection.onLeader(AdminRoute.EXIT, exit, this::line);
+        ExitReport planned = connection.onLeader(AdminRoute.EXIT, exit, sameCommand());
         if (enrols && !planned.already()) {
             KeyHolders.require(connection, plan.old(), this::say);
         }
@@ -125,7 +124,7 @@ final class ChainRenameCommand extends ChangingCommand<ChainRenameCommand.Result
                 // The members open the key for the new id a moment after they have accepted its definition.
                 KeyHolders.require(connection, wanted, alreadySaid -> {});
             }
-            mark = newChain.enrol(connection, wanted.key(), dryRun(), this::line, this::say);
+            mark = newChain.enrol(connection, wanted.key(), dryRun(), sameCommand(), this::say);
         }
         Remedy next = Remedy.run("chain take-over")
                 .with(newId)
@@ -150,7 +149,7 @@ final class ChainRenameCommand extends ChangingCommand<ChainRenameCommand.Result
                     cluster,
                     Optional.of(plan.old()),
                     dryRun() ? exit : exit.forReal(),
-                    this::line,
+                    sameCommand(),
                     this::say);
         } catch (CommandException failed) {
             boolean refused = failed.exitCode() == ExitCode.REFUSED || failed.exitCode() == ExitCode.KEY;
@@ -160,7 +159,7 @@ final class ChainRenameCommand extends ChangingCommand<ChainRenameCommand.Result
                     && reservation != null
                     && !dryRun()
                     && !cluster.connection()
-                            .onLeader(AdminRoute.EXIT, look, this::line)
+                            .onLeader(AdminRoute.EXIT, look, sameCommand())
                             .already()) {
                 cluster.define(reservation, reservation.withRemoved(true));
             }
@@ -171,7 +170,7 @@ final class ChainRenameCommand extends ChangingCommand<ChainRenameCommand.Result
     private LedgerReport.Mark raise(MemberConnection connection, String publicKey) {
         HeightRoundStep mark = HeightRoundStep.endOf(newChain.first() - 1);
         if (!dryRun()) {
-            connection.onLeader(AdminRoute.RAISE, RaiseRequest.of(newId, publicKey, mark, true), this::line);
+            connection.onLeader(AdminRoute.RAISE, RaiseRequest.of(newId, publicKey, mark, true), sameCommand());
         }
         return LedgerReport.Mark.of(mark);
     }
@@ -207,12 +206,12 @@ final class ChainRenameCommand extends ChangingCommand<ChainRenameCommand.Result
         return answer.equals("never");
     }
 
-    private String line(String configuration) {
+    private Remedy sameCommand() {
         Remedy same = Remedy.run("chain rename")
                 .with(oldId, newId)
                 .withIf(hasSigned, "--has-signed")
                 .withIf(newChain.given(), "--new-chain", "--initial-height", newChain.first());
-        return ExitOptions.line(removal.addTo(same), configuration);
+        return removal.addTo(same);
     }
 
     private static CommandException refused(String why, String next) {

@@ -1,5 +1,6 @@
 package io.raftkms.signer.cli.chain;
 
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.cli.connection.MemberConnection;
@@ -10,7 +11,6 @@ import io.raftkms.signer.service.api.LedgerReport;
 import io.raftkms.signer.service.calls.AdminRoute;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.UnaryOperator;
 import picocli.CommandLine.Option;
 
 /** {@code --new-chain} and {@code --initial-height}, and the enrolment that follows from them. */
@@ -43,17 +43,17 @@ final class NewChainOption {
     /**
      * Enrols the key on a new chain, and returns its mark.
      *
-     * @param line the command line for another member's configuration file
+     * @param command what to run on the leader if the call cannot be forwarded
      */
     LedgerReport.Mark enrol(
-            MemberConnection connection, KeyId key, boolean dryRun, UnaryOperator<String> line, Consumer<String> say) {
+            MemberConnection connection, KeyId key, boolean dryRun, Remedy command, Consumer<String> say) {
         if (dryRun) {
             return LedgerReport.Mark.of(HeightRoundStep.endOf(first() - 1));
         }
         EnrolmentReport report = connection.onLeader(
                 AdminRoute.INIT,
                 new EnrolRequest(key.chainId(), key.publicKey().hex(), first(), null, null, null),
-                line);
+                command);
         Optional.ofNullable(report.note()).ifPresent(note -> say.accept("note: " + note));
         return report.mark();
     }

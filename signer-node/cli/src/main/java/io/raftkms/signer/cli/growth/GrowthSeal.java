@@ -94,7 +94,7 @@ final class GrowthSeal {
         try {
             for (KeyReport key : plan.moved()) {
                 handover.recordIntentToSeal(key);
-                ExportReport sealed = connection.onLeader(AdminRoute.EXPORT, export(key), file -> AGAIN);
+                ExportReport sealed = connection.call(AdminRoute.EXPORT, export(key));
                 done.add(new Handover.Key(
                         key.chainId(),
                         key.publicKey(),

@@ -2,7 +2,6 @@ package io.raftkms.signer.cli.state;
 
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
-import io.raftkms.consensus.message.Placeholder;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.protocol.files.FileFormatException;
 import io.raftkms.protocol.files.FileKind;
@@ -65,11 +64,6 @@ public final class ExitOptions {
                 .withIf(
                         acceptUnconfirmed && !command.arguments().contains("--accept-unconfirmed"),
                         "--accept-unconfirmed");
-    }
-
-    /** A command as a line for a shell, with a configuration file that is quoted already. */
-    public static String line(Remedy command, String configuration) {
-        return command.toString().replace(" -c " + Placeholder.FILE, " -c " + configuration);
     }
 
     private static ExitRequest.File read(Path file) {

@@ -123,7 +123,7 @@ final class StateExportCommand extends BaseCommand {
             return Optional.empty();
         }
         try {
-            return Optional.of(connection.onLeader(AdminRoute.EXIT, request(), this::line));
+            return Optional.of(connection.onLeader(AdminRoute.EXIT, request(), sameCommand()));
         } catch (CommandException failed) {
             if (exit.hasFiles() || failed.failures().get(0).code() != MessageCode.MEMBER_TOO_OLD) {
                 throw failed;
@@ -143,7 +143,7 @@ final class StateExportCommand extends BaseCommand {
                     + ". Never give its exported state to more than one signer");
         }
         confirm();
-        ExitReport left = connection.onLeader(AdminRoute.EXIT, request().forReal(), this::line);
+        ExitReport left = connection.onLeader(AdminRoute.EXIT, request().forReal(), sameCommand());
         file.write(left, environment.random());
         return new Written(
                 file.path().toString(),
@@ -166,7 +166,7 @@ final class StateExportCommand extends BaseCommand {
                 AdminRoute.EXPORT,
                 new ExportRequest(
                         key.chainId(), key.publicKey(), file.format().toString(), last, exit.acceptsUnconfirmed()),
-                this::line);
+                sameCommand());
         file.write(report, environment.random());
         return new Written(
                 file.path().toString(),
@@ -199,7 +199,7 @@ final class StateExportCommand extends BaseCommand {
         }
     }
 
-    private String line(String configuration) {
+    private Remedy sameCommand() {
         Remedy same = Remedy.run("state export")
                 .chain(key.chainId())
                 .withIf(key.publicKey() != null, "--public-key", key.publicKey())
@@ -207,7 +207,7 @@ final class StateExportCommand extends BaseCommand {
                 .withIf(last, "--final")
                 .withIf(yes, "--yes")
                 .with("--out", out);
-        return ExitOptions.line(exit.addTo(same), configuration);
+        return exit.addTo(same);
     }
 
     private ExportFormat form() {

@@ -72,9 +72,9 @@ public record ExitRule(KeyState key, Home home, String need, List<FinalState> gi
                 Advice.of(
                         "Do not start another signer yet: its own state file alone is not safe. ",
                         cure(),
-                        "\nIf you know that the key has signed nothing higher: ",
+                        "\n  If you know that the key has signed nothing higher: ",
                         removal().with("--accept-unconfirmed").asOptional(),
-                        "\nIf no signer will use the key on this chain again: ",
+                        "\n  If no signer will use the key on this chain again: ",
                         removal().with("--retire").asOptional()));
     }
 
