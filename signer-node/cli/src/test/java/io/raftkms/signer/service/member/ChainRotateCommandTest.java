@@ -94,6 +94,7 @@ class ChainRotateCommandTest {
         byte[] backup = Files.readAllBytes(directory.resolve("new.json." + CHAIN + ".unfinished"));
         assertThat(definition().next()).isNull();
         scene.stop(down);
+        refused("a", ROTATE + " --backup new.json --dry-run", "RK-2531");
 
         Run incomplete = refused("a", ROTATE + " --backup new.json", "RK-2531", "no answer from " + down);
         assertThat(incomplete.out() + incomplete.err())
@@ -171,6 +172,8 @@ class ChainRotateCommandTest {
             assertThat(status.verdict().warnings()).isEmpty();
         });
         assertThat(works("a", ROTATE + " --cancel").out()).contains("No rotation");
+        assertThat(works("a", ROTATE + " --key plain.key --never-signed --json").out())
+                .contains("\"switched\"");
         refused("a", "chain apply before.toml --yes", "If the key was rotated");
         refused("a", ROTATE + " --whole --never-signed --public-key " + old, "former key of " + CHAIN);
         works("a", "pause --chain-id " + CHAIN);

@@ -110,8 +110,7 @@ class ChainSourcesTest {
         scene.edit(text -> text.replace("[[validator]]\n", "[[validator]]\nkey = '" + name + "'\n")
                 + "\n[[providers.softsign]]\nchain_ids = ['" + CHAIN + "']\npath = 'second.key'\n");
         scene.reload();
-        works("state import --unseal --old-signer-stopped --chain-id " + CHAIN + " --public-key " + first
-                + " final.json");
+        works("state import --old-signer-stopped --chain-id " + CHAIN + " --public-key " + first + " final.json");
         works("state init --new-chain --chain-id " + CHAIN + " --public-key "
                 + second.publicKey().hex());
         scene.stop("a");

@@ -255,6 +255,7 @@ class KeyPushTest {
         assertThatThrownBy(() -> give(false, GivenKey.ofFile(keyFile, 2))).hasMessageContaining("Nothing was sent");
 
         // The old member is down and still listed, which must not keep the new one from its keys.
+        assertThat(run("chain push --yes --dry-run").err()).contains("RK-1231");
         assertThat(run("chain push --yes").err()).contains("RK-1231", "d is a new receiver");
         assertThat(file("d", whole, ".key")).doesNotExist();
         Run pushed =
