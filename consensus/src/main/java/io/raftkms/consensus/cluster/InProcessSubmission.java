@@ -5,6 +5,7 @@ import io.raftkms.consensus.PlainCause;
 import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.ledger.CommandCodec;
 import io.raftkms.consensus.ledger.Entry;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.ratis.FollowerAppender;
 import io.raftkms.consensus.ratis.GroupLayout;
 import io.raftkms.consensus.ratis.LedgerStateMachine;
@@ -109,7 +110,7 @@ final class InProcessSubmission {
         // This happens only for a key of a newer type, which cannot be enrolled in a ledger of an older version.
         if (now < command.firstVersion()) {
             return CompletableFuture.completedFuture(new Submission.NoOutcome(
-                    "the key is not enrolled; run raftkms cluster status to see how to enroll the key",
+                    "the key is not enrolled; run " + Remedy.named("cluster status") + " to see how to enroll the key",
                     Optional.empty(),
                     true));
         }

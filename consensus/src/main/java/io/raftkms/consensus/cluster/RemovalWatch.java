@@ -3,6 +3,7 @@ package io.raftkms.consensus.cluster;
 import io.raftkms.consensus.GroupConfiguration;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.peer.PeerCallException;
 import java.time.Duration;
 import java.util.concurrent.CompletionException;
@@ -97,7 +98,8 @@ final class RemovalWatch implements Runnable {
 
     private void logWaiting() {
         if (joins && waits++ % LOG_EVERY == 0) {
-            LOG.info("waiting to be added to the cluster: run `raftkms cluster add` on an existing member");
+            LOG.info("waiting to be added to the cluster: run `" + Remedy.named("cluster add")
+                    + "` on an existing member");
         }
     }
 }

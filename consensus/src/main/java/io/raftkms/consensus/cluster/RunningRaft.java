@@ -7,6 +7,7 @@ import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings;
 import io.raftkms.consensus.Ticks;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.ratis.Acknowledgements;
 import io.raftkms.consensus.ratis.CommitNotices;
 import io.raftkms.consensus.ratis.DivisionView;
@@ -138,7 +139,8 @@ final class RunningRaft {
         view.changedAddresses()
                 .forEach(moved -> LOG.info(
                         "new address of member {}. Set the new address in raftkms.toml on every member. If a member"
-                                + " still cannot reach the new address, run `raftkms cluster replace` to replace the"
+                                + " still cannot reach the new address, run `" + Remedy.named("cluster replace")
+                                + "` to replace the"
                                 + " member that moved",
                         moved));
         acknowledgements = new Acknowledgements(division, this::matchIndexes, member.hello);

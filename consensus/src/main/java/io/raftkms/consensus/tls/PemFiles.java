@@ -2,6 +2,7 @@ package io.raftkms.consensus.tls;
 
 import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Remedy;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -122,7 +123,8 @@ public final class PemFiles {
             }
             throw new MemberFaultException(
                     MessageCode.TLS_MISSING,
-                    file + " " + why + ". Copy the file from the home directory that `raftkms cluster init` created"
+                    file + " " + why + ". Copy the file from the home directory that `" + Remedy.named("cluster init")
+                            + "` created"
                             + " for this "
                             + "member.",
                     e);

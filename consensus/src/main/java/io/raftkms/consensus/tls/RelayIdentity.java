@@ -1,5 +1,6 @@
 package io.raftkms.consensus.tls;
 
+import io.raftkms.consensus.message.Remedy;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.security.cert.CertificateParsingException;
@@ -69,7 +70,9 @@ public record RelayIdentity(String name, List<String> chains, Instant until, Str
 
     /** The command that an operator runs on a member to admit this relay's key. */
     public String admittingCommand() {
-        return "raftkms cluster relay admit " + name + " --fingerprint " + fingerprint;
+        return Remedy.local("cluster relay admit")
+                .with(name, "--fingerprint", fingerprint)
+                .toString();
     }
 
     private static List<String> chains(X509Certificate certificate) {

@@ -4,6 +4,7 @@ import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Remedy;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.net.InetAddress;
@@ -256,7 +257,8 @@ record TlsMaterial(
                         MessageCode.TLS_MISMATCH,
                         "does not list the advertised host " + host
                                 + " among its subject alternative names. If the member has moved to that host, "
-                                + "renew its certificate, starting with `raftkms cluster cert request`. Then set "
+                                + "renew its certificate, starting with `" + Remedy.named("cluster cert request")
+                                + "`. Then set "
                                 + "the new address in raftkms.toml on every member");
             }
         }
@@ -268,7 +270,8 @@ record TlsMaterial(
                 throw fault(
                         MessageCode.TLS_MISMATCH,
                         "belongs to " + subject.commonName().orElse("an unnamed owner")
-                                + ", not to a relay. To create a relay certificate, run `raftkms relay init`");
+                                + ", not to a relay. To create a relay certificate, run `" + Remedy.named("relay init")
+                                + "`");
             }
         }
 

@@ -1,5 +1,6 @@
 package io.raftkms.signer.service;
 
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.message.ShellWord;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -42,7 +43,7 @@ public final class StartLine {
                 .flatMap(directory -> unit(directory, configuration).stream())
                 .findFirst()
                 .map(unit -> "systemctl start " + unit)
-                .orElseGet(() -> asItsOwner(configuration) + "raftkms start -c " + ShellWord.of(configuration));
+                .orElseGet(() -> asItsOwner(configuration) + Remedy.run("start").at(configuration));
     }
 
     /** The name of the unit that runs {@code raftkms start} with this file. */

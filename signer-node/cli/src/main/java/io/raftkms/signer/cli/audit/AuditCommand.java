@@ -5,6 +5,7 @@ import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.CommandException.Failure;
 import io.raftkms.consensus.message.ExitCode;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.signer.cli.audit.AuditCommand.AuditConflictsCommand;
 import io.raftkms.signer.cli.audit.AuditCommand.AuditExportCommand;
 import io.raftkms.signer.cli.audit.AuditCommand.AuditVerifyCommand;
@@ -242,7 +243,7 @@ public final class AuditCommand extends CommandGroup {
                     }
                 });
                 if (unreadable > 0) {
-                    err().println(unreadable + " lines cannot be read; run raftkms audit verify");
+                    err().println(unreadable + " lines cannot be read; run " + Remedy.named("audit verify"));
                 }
             } catch (IOException e) {
                 throw unreadable(place.directory(), e);
@@ -416,7 +417,7 @@ public final class AuditCommand extends CommandGroup {
                 print("reserved", one.reserved(), out);
             }
             if (unreadable > 0) {
-                out.println(unreadable + " lines cannot be read; run raftkms audit verify");
+                out.println(unreadable + " lines cannot be read; run " + Remedy.named("audit verify"));
             }
         }
 

@@ -4,6 +4,7 @@ import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.ExitCode;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.storage.DataDirectory;
 import io.raftkms.consensus.storage.Identity;
 import io.raftkms.consensus.tls.PemFiles;
@@ -174,11 +175,20 @@ public final class CertificateCommand extends CommandGroup {
             result.print(new Result(renewal.requestFile().toString(), name), out -> {
                 out.println("written: " + renewal.requestFile());
                 out.println("Copy the request to the machine that holds the CA key, and run this command there:");
-                out.println("    raftkms cluster cert renew --ca ca --member " + name + " --request "
-                        + renewal.requestFile().getFileName() + " --out " + name + ".pem");
+                out.println("    "
+                        + Remedy.local("cluster cert renew")
+                                .with(
+                                        "--ca",
+                                        "ca",
+                                        "--member",
+                                        name,
+                                        "--request",
+                                        renewal.requestFile().getFileName().toString(),
+                                        "--out",
+                                        name + ".pem"));
                 out.println("Copy " + name + ".pem back to this member, and run:");
-                out.println("    raftkms cluster cert install -c " + Text.shellWord(configuration.file()) + " " + name
-                        + ".pem");
+                out.println(
+                        "    " + Remedy.local("cluster cert install").with("-c", configuration.file(), name + ".pem"));
             });
             return ExitCode.OK.code();
         }

@@ -3,6 +3,7 @@ package io.raftkms.signer.cli.cluster;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.ExitCode;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.signer.cli.console.BaseCommand;
 import io.raftkms.signer.cli.console.Environment;
 import io.raftkms.signer.cli.console.ExitHelp;
@@ -112,7 +113,7 @@ public final class ClusterRunCommand extends BaseCommand {
             }
             MemberProcess member = MemberProcess.start(name, configuration, line -> say(name, line));
             running.add(member);
-            say(name, "process " + member.pid() + ": raftkms start -c " + Text.shellWord(configuration));
+            say(name, "process " + member.pid() + ": " + Remedy.run("start").at(configuration));
             ends.add(member.ended().thenAccept(code -> ended(member, new MemberEnd(name, configuration, code))));
         }
 
@@ -201,7 +202,7 @@ public final class ClusterRunCommand extends BaseCommand {
 
         /** What the operator should do, by the class of the exit code. */
         String toDo() {
-            String start = "raftkms start -c " + Text.shellWord(configuration);
+            String start = Remedy.run("start").at(configuration).toString();
             if (code >= REFUSED && code < RESTART) {
                 return "do not start it again. Look up the RK code of the member's last error in"
                         + " docs/reference/messages.md. In most"

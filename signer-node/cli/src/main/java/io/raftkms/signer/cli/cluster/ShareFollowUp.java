@@ -2,7 +2,6 @@ package io.raftkms.signer.cli.cluster;
 
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.signer.cli.connection.MemberConnection;
-import io.raftkms.signer.cli.console.Text;
 import io.raftkms.signer.cli.home.HomeLayout;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.service.api.GroupReport;
@@ -83,7 +82,8 @@ final class ShareFollowUp {
     /** Empty if the member that is asked has exited, or does not know of the change. */
     private Optional<ShareOutlook> await(GroupReport change, Predicate<ShareOutlook> settled) {
         Configuration own = connection.configuration();
-        String file = own.isKeyless() ? HomeLayout.PACKAGED_CONFIGURATION : Text.shellWord(own.file());
+        String file =
+                own.isKeyless() ? HomeLayout.PACKAGED_CONFIGURATION : own.file().toString();
         long deadline = System.nanoTime() + LIMIT.toNanos();
         try {
             while (true) {

@@ -1,6 +1,6 @@
 package io.raftkms.signer.cli.cluster;
 
-import io.raftkms.signer.cli.console.Text;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.signer.service.report.ClusterReport;
 import io.raftkms.signer.service.report.FittingShares;
 import io.raftkms.signer.service.report.MemberFacts;
@@ -26,7 +26,7 @@ final class ShareOutlook {
     /** The voters that are no witnesses. */
     private final List<ClusterReport.Member> signers;
 
-    /** @param file the configuration file for the commands that are advised, as a shell word */
+    /** @param file the configuration file for the commands that are advised */
     ShareOutlook(ClusterReport report, String file) {
         this.report = report;
         this.tolerance = new Tolerance(report);
@@ -39,10 +39,10 @@ final class ShareOutlook {
         return forEachKey(this::guarantees);
     }
 
-    private List<String> guarantees(FittingShares key, String options) {
+    private List<String> guarantees(FittingShares key, List<String> options) {
         if (key.spare() < 0) {
-            return List.of("Fewer than " + key.threshold()
-                    + " reachable members have a matching share. See: raftkms cluster status -c " + file);
+            return List.of("Fewer than " + key.threshold() + " reachable members have a matching share. See: "
+                    + Remedy.run("cluster status").at(file));
         }
         List<String> lacking = names(one -> tolerance.lacksShare(one.name(), key));
         List<String> unseen = unseen(key);
@@ -54,7 +54,7 @@ final class ShareOutlook {
         }
         Quorum repaired = quorum(key.threshold(), signers.size());
         Quorum raised = quorum(Quorum.thresholdAgainstIntruder(signers.size()), signers.size());
-        String raise = "  " + reshare(raised.threshold(), names(one -> true)) + options;
+        String raise = "  " + reshare(raised.threshold(), names(one -> true)).with(options);
         String when = unseen.isEmpty() ? "" : "when all members answer, ";
         boolean canRaise = !repaired.stopsLeadingIntruder() && raised.mayFail() > 0;
         boolean weakens = canRaise && now.stopsLeadingIntruder();
@@ -71,7 +71,8 @@ final class ShareOutlook {
                             ? "If you are replacing a member, repair the share instead. Only in that case, "
                             : "To give " + who + " a share (" + repaired + "), ")
                     + runOn(key));
-            lacking.forEach(name -> lines.add("  raftkms cluster shares repair " + name + options));
+            lacking.forEach(name -> lines.add("  "
+                    + Remedy.run("cluster shares repair").with(name, options).at(file)));
         }
         if (canRaise && !weakens && unseen.isEmpty()) {
             lines.add((lacking.isEmpty() ? "To" : "Or, to") + " also protect against a compromised leader (" + raised
@@ -103,10 +104,11 @@ final class ShareOutlook {
                 : stillFits(removed, key, options));
     }
 
-    private List<String> stillFits(String removed, FittingShares key, String options) {
+    private List<String> stillFits(String removed, FittingShares key, List<String> options) {
         String warning = "WARNING: the share of " + removed
                 + (key.formerHolders().contains(removed) ? " is still valid. " : " may still be valid. ");
-        String refresh = "  raftkms cluster shares refresh" + options;
+        String refresh =
+                "  " + Remedy.run("cluster shares refresh").with(options).at(file);
         List<String> older = names(ShareOutlook::isOlder);
         if (!older.isEmpty()) {
             return List.of(warning + "Upgrade " + String.join(", ", older) + ", then run:", refresh);
@@ -118,7 +120,7 @@ final class ShareOutlook {
                     ? List.of(why + "Give another member a share as shown above. That step replaces all shares.")
                     : List.of(
                             why + "To replace the shares, " + runOn(key),
-                            "  " + reshare(key.threshold(), key.fitting()) + " --allow-no-spare" + options);
+                            "  " + reshare(key.threshold(), key.fitting()).with("--allow-no-spare", options));
         }
         List<String> silent = names(one -> one.facts() == null);
         return silent.isEmpty()
@@ -160,9 +162,9 @@ final class ShareOutlook {
     }
 
     /** Says it once if it is the same for all keys. The text is given the options that select its keys. */
-    private List<String> forEachKey(BiFunction<FittingShares, String, List<String>> text) {
+    private List<String> forEachKey(BiFunction<FittingShares, List<String>, List<String>> text) {
         List<List<String>> different = tolerance.shares().stream()
-                .map(key -> text.apply(key, " -c " + file))
+                .map(key -> text.apply(key, List.of()))
                 .distinct()
                 .toList();
         if (different.size() == 1) {
@@ -170,12 +172,12 @@ final class ShareOutlook {
         }
         List<String> lines = new ArrayList<>();
         for (FittingShares key : tolerance.shares()) {
-            String chain = key.chains().stream()
+            List<String> chain = key.chains().stream()
                     .findFirst()
-                    .map(id -> " --chain-id " + Text.shellWord(id))
-                    .orElse("");
+                    .map(id -> List.of("--chain-id", id))
+                    .orElse(List.of());
             lines.add("Key " + key.address() + " (" + String.join(", ", key.chains()) + "):");
-            text.apply(key, chain + " -c " + file).forEach(line -> lines.add("  " + line));
+            text.apply(key, chain).forEach(line -> lines.add("  " + line));
         }
         return lines;
     }
@@ -197,7 +199,9 @@ final class ShareOutlook {
                 + ":";
     }
 
-    private static String reshare(int threshold, List<String> holders) {
-        return "raftkms cluster shares reshare --threshold " + threshold + " --holders " + String.join(",", holders);
+    private Remedy reshare(int threshold, List<String> holders) {
+        return Remedy.run("cluster shares reshare")
+                .with("--threshold", threshold, "--holders", String.join(",", holders))
+                .at(file);
     }
 }

@@ -2,6 +2,7 @@ package io.raftkms.signer.cli.cluster;
 
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.signer.cli.connection.MemberCommand;
 import io.raftkms.signer.cli.connection.MemberConnection;
 import io.raftkms.signer.cli.console.CommandGroup;
@@ -65,8 +66,8 @@ public final class SharesCommand extends CommandGroup {
                     + ". A holder gets its new share automatically when it returns. The old shares"
                     + " remain valid until every holder is back or removed.");
         } else if (plan.missing() == 0 && !plan.settled()) {
-            lines.add("Not every holder has deleted its old share yet. `raftkms cluster status` shows a warning until"
-                    + " all old shares are deleted.");
+            lines.add("Not every holder has deleted its old share yet. `" + Remedy.named("cluster status")
+                    + "` shows a warning until" + " all old shares are deleted.");
         }
         return lines;
     }

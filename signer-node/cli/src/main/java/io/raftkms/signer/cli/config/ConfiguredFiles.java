@@ -3,8 +3,11 @@ package io.raftkms.signer.cli.config;
 import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings;
+import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.CommandException.Failure;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Placeholder;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.storage.DataDirectory;
 import io.raftkms.consensus.storage.Identity;
 import io.raftkms.consensus.tls.MemberTls;
@@ -138,7 +141,7 @@ public final class ConfiguredFiles {
                 faults.add(Failure.of(
                         e.fault(),
                         "the consensus key of " + chainsOf(file.chainIds()) + ", " + file.path() + ", does not exist",
-                        "raftkms softsign import priv_validator_key.json " + Text.shellWord(file.path())));
+                        Advice.of(Remedy.local("softsign import").with("priv_validator_key.json", file.path()))));
             } else if (e.fault() == MessageCode.KEY_PASSPHRASE_MISSING
                     && file.passphraseFile().isEmpty()) {
                 warnLocked(file.path(), "softsign");
@@ -160,10 +163,12 @@ public final class ConfiguredFiles {
                         e.fault(),
                         "this member's share of the key of " + chainsOf(share.chainIds()) + ", " + share.path()
                                 + ", does not exist",
-                        "run raftkms softsign import SHARE " + Text.shellWord(share.path())
-                                + ", where SHARE is this member's own share file or Horcrux shard. If that"
-                                + " file is lost, run raftkms softsign empty-share, then raftkms cluster"
-                                + " shares repair"));
+                        Advice.of(
+                                "run ",
+                                Remedy.local("softsign import").with(Placeholder.KEY_FILE, share.path()),
+                                ", where KEY_FILE is this member's own share file or Horcrux shard. If that"
+                                        + " file is lost, run " + Remedy.named("softsign empty-share") + ", then "
+                                        + Remedy.named("cluster shares repair"))));
             } else if (e.fault() == MessageCode.KEY_PASSPHRASE_MISSING
                     && share.passphraseFile().isEmpty()) {
                 warnLocked(share.path(), "threshold");
@@ -199,10 +204,10 @@ public final class ConfiguredFiles {
                     .orElse("NAME");
             warnings.add(new Warning(
                     settings.path() + " has no share yet, so this member cannot take part in signing",
-                    "on as many other members as the threshold requires, run: raftkms cluster" + " shares repair "
-                            + self
-                            + ". If this host has a Horcrux shard, run instead: raftkms softsign import SHARD "
-                            + Text.shellWord(settings.path())));
+                    "on as many other members as the threshold requires, run: "
+                            + Remedy.local("cluster shares repair").with(self)
+                            + ". If this host has a Horcrux shard, run instead: "
+                            + Remedy.local("softsign import").with("SHARD", settings.path())));
         }
     }
 
@@ -232,7 +237,8 @@ public final class ConfiguredFiles {
         warnings.add(new Warning(
                 file + " is encrypted, and no passphrase was found. There is no passphrase_file, and no"
                         + " systemd credential " + file.getFileName()
-                        + ".pass here. On a terminal, `raftkms start` asks for the passphrase. As a service, the"
+                        + ".pass here. On a terminal, `" + Remedy.named("start")
+                        + "` asks for the passphrase. As a service, the"
                         + " member exits with " + MessageCode.KEY_PASSPHRASE_MISSING,
                 "set passphrase_file in [[providers." + provider
                         + "]], or give the service the credential. This check cannot see the credentials of"
@@ -288,7 +294,7 @@ public final class ConfiguredFiles {
     }
 
     private Failure withoutIdentity() {
-        String init = "raftkms init " + Text.shellWord(configuration.home());
+        Remedy init = Remedy.local("init").with(configuration.home());
         return Files.exists(configuration.home().resolve(SignedHeights.FILE))
                 ? Failure.of(
                         MessageCode.IDENTITY_MISSING,
@@ -300,7 +306,7 @@ public final class ConfiguredFiles {
                         MessageCode.IDENTITY_MISSING,
                         configuration.home() + " has no identity yet, which is normal for a tmkms home: run " + init
                                 + ", which keeps the existing files",
-                        init);
+                        Advice.of(init));
     }
 
     private void readTls() {

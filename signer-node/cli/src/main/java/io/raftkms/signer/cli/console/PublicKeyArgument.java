@@ -1,5 +1,6 @@
 package io.raftkms.signer.cli.console;
 
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.files.PublicKeyText;
 import picocli.CommandLine.Model.CommandSpec;
@@ -19,8 +20,8 @@ public final class PublicKeyArgument {
         } catch (IllegalArgumentException e) {
             throw new ParameterException(
                     command.commandLine(),
-                    "--public-key must be hexadecimal or base64, as printed by `raftkms softsign"
-                            + " show`, or JSON, as printed by the node: " + e.getMessage());
+                    "--public-key must be hexadecimal or base64, as printed by `" + Remedy.named("softsign show")
+                            + "`, or JSON, as printed by the node: " + e.getMessage());
         }
     }
 

@@ -2,6 +2,7 @@ package io.raftkms.signer.cli.drill;
 
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.signer.cli.drill.DrillCommand.DrillReport;
 import io.raftkms.signer.service.admin.AdminClient;
 import io.raftkms.signer.service.admin.MemberRoutes;
@@ -76,7 +77,7 @@ final class FailoverDrill {
             throw new CommandException(
                     MessageCode.DRILL_REFUSED,
                     "only one voting member holds the key, so no other member could take over signing",
-                    "Add a second member that holds the key: raftkms cluster add");
+                    "Add a second member that holds the key: " + Remedy.named("cluster add"));
         }
         Tolerance tolerance = new Tolerance(report);
         if (settings.kind() == FailoverKind.KILL
@@ -286,9 +287,9 @@ final class FailoverDrill {
                 .map(lacking -> lacking
                         + (settings.kind() == FailoverKind.KILL
                                 ? "; the service manager should have restarted the killed member. Check"
-                                        + " that member's host, and start the member with systemctl start raftkms"
-                                        + " or raftkms start"
-                                : "; check the members' logs and raftkms cluster status"))
+                                        + " that member's host, and start the member with systemctl start raftkms or "
+                                        + Remedy.named("start")
+                                : "; check the members' logs and " + Remedy.named("cluster status")))
                 .orElse("all members are ready now; check that the validator node is requesting votes");
     }
 
@@ -344,8 +345,13 @@ final class FailoverDrill {
         /** The command that does the same on the leader's own host. */
         String commandFor(String configuration) {
             return switch (this) {
-                case TRANSFER -> "raftkms cluster transfer -c " + configuration;
-                case STEP_DOWN -> "raftkms drill failover --kind step-down --rounds 1 -c " + configuration;
+                case TRANSFER ->
+                    Remedy.run("cluster transfer").at(configuration).toString();
+                case STEP_DOWN ->
+                    Remedy.run("drill failover")
+                            .with("--kind", "step-down", "--rounds", 1)
+                            .at(configuration)
+                            .toString();
                 case KILL -> "systemctl kill --signal=KILL raftkms      (or kill -9 the member's process)";
             };
         }

@@ -1,8 +1,10 @@
 package io.raftkms.signer.cli.start;
 
+import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.ExitCode;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.signer.cli.config.RelayFiles;
 import io.raftkms.signer.cli.connection.ConfigurationOption;
 import io.raftkms.signer.cli.connection.MemberConnection;
@@ -10,7 +12,6 @@ import io.raftkms.signer.cli.console.BaseCommand;
 import io.raftkms.signer.cli.console.Environment;
 import io.raftkms.signer.cli.console.ExitHelp;
 import io.raftkms.signer.cli.console.ResultOption;
-import io.raftkms.signer.cli.console.Text;
 import io.raftkms.signer.config.RelayConfiguration;
 import io.raftkms.signer.service.admin.AdminClient;
 import io.raftkms.signer.service.api.AdminRequest;
@@ -79,9 +80,10 @@ public final class ReloadCommand extends BaseCommand {
             throw new CommandException(
                     MessageCode.MEMBER_NOT_RUNNING,
                     "no relay answers on " + relay.socket(),
-                    "If the relay is running, run this command as the relay's user, or restart the relay. If the"
-                            + " relay is stopped, start it: raftkms relay -c "
-                            + Text.shellWord(relay.file()));
+                    Advice.of(
+                            "If the relay is running, run this command as the relay's user, or restart the relay. If the"
+                                    + " relay is stopped, start it: ",
+                            Remedy.local("relay").at(relay.file())));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.raftkms.signer.cli.status;
 
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.signer.cli.console.Table;
 import io.raftkms.signer.service.api.AnswersReport;
 import io.raftkms.signer.service.report.ChainStatus;
@@ -97,7 +98,8 @@ final class TopPage {
             return lines;
         }
         List<String> first = new ArrayList<>(lines.subList(0, most));
-        first.add("and " + (lines.size() - most) + " more " + what + "; raftkms cluster status shows all");
+        first.add("and " + (lines.size() - most) + " more " + what + "; " + Remedy.named("cluster status")
+                + " shows all");
         return first;
     }
 

@@ -20,7 +20,7 @@ class ShareOutlookTest {
                         "share of e",
                         "3 of 5",
                         "run on 3 of a, b, c, d:",
-                        "raftkms cluster shares reshare --threshold 4 --holders a,b,c,d,e -c a.toml");
+                        "raftkms cluster shares reshare -c a.toml --threshold 4 --holders a,b,c,d,e");
     }
 
     @Test

@@ -8,6 +8,7 @@ import io.raftkms.consensus.cluster.GroupChange;
 import io.raftkms.consensus.cluster.GroupChangeException;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.signer.service.api.AddMemberRequest;
 import io.raftkms.signer.service.api.AdminJson;
 import io.raftkms.signer.service.api.GroupReport;
@@ -135,7 +136,8 @@ public final class GroupCommands implements RouteGroup {
                 String share = facts.shares().stream()
                         .filter(key -> key.index() == 0)
                         .map(key -> "; it has no share yet. On " + key.threshold()
-                                + " other members run: raftkms cluster shares repair " + successor.name()
+                                + " other members run: "
+                                + Remedy.local("cluster shares repair").with(successor.name())
                                 + ". Then repeat this command")
                         .findFirst()
                         .orElse("");

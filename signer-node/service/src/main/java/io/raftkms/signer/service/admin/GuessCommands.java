@@ -6,6 +6,7 @@ import io.raftkms.consensus.ledger.Answer;
 import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.rule.Guess;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
@@ -71,8 +72,8 @@ public final class GuessCommands implements RouteGroup {
         }
         if (!open.isEmpty() && member.leadership().role() != RaftRole.LEADER) {
             throw refused("this member is not the leader. Before you repeat the command, transfer leadership to this"
-                    + " member: raftkms cluster transfer -c FILE --to "
-                    + member.self().name());
+                    + " member: "
+                    + Remedy.run("cluster transfer").with("--to", member.self().name()));
         }
         Map<Guess, CompletableFuture<Answer>> returned = new LinkedHashMap<>();
         open.forEach(guess -> returned.put(guess, ledger.submit(new Command.Return(key, guess))));

@@ -7,6 +7,7 @@ import io.raftkms.consensus.Silence;
 import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.signer.config.ClusterSettings;
 import io.raftkms.signer.service.api.KeyReport;
 import io.raftkms.signer.service.api.LeaderReport;
@@ -144,7 +145,8 @@ public final class SiteDrills implements PeerService<DrillStep, DrillReply> {
                     .collect(Collectors.joining(", "));
             throw refused(
                     "no member is in site " + site + "; the known sites are " + sites,
-                    "on each member, set site in the member's own [[cluster.member]] table, and run raftkms reload");
+                    "on each member, set site in the member's own [[cluster.member]] table, and run "
+                            + Remedy.named("reload"));
         }
         List<ClusterReport.Member> voters = report.voters();
         List<ClusterReport.Member> left =

@@ -2,6 +2,7 @@ package io.raftkms.signer.service.admin;
 
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.signer.service.api.RemoveMemberRequest;
 import io.raftkms.signer.service.report.ClusterReport;
 import io.raftkms.signer.service.report.FittingShares;
@@ -56,8 +57,8 @@ public final class SpareShares {
                 + key.address() + ", and "
                 + (left.isEmpty() ? "no other member" : "only " + String.join(", ", left))
                 + " would remain available with a matching share";
-        String first =
-                "First start the members that are down, or give another member a share with `raftkms cluster shares repair`.";
+        String first = "First start the members that are down, or give another member a share with `"
+                + Remedy.named("cluster shares repair") + "`.";
         if (fits && tooFew) {
             throw new CommandException(MessageCode.SHARES_TOO_FEW, why, first);
         }

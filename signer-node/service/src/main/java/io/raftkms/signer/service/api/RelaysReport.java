@@ -1,7 +1,8 @@
 package io.raftkms.signer.service.api;
 
+import io.raftkms.consensus.message.Remedy;
 import java.util.List;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * What a new relay needs to find the cluster, and the relays that are admitted.
@@ -13,12 +14,15 @@ import java.util.stream.Collectors;
 public record RelaysReport(List<String> members, List<String> caFingerprints, List<RelayDefinition> admitted) {
     /** The command that makes the home of a relay, on the node's host. */
     public String initCommand(String relay) {
-        return "raftkms relay init " + relay
-                + members.stream()
-                        // A shell would take the brackets of an IPv6 address for a pattern.
-                        .map(member -> " --member " + (member.startsWith("[") ? "'" + member + "'" : member))
-                        .collect(Collectors.joining())
-                + caFingerprints.stream().map(ca -> " --ca-fingerprint " + ca).collect(Collectors.joining());
+        return Remedy.local("relay init")
+                .with(relay)
+                .with(members.stream()
+                        .flatMap(member -> Stream.of("--member", member))
+                        .toList())
+                .with(caFingerprints.stream()
+                        .flatMap(ca -> Stream.of("--ca-fingerprint", ca))
+                        .toList())
+                .toString();
     }
 
     public boolean admits(String relay) {

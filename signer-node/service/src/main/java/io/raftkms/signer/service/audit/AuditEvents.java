@@ -8,6 +8,7 @@ import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.ledger.CommandCodec;
 import io.raftkms.consensus.ledger.Entry;
 import io.raftkms.consensus.ledger.LedgerState;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.rule.Decision;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.RefusalReason;
@@ -306,7 +307,8 @@ final class AuditEvents {
             return "chain " + key.chainId()
                     + validator.map(name -> ", validator " + name).orElse("") + ": at h/r/s "
                     + asked.at() + ", block " + block(wanted) + " was requested but block " + block(kept)
-                    + " is reserved; " + difference + ". The request was refused. raftkms audit conflicts shows both"
+                    + " is reserved; " + difference + ". The request was refused. " + Remedy.named("audit conflicts")
+                    + " shows both"
                     + " payloads";
         }
 

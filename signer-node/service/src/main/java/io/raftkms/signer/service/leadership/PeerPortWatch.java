@@ -2,6 +2,7 @@ package io.raftkms.signer.service.leadership;
 
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.cluster.ClusterMember;
+import io.raftkms.consensus.message.Remedy;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -48,7 +49,7 @@ public final class PeerPortWatch {
         LOG.warn(
                 "{} cannot reach this member's peer port, so this member leads only if no other member can. Open the"
                         + " port to those members, or correct this member's address in their raftkms.toml. If this"
-                        + " member's old address cannot be restored, use raftkms cluster replace",
+                        + " member's old address cannot be restored, use " + Remedy.named("cluster replace"),
                 uncalled.stream().map(MemberId::name).sorted().toList());
     }
 }

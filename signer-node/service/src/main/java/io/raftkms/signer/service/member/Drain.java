@@ -1,5 +1,6 @@
 package io.raftkms.signer.service.member;
 
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.storage.DrainMark;
 import io.raftkms.signer.service.admin.DrainSwitch;
 import io.raftkms.signer.service.leadership.Candidacy;
@@ -20,7 +21,8 @@ final class Drain implements DrainSwitch {
         this.candidacy = candidacy;
         candidacy.setReason(Handicap.DRAINED, mark.isSet());
         if (mark.isSet()) {
-            LOG.warn("this member is drained: it does not stand for election until you run `raftkms cluster undrain`");
+            LOG.warn("this member is drained: it does not stand for election until you run `"
+                    + Remedy.named("cluster undrain") + "`");
         }
     }
 

@@ -4,6 +4,7 @@ import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.CommandException.Failure;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.tls.MemberCertificates;
 import io.raftkms.protocol.ConsensusPublicKey;
@@ -253,7 +254,7 @@ final class MemberReload {
                 .filter(next.definitions()::containsKey)
                 .forEach(id -> changed.add("the tables of chain " + id + ": the cluster defines this chain, so these"
                         + " tables can add only Unix sockets, identity keys, and rpc addresses with a path. Use"
-                        + " raftkms chain set for other settings"));
+                        + " " + Remedy.named("chain set") + " for other settings"));
         next.file().ring().unopened().forEach(fault -> changed.add("key not loaded: " + ChainLoader.sentence(fault)));
     }
 

@@ -6,6 +6,7 @@ import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings;
 import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.storage.DataDirectory;
 import io.raftkms.consensus.storage.Identity;
 import io.raftkms.consensus.storage.MembersFile;
@@ -92,7 +93,7 @@ final class Membership implements PeerService<Nothing, NewestMembership> {
                 configuration.withSavedMembers().memberSettings(identity.clusterId(), identity.member());
         if (settings.members().size() == 1) {
             LOG.warn("this is a single-member cluster: if this process or its disk fails, signing stops. To expand"
-                    + " the cluster to three members, run `raftkms cluster grow`");
+                    + " the cluster to three members, run `" + Remedy.named("cluster grow") + "`");
         }
         return settings;
     }

@@ -6,6 +6,7 @@ import io.raftkms.consensus.RaftRole;
 import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.consensus.ledger.LedgerState;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.names.HostPort;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.tls.RelayIdentity;
@@ -180,13 +181,13 @@ final class RelayCalls {
         if (left.toDays() < CertificateWatch.FIRST_WARNING_DAYS) {
             warnings.add(MessageCode.CERTIFICATE_ENDS_SOON + " its certificate "
                     + (left.isNegative() ? "expired" : "expires") + " at " + identity.until()
-                    + "; renew it with raftkms cluster relay renew");
+                    + "; renew it with " + Remedy.named("cluster relay renew"));
         }
         List<String> withheld = grants.withheld(identity);
         if (!withheld.isEmpty()) {
             warnings.add("chain " + withheld.get(0) + (withheld.size() > 1 ? " and others use" : " uses")
                     + " this relay, but the relay's key is not admitted. To get the command that admits the key, go"
-                    + " to the relay's host and run raftkms config check on relay.toml");
+                    + " to the relay's host and run " + Remedy.named("config check") + " on relay.toml");
         }
         RelayReport relay = new RelayReport(
                 identity.name(),

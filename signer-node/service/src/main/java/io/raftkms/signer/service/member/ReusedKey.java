@@ -1,7 +1,9 @@
 package io.raftkms.signer.service.member;
 
+import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.CommandException.Failure;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.files.SecretSeed;
 import io.raftkms.signer.config.Configuration;
@@ -73,8 +75,10 @@ public record ReusedKey(Path identity, Path consensus, Optional<ConsensusPublicK
                 : identity + ", the secret_key of a [[validator]], contains the same consensus key as " + consensus;
         return Failure.of(
                 MessageCode.KEY_REUSED,
-                what + "; connections need a separate identity key: raftkms softsign keygen " + fresh,
-                "Run that command, and set secret_key = \"" + fresh
-                        + "\" in each [[validator]] that uses the old file.");
+                what + "; connections need a separate identity key: "
+                        + Remedy.local("softsign keygen").with(fresh),
+                Advice.of("Run that command, and set secret_key = \"" + fresh
+                                + "\" in each [[validator]] that uses the old file.")
+                        .after(Remedy.local("softsign keygen").with(fresh)));
     }
 }

@@ -1,5 +1,6 @@
 package io.raftkms.signer.service.member;
 
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.rule.RefusalReason;
 import io.raftkms.protocol.privval.PrivvalRequest;
 import io.raftkms.signer.signing.link.LinkEvents;
@@ -28,9 +29,8 @@ final class SuspectRequests implements LinkEvents {
     private static final String CONFLICT = "conflict";
     private static final String TWO_AT_ONE_POSITION = "refused to sign twice at one position";
     /** Only the status fills in the path, so the log does not get this. */
-    private static final String WHO_ASKED =
-            ": `raftkms audit conflicts -c FILE` shows which node sent the request. Look for a second node with the"
-                    + " key";
+    private static final String WHO_ASKED = ": `" + Remedy.named("audit conflicts -c FILE")
+            + "` shows which node sent the request. Look for a second node with the" + " key";
 
     private record Seen(String sentence, long atNanos) {}
 
@@ -79,7 +79,7 @@ final class SuspectRequests implements LinkEvents {
     private void remember(String kind, String sentence, String advice) {
         Seen before = last.put(kind, new Seen(sentence + advice, nanoTime.getAsLong()));
         if (before == null || !isRecent(before)) {
-            LOG.warn("{}; raftkms cluster status shows what to do", sentence);
+            LOG.warn("{}; " + Remedy.named("cluster status") + " shows what to do", sentence);
         }
     }
 

@@ -10,6 +10,7 @@ import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.timeout.ReadTimeoutException;
 import io.netty.handler.timeout.ReadTimeoutHandler;
 import io.raftkms.consensus.PlainCause;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.network.Network;
@@ -84,7 +85,7 @@ final class RequestHandler extends SimpleChannelInboundHandler<PrivvalRequest> {
      * The error sent to the node only refers to the status command, because only the status has enough context to give
      * advice.
      */
-    private static final String WHERE_TO_LOOK = "; run raftkms cluster status for advice";
+    private static final String WHERE_TO_LOOK = "; run " + Remedy.named("cluster status") + " for advice";
 
     private static final String SECOND_REQUEST = "a second request arrived before the first was answered";
 
