@@ -7,7 +7,6 @@ import io.raftkms.chaos.cluster.Member;
 import io.raftkms.chaos.cluster.Program;
 import io.raftkms.chaos.cluster.TestCluster;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
@@ -47,24 +46,24 @@ class NewChainIdLifecycle {
         assertThat(status)
                 .startsWith("READY")
                 .contains("UNUSED: key ", " is enrolled on chain newid-1", ", but no reachable member has it");
-        Path bundle = VALIDATOR.directory().resolve("old.json");
-        assertThat(retire(status, cluster, bundle)).contains("is sealed: it can no longer sign here");
+        retire(status, cluster);
+        assertThat(cluster.awaitLeader().command("state", "show")).contains("sealed");
         assertThat(cluster.awaitLeader().command("cluster", "status")).doesNotContain("UNUSED");
         bench(4);
     }
 
     /** Runs exactly the command that the status shows. */
-    private static String retire(String status, TestCluster cluster, Path out) {
+    private static void retire(String status, TestCluster cluster) {
         String command = status.lines()
-                .filter(line -> line.contains("raftkms state export"))
-                .map(line -> line.substring(line.indexOf("raftkms state export")))
+                .filter(line -> line.contains("raftkms chain remove"))
+                .map(line -> line.substring(line.indexOf("raftkms chain remove")))
                 .findFirst()
                 .orElseThrow();
         String[] words = command.replace("raftkms ", "")
                 .replaceFirst("-c \\S+ ", "")
-                .replaceFirst("--out \\S+", "--out " + out + " --yes")
+                .concat(" --yes")
                 .split(" ");
-        return cluster.onLeader(words);
+        cluster.onLeader(words);
     }
 
     private static void bench(int first) throws Exception {

@@ -2,6 +2,7 @@ package io.raftkms.signer.cli.cluster;
 
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.signer.cli.certificate.CertificateCommand;
 import io.raftkms.signer.cli.cluster.ClusterCommand.ClusterDrainCommand;
 import io.raftkms.signer.cli.cluster.ClusterCommand.ClusterFinalizeUpgradeCommand;
@@ -15,7 +16,6 @@ import io.raftkms.signer.cli.connection.MemberConnection;
 import io.raftkms.signer.cli.console.CommandGroup;
 import io.raftkms.signer.cli.console.Environment;
 import io.raftkms.signer.cli.console.ExitHelp;
-import io.raftkms.signer.cli.console.Text;
 import io.raftkms.signer.cli.growth.ClusterGrowCommand;
 import io.raftkms.signer.cli.init.ClusterInitCommand;
 import io.raftkms.signer.cli.recovery.ClusterRecoverCommand;
@@ -86,7 +86,7 @@ public final class ClusterCommand extends CommandGroup {
             return connection.onLeader(
                     AdminRoute.TRANSFER,
                     new TransferRequest(to),
-                    file -> "raftkms cluster transfer -c " + file + (to == null ? "" : " --to " + Text.shellWord(to)));
+                    Remedy.run("cluster transfer").withIf(to != null, "--to", to));
         }
 
         @Override
@@ -197,9 +197,7 @@ public final class ClusterCommand extends CommandGroup {
         @Override
         protected UpgradeReport ask(MemberConnection connection) {
             return connection.onLeader(
-                    AdminRoute.FINALIZE_UPGRADE,
-                    new UpgradeRequest(),
-                    file -> "raftkms cluster finalize-upgrade -c " + file);
+                    AdminRoute.FINALIZE_UPGRADE, new UpgradeRequest(), Remedy.run("cluster finalize-upgrade"));
         }
 
         @Override

@@ -1,8 +1,11 @@
 package io.raftkms.signer.cli.cluster;
 
+import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.ExitCode;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Placeholder;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.names.SocketAddressText;
 import io.raftkms.consensus.storage.DataDirectory;
 import io.raftkms.signer.cli.connection.ConfigurationOption;
@@ -99,7 +102,7 @@ final class MembershipCommands {
         abstract String member();
 
         /** The words of the command line before the new member. */
-        abstract String commandWords();
+        abstract Remedy command(String member);
 
         /** The second step, on a member of the cluster. */
         abstract void join(MemberConnection connection, JoiningMember joiner);
@@ -126,18 +129,19 @@ final class MembershipCommands {
 
         /** Changes the membership, on the leader. */
         final <Q> GroupReport change(MemberConnection connection, AdminRoute<Q, GroupReport> route, Q request) {
-            return connection.onLeader(route, request, GroupCommands.LIMIT, file -> secondStep(member(), file));
+            return connection.onLeader(route, request, GroupCommands.LIMIT, secondStep(member()));
         }
 
         /** The command that gives a new member the keys of defined chains; empty if it needs none. */
-        final Optional<String> pushStep(MemberConnection connection, JoiningMember joiner) {
+        final Optional<Remedy> pushStep(MemberConnection connection, JoiningMember joiner) {
             Configuration own = connection.configuration();
             boolean needed = !listener
                     && !joiner.id().isWitness()
                     && AcceptedDefinitions.read(new DataDirectory(own.dataDirectory())).chains().values().stream()
                             .anyMatch(chain -> !chain.removed());
-            String file = own.isKeyless() ? HomeLayout.ANY_CONFIGURATION : Text.shellWord(own.file());
-            return Optional.of("raftkms chain push -c " + file).filter(any -> needed);
+            String file =
+                    own.isKeyless() ? HomeLayout.ANY_CONFIGURATION : own.file().toString();
+            return Optional.of(Remedy.run("chain push").at(file)).filter(any -> needed);
         }
 
         final void sayPushStep(MemberConnection connection, JoiningMember joiner) {
@@ -147,9 +151,8 @@ final class MembershipCommands {
         }
 
         /** The command of the second step, for the configuration file of another member. */
-        final String secondStep(String member, String file) {
-            return "raftkms cluster " + commandWords() + " " + Text.shellWord(member) + (listener ? " --listener" : "")
-                    + " -c " + file;
+        final Remedy secondStep(String member) {
+            return command(member).withIf(listener, "--listener");
         }
 
         /**
@@ -213,12 +216,15 @@ final class MembershipCommands {
                     member,
                     missing.keys().stream().map(Path::toString).toList(),
                     listener || argument.witness() ? List.of() : NoiseIdentities.missing(like, home),
-                    secondStep(member, HomeLayout.ANY_CONFIGURATION),
+                    secondStep(member).at(HomeLayout.ANY_CONFIGURATION).toString(),
                     missing.shareFiles().stream()
                             .map(file -> file.path().toString())
                             .toList(),
                     missing.repair()
-                            ? "raftkms cluster shares repair " + argument.name() + " -c " + HomeLayout.ANY_CONFIGURATION
+                            ? Remedy.run("cluster shares repair")
+                                    .with(argument.name())
+                                    .at(HomeLayout.ANY_CONFIGURATION)
+                                    .toString()
                             : null);
             result.print(made, out -> print(made, missing, argument, like, out));
         }
@@ -227,7 +233,7 @@ final class MembershipCommands {
         private static String fileOnHost(Configuration member) {
             return SocketAddressText.isLoopback(
                             member.cluster().orElseThrow().self().host())
-                    ? Text.shellWord(member.file())
+                    ? member.file().toString()
                     : HomeLayout.PACKAGED_CONFIGURATION;
         }
 
@@ -258,9 +264,11 @@ final class MembershipCommands {
                     + ". The running cluster is unchanged. Complete the steps below. If a member's home is in a"
                     + " different place, adjust the path after -c.");
             for (String key : made.missingKeys()) {
-                out.println("  " + step++ + ". Give the new member the consensus key: raftkms softsign import"
-                        + " priv_validator_key.json "
-                        + Text.shellWord(Path.of(made.home()).resolve(key)));
+                out.println("  " + step++ + ". Give the new member the consensus key: "
+                        + Remedy.local("softsign import")
+                                .with(
+                                        "priv_validator_key.json",
+                                        Path.of(made.home()).resolve(key)));
             }
             for (MissingShareFile file : missing.shareFiles()) {
                 out.println("  " + step++ + ". " + emptyShareStep(file, Path.of(made.home())));
@@ -285,16 +293,18 @@ final class MembershipCommands {
                         + " [pushed_keys] names, with mode 0600. Write a passphrase into the file. The member uses"
                         + " this passphrase to encrypt the keys that it receives.");
             }
-            out.println("  " + step++
-                    + ". Start the new member on its host: raftkms start -c "
-                    + Text.shellWord(homeOnHost.resolve(HomeLayout.CONFIGURATION)));
-            String next = made.next().replace(HomeLayout.ANY_CONFIGURATION, fileOnHost(like));
+            out.println("  " + step++ + ". Start the new member on its host: "
+                    + Remedy.run("start").at(homeOnHost.resolve(HomeLayout.CONFIGURATION)));
+            String next = made.next().replace(HomeLayout.ANY_CONFIGURATION, Text.shellWord(fileOnHost(like)));
             if (made.repair() == null) {
                 out.println("  " + step + ". On a member of the cluster: " + next);
                 return;
             }
             // A member gets a share only once it belongs to the cluster, and replaces another only once it has one.
-            String add = "raftkms cluster add " + Text.shellWord(made.member()) + " -c " + fileOnHost(like);
+            String add = Remedy.run("cluster add")
+                    .with(made.member())
+                    .at(fileOnHost(like))
+                    .toString();
             out.println("  " + step++ + ". On a member of the cluster: " + add);
             out.println("  " + step++
                     + ". The new member has no key share yet. Never copy another member's share to it. "
@@ -303,23 +313,30 @@ final class MembershipCommands {
                                     + " advice. Otherwise, on"
                             : "On")
                     + " as many other members as the threshold requires, run: "
-                    + made.repair().replace(HomeLayout.ANY_CONFIGURATION, fileOnHost(like)));
+                    + Remedy.run("cluster shares repair").with(argument.name()).at(fileOnHost(like)));
             if (!add.equals(next)) {
                 out.println("  " + step + ". On a member of the cluster: " + next);
             }
         }
 
         private static String emptyShareStep(MissingShareFile file, Path home) {
-            String options = file.like()
-                    .map(like -> "--threshold " + like.threshold() + " --public-key "
-                            + like.publicKey().hex() + (like.salt().isPresent() ? " --encrypt" : ""))
-                    .orElse("--threshold T --public-key HEX");
+            Remedy create = file.like()
+                    .map(like -> Remedy.local("softsign empty-share")
+                            .with(
+                                    "--threshold",
+                                    like.threshold(),
+                                    "--public-key",
+                                    like.publicKey().hex())
+                            .withIf(like.salt().isPresent(), "--encrypt"))
+                    .orElse(Remedy.local("softsign empty-share")
+                            .with("--threshold", Placeholder.NUMBER, "--public-key", Placeholder.PUBLIC_KEY));
             return "Create the new member's share file" + (file.path().isAbsolute() ? ", on its host" : "")
-                    + ": raftkms softsign empty-share " + options + " " + Text.shellWord(home.resolve(file.path()))
+                    + ": " + create.with(home.resolve(file.path()))
                     + (file.like().isPresent()
                             ? ""
-                            : ". On another member, raftkms softsign show " + Text.shellWord(file.path())
-                                    + " prints T and HEX. Add --encrypt if the shares are encrypted.");
+                            : ". On another member, "
+                                    + Remedy.local("softsign show").with(file.path())
+                                    + " prints both values. Add --encrypt if the shares are encrypted.");
         }
     }
 
@@ -360,8 +377,8 @@ final class MembershipCommands {
         }
 
         @Override
-        String commandWords() {
-            return "add";
+        Remedy command(String member) {
+            return Remedy.run("cluster add").with(member);
         }
 
         @Override
@@ -424,8 +441,8 @@ final class MembershipCommands {
         }
 
         @Override
-        String commandWords() {
-            return "replace" + noSpare.argument() + " " + Text.shellWord(old);
+        Remedy command(String member) {
+            return Remedy.run("cluster replace").with(old, member, noSpare.arguments());
         }
 
         @Override
@@ -463,16 +480,19 @@ final class MembershipCommands {
                 return change(connection, AdminRoute.REMOVE_MEMBER, noSpare.request(old, successor));
             } catch (CommandException refused) {
                 CommandException.Failure first = refused.failures().get(0);
-                Optional<String> push = pushStep(connection, joiner);
+                Optional<Remedy> push = pushStep(connection, joiner);
                 if (first.code() != MessageCode.SUCCESSOR_LACKS_KEYS || push.isEmpty()) {
                     throw refused;
                 }
                 throw new CommandException(
                         first.code(),
                         first.detail(),
-                        "Give " + successor + " the keys, and then repeat this command. For chains in raftkms.toml,"
-                                + " import the keys on the new member. For chains defined in the cluster,"
-                                + " run this on a member that has their keys: " + push.get());
+                        Advice.of(
+                                "Give " + successor
+                                        + " the keys, and then repeat this command. For chains in raftkms.toml,"
+                                        + " import the keys on the new member. For chains defined in the cluster,"
+                                        + " run this on a member that has their keys: ",
+                                push.get()));
             }
         }
 
@@ -485,10 +505,10 @@ final class MembershipCommands {
                 throw new CommandException(
                         MessageCode.GROUP_CHANGE_FAILED,
                         "no member is named " + old + "; nothing was changed",
-                        "check the name in raftkms cluster status. If " + old
-                                + " was already removed, run: raftkms cluster add " + Text.shellWord(member)
-                                + (listener ? " --listener" : "") + " -c "
-                                + Text.shellWord(connection.configuration().file()));
+                        Advice.of(
+                                "check the name in " + Remedy.named("cluster status") + ". If " + old
+                                        + " was already removed, run: ",
+                                Remedy.run("cluster add").with(member).withIf(listener, "--listener")));
             }
         }
     }
@@ -537,7 +557,7 @@ final class MembershipCommands {
                         AdminRoute.REMOVE_MEMBER,
                         noSpare.request(name, null),
                         GroupCommands.LIMIT,
-                        file -> "raftkms cluster remove " + Text.shellWord(name) + noSpare.argument() + " -c " + file);
+                        Remedy.run("cluster remove").with(name, noSpare.arguments()));
                 result.print(
                         report,
                         out -> print(

@@ -1,6 +1,7 @@
 package io.raftkms.signer.cli.cluster;
 
 import io.raftkms.signer.service.api.RemoveMemberRequest;
+import java.util.List;
 import picocli.CommandLine.Option;
 
 /** {@code --allow-no-spare}, for the commands that remove a member. */
@@ -17,7 +18,7 @@ final class NoSpareOption {
     }
 
     /** The option for another command line, with a space before it; empty if it was not given. */
-    String argument() {
-        return allowed ? " --allow-no-spare" : "";
+    List<String> arguments() {
+        return allowed ? List.of("--allow-no-spare") : List.of();
     }
 }

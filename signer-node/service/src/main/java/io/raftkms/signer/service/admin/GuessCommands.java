@@ -4,6 +4,7 @@ import io.raftkms.consensus.RaftRole;
 import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.consensus.ledger.Answer;
 import io.raftkms.consensus.ledger.Command;
+import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.message.Remedy;
@@ -71,9 +72,13 @@ public final class GuessCommands implements RouteGroup {
             }
         }
         if (!open.isEmpty() && member.leadership().role() != RaftRole.LEADER) {
-            throw refused("this member is not the leader. Before you repeat the command, transfer leadership to this"
-                    + " member: "
-                    + Remedy.run("cluster transfer").with("--to", member.self().name()));
+            throw new CommandException(
+                    MessageCode.FREE_REFUSED,
+                    "this member is not the leader",
+                    Advice.of(
+                            "Before you repeat the command, transfer leadership to this member: ",
+                            Remedy.run("cluster transfer")
+                                    .with("--to", member.self().name())));
         }
         Map<Guess, CompletableFuture<Answer>> returned = new LinkedHashMap<>();
         open.forEach(guess -> returned.put(guess, ledger.submit(new Command.Return(key, guess))));
