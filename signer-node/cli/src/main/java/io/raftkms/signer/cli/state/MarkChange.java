@@ -7,6 +7,7 @@ import io.raftkms.signer.cli.connection.MemberConnection;
 import io.raftkms.signer.cli.console.TerminalQuestion;
 import io.raftkms.signer.cli.console.Text;
 import io.raftkms.signer.cli.rpc.ChainReading;
+import io.raftkms.signer.io.EnvironmentAuthorities;
 import io.raftkms.signer.service.api.EnrolmentReport;
 import io.raftkms.signer.service.api.MarkReport;
 import io.raftkms.signer.service.calls.AdminRoute;
@@ -64,7 +65,8 @@ public final class MarkChange {
     public EnrolmentReport run(PlanRequest request) {
         // A script is only warned of a halt.
         return new PlanLoop(new Session(), System::nanoTime)
-                .run(request.statingIf(System.console() == null, Statement.ACCEPT_HALT));
+                .run(request.statingIf(System.console() == null, Statement.ACCEPT_HALT)
+                        .trusting(EnvironmentAuthorities.of(System.getenv())));
     }
 
     /**

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftkms.consensus.cluster.Submission;
 import io.raftkms.consensus.ledger.Answer;
 import io.raftkms.consensus.ledger.Command;
+import io.raftkms.consensus.ledger.KeySelection;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.rule.Decision;
 import io.raftkms.consensus.rule.KeyState;
+import io.raftkms.consensus.rule.Pause;
 import io.raftkms.consensus.rule.Reservation;
 import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.protocol.signbytes.BlockId;
@@ -29,6 +31,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -155,6 +160,22 @@ class HaltedChainCommandsTest {
         runAsIs(0, takeOver);
         runAsIs(0, takeOver);
         assertThat(state().mark()).isEqualTo(new HeightRoundStep(501, 0, Step.PREVOTE));
+    }
+
+    @Test
+    void aTakeOverThatDoesNotWaitFailsIfTheAlarmPausesTheKeyMeanwhile() {
+        run(0, "state init --height 20");
+        CompletableFuture<String> takeOver = CompletableFuture.supplyAsync(
+                () -> runAsIs(22, "chain take-over " + TestMembers.CHAIN + " --no-wait --rpc " + node.uri()));
+        // Only the leader's confirmation reads the chain, after the command has seen the key unpaused.
+        Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> !node.asked.isEmpty());
+
+        members.member(name)
+                .member()
+                .submit(new Command.Pause(new KeySelection.Every(), new Pause(OptionalLong.empty(), true)))
+                .join();
+
+        assertThat(takeOver.join()).contains("RK-2546");
     }
 
     @Test

@@ -9,6 +9,7 @@ import io.raftkms.consensus.message.Placeholder;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.ConsensusPublicKey;
+import io.raftkms.signer.io.ExtraAuthorities;
 import io.raftkms.signer.service.api.ChainSelection;
 import io.raftkms.signer.service.calls.AdminRoute;
 import io.raftkms.signer.service.definitions.ResolvedChain;
@@ -21,6 +22,7 @@ import io.raftkms.signer.service.report.MembersReport;
 import io.raftkms.signer.service.rpc.RpcAddresses;
 import io.raftkms.signer.service.status.ClusterView;
 import io.vertx.ext.web.Router;
+import java.net.URI;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -50,6 +52,15 @@ public final class PlanCommands implements RouteGroup {
     }
 
     private CompletableFuture<PlanReport> plan(PlanRequest request) {
+        boolean onlyRaises =
+                request.wanted().raise() && request.wanted().files().isEmpty();
+        if (member.self().isWitness() && !onlyRaises && !request.dryRun()) {
+            // The leader enforces this. Here it spares the operator the questions.
+            throw new CommandException(
+                    MessageCode.WITNESS_REFUSED,
+                    "the leader does not accept this command from the witness "
+                            + member.self().name());
+        }
         if (request.wanted().takeOver()
                 && request.publicKey() == null
                 && chains.apply(request.chainId()).isRemoved()) {
@@ -61,13 +72,20 @@ public final class PlanCommands implements RouteGroup {
                             Remedy.run("chain add").with(request.chainId(), "--key", Placeholder.KEY_FILE)));
         }
         Intent intent = LedgerCommands.usage(() -> request.intent(key(request)));
-        RpcAddresses given = LedgerCommands.usage(
-                () -> RpcAddresses.parse(request.nodes().rpc(), request.nodes().rpcCa()));
+        RpcAddresses given = LedgerCommands.usage(() -> addresses(request.nodes()));
         Optional<String> remoteLeader =
                 view.leader().filter(leader -> !leader.equals(member.self())).map(MemberId::name);
         return ledger.planning()
                 .prepare(intent, given, () -> holders(intent.key()), remoteLeader)
                 .thenApply(planned -> PlanReport.of(intent, planned));
+    }
+
+    private static RpcAddresses addresses(PlanRequest.Nodes nodes) {
+        return new RpcAddresses(
+                nodes.rpc().stream().map(URI::create).toList(),
+                nodes.authorities().stream()
+                        .map(ExtraAuthorities::ofPem)
+                        .reduce(ExtraAuthorities.NONE, ExtraAuthorities::and));
     }
 
     /** A takeover can name a key that this member lacks, or has not opened yet. The holders then show that. */

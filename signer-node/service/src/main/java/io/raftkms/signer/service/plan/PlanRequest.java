@@ -39,6 +39,10 @@ public record PlanRequest(
             List<SignerFile> files,
             boolean raise,
             Long chainHeight) {
+        public Wanted {
+            files = files == null ? List.of() : List.copyOf(files);
+        }
+
         public static Wanted newChain(long initialHeight) {
             return new Wanted(false, initialHeight, null, List.of(), false, null);
         }
@@ -66,7 +70,7 @@ public record PlanRequest(
 
         private Claim claim() {
             Optional<HeightRoundStep> at = Optional.ofNullable(position).map(LedgerReport.Mark::position);
-            if (files != null && !files.isEmpty()) {
+            if (!files.isEmpty()) {
                 return new Claim.FromFiles(files, raise);
             }
             if (raise) {
@@ -84,9 +88,14 @@ public record PlanRequest(
     /**
      * The nodes that the operator has named.
      *
-     * @param rpcCa CA certificates in PEM that are also trusted; null for none
+     * @param authorities PEM texts of CAs that are also trusted
      */
-    public record Nodes(List<String> rpc, String rpcCa) {}
+    public record Nodes(List<String> rpc, List<String> authorities) {
+        public Nodes {
+            rpc = List.copyOf(rpc);
+            authorities = List.copyOf(authorities);
+        }
+    }
 
     public PlanRequest {
         Stream.of(chainId, wanted, nodes, stage, stated, replies).forEach(Objects::requireNonNull);
@@ -94,7 +103,8 @@ public record PlanRequest(
 
     /** The first request of a command. */
     public static PlanRequest of(String chainId, String publicKey, Wanted wanted, RpcAddresses given) {
-        Nodes nodes = new Nodes(given.texts(), given.authorities().pem());
+        Nodes nodes = new Nodes(
+                given.texts(), Stream.ofNullable(given.authorities().pem()).toList());
         return new PlanRequest(chainId, publicKey, wanted, nodes, Stage.PREPARATION.name(), List.of(), Map.of());
     }
 
@@ -102,6 +112,15 @@ public record PlanRequest(
         List<String> all =
                 Stream.concat(stated.stream(), Stream.of(statement.name())).toList();
         return given ? new PlanRequest(chainId, publicKey, wanted, nodes, stage, all, replies) : this;
+    }
+
+    /** @param authorities PEM texts of further CAs */
+    public PlanRequest trusting(List<String> authorities) {
+        Nodes trusted = new Nodes(
+                nodes.rpc(),
+                Stream.concat(nodes.authorities().stream(), authorities.stream())
+                        .toList());
+        return new PlanRequest(chainId, publicKey, wanted, trusted, stage, stated, replies);
     }
 
     public PlanRequest at(Stage next) {

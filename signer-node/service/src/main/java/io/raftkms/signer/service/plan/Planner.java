@@ -162,7 +162,14 @@ public final class Planner {
             throw new CommandException(
                     MessageCode.TAKE_OVER_REFUSED,
                     "the key of " + key.chainId() + " is sealed, so another signer may have signed with it",
-                    "Omit --new-chain. Give --rpc, or give the other signer's newest state file with --state.");
+                    Advice.of(
+                            "Omit --new-chain. Give --rpc, or give the other signer's newest state file with --state."
+                                    + " If no other signer has used the key, import the file that this cluster exported: ",
+                            Remedy.run("state import")
+                                    .chain(key.chainId())
+                                    .with("--never-used-elsewhere", Placeholder.FILE)
+                                    .onLeader()
+                                    .asOptional()));
         }
         if (unseals && intent.stage() != Stage.DRY_RUN && facts.remoteLeader().isPresent()) {
             throw new CommandException(
