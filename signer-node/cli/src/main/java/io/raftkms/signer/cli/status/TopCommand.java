@@ -66,8 +66,7 @@ public final class TopCommand extends BaseCommand {
                 } catch (CommandException failed) {
                     Failure failure = failed.failures().get(0);
                     page = List.of(
-                            "UNKNOWN: this member does not answer: "
-                                    + failure.toDo().orElse(failure.code().toDo()),
+                            "UNKNOWN: this member does not answer: " + failure.adviceOrGeneral(),
                             failure.code() + " " + failure.detail());
                 }
             }

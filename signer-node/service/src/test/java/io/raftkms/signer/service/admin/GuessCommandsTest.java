@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.consensus.rule.Guess;
 import io.raftkms.consensus.rule.KeyId;
@@ -80,7 +81,12 @@ class GuessCommandsTest {
         unsigned.add(guessed(FakeMember.SELF.toString(), DEAD));
         member.follow(FakeMember.B, 2);
 
-        assertRefused("raftkms cluster transfer -c FILE --to a");
+        assertRefused("not the leader");
+        assertThatThrownBy(this::free)
+                .isInstanceOfSatisfying(
+                        CommandException.class,
+                        refused -> assertThat(refused.failures().get(0).advice().remedies())
+                                .containsExactly(Remedy.run("cluster transfer").with("--to", "a")));
     }
 
     /** It returns its guesses by itself. */

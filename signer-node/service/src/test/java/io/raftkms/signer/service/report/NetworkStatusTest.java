@@ -7,6 +7,7 @@ import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.signer.service.api.AdminJson;
 import io.raftkms.signer.service.api.KeyReport;
 import io.raftkms.signer.service.api.LedgerReport;
+import io.raftkms.signer.service.api.RemedyReport;
 import io.raftkms.signer.service.chain.ChainObservation;
 import io.raftkms.signer.service.chain.ChainObservation.KeyObservation;
 import io.raftkms.signer.signing.link.LastAnswers;
@@ -41,6 +42,7 @@ class NetworkStatusTest {
     private final Map<String, String> settings = new HashMap<>();
     private final Set<String> older = new HashSet<>();
     private final Set<String> withoutChain = new HashSet<>();
+    private List<ChainFacts.Recovered> recovered = List.of();
     private boolean enrolled = true;
     private final Map<String, LinkFacts> links = new HashMap<>();
     private List<RelayReport> relays = List.of();
@@ -317,6 +319,32 @@ class NetworkStatusTest {
                 .containsExactly(address().bech32("myvalcons"));
     }
 
+    @Test
+    void chainOfALostClusterIsDownAndNotPrepared() {
+        defined = true;
+        enrolled = false;
+        assertThat(report().summary().total()).isZero();
+
+        recovered = List.of(new ChainFacts.Recovered(chain, address().hex()));
+        withoutChain.add("b");
+
+        assertThat(line().chainState()).isEqualTo(ChainState.NOT_ENROLLED);
+        assertThat(report().summary().total()).isOne();
+        assertThat(line().remedies())
+                .extracting(RemedyReport::command)
+                .containsExactly(List.of("chain", "push"), List.of("state", "recover"));
+    }
+
+    @Test
+    void definedChainWithASealedKeyHasMovedOut() {
+        defined = true;
+        keyState = KeyReport.SEALED;
+
+        assertThat(line().chainState()).isEqualTo(ChainState.MOVED_OUT);
+        assertThat(line().remedies()).isNotEmpty().allMatch(RemedyReport::optional);
+        assertThat(report().unready()).isEmpty();
+    }
+
     private void assertSigns() {
         assertThat(report().sentence()).startsWith("SIGNING");
         assertThat(report().unready()).isEmpty();
@@ -392,7 +420,7 @@ class NetworkStatusTest {
                                 chain, false, null, null, address().hex(), null))
                         : List.of(),
                 older.contains(name) ? null : List.of(new ChainFacts.Traits(chain, settings.get(name), prefix)),
-                List.of());
+                recovered);
         LinkFacts usual = leads ? link("admitted", 500L, null, null) : link("parked", null, null, null);
         MemberFacts facts = new MemberFacts(
                 "0.1.0",
