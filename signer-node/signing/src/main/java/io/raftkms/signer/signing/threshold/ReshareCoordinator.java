@@ -154,9 +154,8 @@ final class ReshareCoordinator {
                     .filter(leader -> !holders.contains(leader))
                     .ifPresent(leader -> {
                         throw new ShareRefusal(leader.name()
-                                + " is the leader and would be unable to sign without a key share; first run: raftkms"
-                                + " cluster transfer --to "
-                                + names.get(0));
+                                + " is the leader and would be unable to sign without a key share; first run: "
+                                + Remedy.local("cluster transfer").with("--to", names.get(0)));
                     });
             Terms terms = survey.reshare(threshold, holders);
             KeyShare own = survey.base().own();
