@@ -68,6 +68,7 @@ class ReturningChainsLifecycle {
         awaitVote(shared);
         awaitVote(rotating);
         assertThat(halting.waitsForUs()).isTrue();
+        cluster.awaitAdvice("blind", "chain add");
 
         cluster.onFollower("chain", "add", "blind", "--key", key("blind").toString(), "--threshold", "2", "--yes");
         cluster.onFollower("pause", "--chain-id", "shared");
@@ -75,6 +76,7 @@ class ReturningChainsLifecycle {
                 .isEqualTo(Map.of("shared", "paused", "halting", "resumed", "blind", "resumed", "rotating", "done"));
         awaitVote(blind);
 
+        cluster.awaitAdvice("halting", "state recover", "--chain-waits");
         cluster.bringBack("--chain-id", "halting", "--chain-waits");
         halting.restartNodes(false);
         awaitVote(halting);

@@ -2,7 +2,6 @@ package io.raftkms.signer.cli.chain;
 
 import io.raftkms.signer.cli.console.Text;
 import io.raftkms.signer.service.api.ChainDefinition;
-import io.raftkms.signer.service.api.RecoveryFile;
 import io.raftkms.signer.service.origin.FirstMarks;
 import io.raftkms.signer.service.origin.HomeOrigin;
 import java.io.IOException;
@@ -20,7 +19,7 @@ final class InheritedMark {
             return HomeOrigin.in(home)
                     .filter(origin -> origin.keys().contains(new HomeOrigin.Key(chain.id(), chain.publicKey())))
                     .flatMap(origin -> HomeOrigin.RECOVER.equals(origin.madeBy())
-                            ? Optional.of("state recover " + Text.shellWord(locate(home, RecoveryFile.NAME)))
+                            ? Optional.of("state recover")
                             : importCommand(home, chain));
         } catch (IOException e) {
             // If the file is damaged, the member refuses the takeover and names the file.

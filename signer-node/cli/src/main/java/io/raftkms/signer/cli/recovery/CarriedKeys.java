@@ -88,10 +88,11 @@ final class CarriedKeys implements AutoCloseable {
         signing.stream().map(KeyId::chainId).forEach(missing::add);
         providers().forEach(provider -> provider.chainIds().forEach(missing::remove));
         unusable.forEach(provider -> missing.addAll(provider.chainIds()));
-        for (ChainDefinition chain : chains) {
+        for (ChainDefinition chain :
+                chains.stream().filter(defined -> !defined.removed()).toList()) {
             boolean hasNext =
                     chain.rotated().isPresent() && carry(chain.rotated().get());
-            if (chain.removed() || carry(chain) || hasNext) {
+            if (carry(chain) || hasNext) {
                 missing.remove(chain.id());
             } else {
                 missing.add(chain.id());

@@ -199,9 +199,16 @@ public final class ClusterRecoverCommand extends NewClusterCommand {
         Set<String> sealed = new TreeSet<>(sealedSince);
         sealed.remove(NONE);
         SalvagedDefinitions defined = definitions(sources);
-        // A damaged log can lack the seal that came before the removal.
-        defined.chains().stream().filter(ChainDefinition::removed).forEach(chain -> sealed.add(chain.id()));
-        Floors withMargin = (margin == null ? Floors.lowerBounds(sources) : Floors.of(sources, margin)).sealing(sealed);
+        // A damaged log can lack the seals that came before the removal.
+        List<ChainDefinition> removed =
+                defined.chains().stream().filter(ChainDefinition::removed).toList();
+        if (sources.stream().anyMatch(source -> !source.damages().isEmpty())) {
+            removed.forEach(chain -> sealed.add(chain.id()));
+        }
+        // Another key of a removed chain may sign for a chain in raftkms.toml.
+        List<KeyId> movedOut = removed.stream().map(ChainDefinition::key).toList();
+        Floors withMargin = (margin == null ? Floors.lowerBounds(sources) : Floors.of(sources, margin))
+                .sealing(key -> sealed.contains(key.chainId()) || movedOut.contains(key));
         if (chainId == null) {
             require(
                     hasSettings || !defined.chains().isEmpty(),

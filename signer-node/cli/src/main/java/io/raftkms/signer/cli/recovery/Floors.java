@@ -96,11 +96,11 @@ public record Floors(List<RecoveredKey> keys, List<RecoverySource.UnnamedMark> u
                 .orElse(chain);
     }
 
-    /** The same floors, with the keys of these chains sealed. */
-    public Floors sealing(Set<String> chains) {
+    /** The same floors, with these keys sealed. */
+    public Floors sealing(Predicate<KeyId> sealed) {
         return new Floors(
                 keys.stream()
-                        .map(key -> chains.contains(key.key().chainId()) ? key.asSealed() : key)
+                        .map(key -> sealed.test(key.key()) ? key.asSealed() : key)
                         .toList(),
                 unnamed);
     }

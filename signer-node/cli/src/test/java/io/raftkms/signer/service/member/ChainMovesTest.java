@@ -263,7 +263,7 @@ class ChainMovesTest {
                 .contains("prepared is defined, but its key "
                         + definitions("new/x").chain("prepared").orElseThrow().publicKey());
         String added = scene.works("chain add chain-2 --key key --yes -c new/x/raftkms.toml");
-        String advised = "state recover " + directory.resolve("new/recovery.json");
+        String advised = "state recover";
         assertThat(added).contains("raftkms " + advised).doesNotContain("take-over", "take it over");
         // The other chains still lack their keys, so the command fails after it has enrolled this key.
         scene.run(added.substring(added.indexOf(advised)).lines().findFirst().orElseThrow());
