@@ -241,7 +241,8 @@ class ChainCommandsTest {
 
         assertThat(run.exitCode()).isEqualTo(22);
         assertThat(run.err()).contains("hsm was skipped", "--public-key");
-        assertThat(run.out()).contains("raftkms chain take-over hub --state " + state, "zone was added");
+        assertThat(run.out())
+                .contains("raftkms chain take-over hub -c " + scene.file("a") + " --state " + state, "zone was added");
         giveBothKeys();
         assertThat(works("chain add hsm --from tmkms.toml --relay host --public-key " + KEY_1))
                 .contains("Its key is in a device");
@@ -275,7 +276,8 @@ class ChainCommandsTest {
             String member = members.get(i - 1);
             printed = scene.works("chain add --from " + home + " --yes -c " + scene.file(member));
             assertThat(printed)
-                    .contains("take-over horcrux-1 --state " + home.resolve("state/horcrux-1_share_sign_state.json"));
+                    .contains("take-over horcrux-1 -c " + scene.file(member) + " --state "
+                            + home.resolve("state/horcrux-1_share_sign_state.json"));
             soon().until(() -> members.stream()
                     .allMatch(one -> scene.run("chain show horcrux-1 -c " + scene.file(one))
                             .out()

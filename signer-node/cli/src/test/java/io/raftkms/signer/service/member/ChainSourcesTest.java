@@ -103,6 +103,10 @@ class ChainSourcesTest {
         works("chain remove " + CHAIN + " --yes --out final.json");
         scene.reload();
         assertThat(works("chain list")).doesNotContain(CHAIN);
+        assertThat(run("state import --old-signer-stopped --chain-id " + CHAIN + " final.json")
+                        .exitCode())
+                .isEqualTo(22);
+        assertThat(scene.key().sealed()).isTrue();
 
         SecretSeed second = SecretSeed.random(new SecureRandom());
         new SoftsignKeyFile(SecretFile.ofThisProcess()).create(scene.file("a").resolveSibling("second.key"), second);

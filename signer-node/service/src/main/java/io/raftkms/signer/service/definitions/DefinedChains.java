@@ -37,12 +37,16 @@ import java.util.stream.Stream;
 public final class DefinedChains {
     private DefinedChains() {}
 
-    /** With the definitions in the member's data directory; the member need not run. Prepared chains are included. */
+    /**
+     * With the definitions in the member's data directory; the member need not run. Prepared chains are included. So is a
+     * removed chain that the file has, because only the running member can tell whether that chain is hidden.
+     */
     public static Configuration addTo(Configuration file) {
-        return addTo(
-                file,
-                AcceptedDefinitions.read(new DataDirectory(file.dataDirectory()))
+        Map<String, ChainDefinition> defined =
+                new LinkedHashMap<>(AcceptedDefinitions.read(new DataDirectory(file.dataDirectory()))
                         .chains());
+        defined.values().removeIf(ChainDefinition::removed);
+        return addTo(file, defined);
     }
 
     /** @param defined by chain id, also removed chains */
