@@ -1,16 +1,40 @@
 package io.raftkms.signer;
 
+import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.rule.KeyState;
+import io.raftkms.signer.cli.connection.MemberConnection;
+import io.raftkms.signer.service.admin.AdminClient;
+import io.raftkms.signer.service.plan.PlanReport;
+import io.raftkms.signer.service.plan.PlanRequest;
+import io.raftkms.signer.service.plan.SignerFile;
+import io.raftkms.signer.service.plan.Stage;
+import io.raftkms.signer.service.plan.Statement;
+import io.raftkms.signer.service.rpc.ChainRpc;
+import io.raftkms.signer.service.rpc.ChainSignatures;
+import io.raftkms.signer.service.rpc.ConsensusState;
+import io.raftkms.signer.service.rpc.NodeRpc;
+import io.raftkms.signer.service.rpc.OtherValidators;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Instant;
 import java.util.Arrays;
+import java.util.List;
+import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
@@ -22,6 +46,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The rules of docs/internals/architecture.md that Maven's modules do not already enforce. */
 class ArchitectureTest {
+    private static final String PLANNER = "io.raftkms.signer.service.plan..";
+
+    /** The commands that work on the files of stopped members. They call the rules as a library. */
+    private static final String[] OFFLINE = {"io.raftkms.signer.cli.recovery..", "io.raftkms.signer.cli.log.."};
+
     /** Depth 3 compares the modules, depth 4 the packages of protocol and consensus, and so on. */
     @ParameterizedTest
     @ValueSource(ints = {3, 4, 5, 6, Integer.MAX_VALUE})
@@ -49,6 +78,65 @@ class ArchitectureTest {
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("io.raftkms.signer.signing..", "io.raftkms.consensus..", "io.netty..")
+                .check(ProductClasses.ALL);
+    }
+
+    @Test
+    void plannerReadsNoClockFileNodeOrMember() {
+        noClasses()
+                .that()
+                .resideInAPackage(PLANNER)
+                .should()
+                .dependOnClassesThat(resideInAnyPackage(
+                                "java.nio.file..",
+                                "java.net..",
+                                "java.util.concurrent..",
+                                "org.slf4j..",
+                                "io.raftkms.consensus.cluster..")
+                        .or(belongToAnyOf(
+                                Clock.class, System.class, Thread.class, Random.class, ChainRpc.class, NodeRpc.class)))
+                .orShould()
+                .callMethod(Instant.class, "now")
+                .check(ProductClasses.ALL);
+    }
+
+    /**
+     * Such a command sees only the planner's requests and answers: no rule, no ledger, and no search for votes. It may still
+     * refuse a file that its own host shows to be outdated.
+     */
+    @Test
+    void commandThatTalksToAMemberDoesNotDecideWhetherAMarkIsSafe() {
+        DescribedPredicate<JavaClass> online = resideInAPackage("io.raftkms.signer.cli..")
+                .and(not(resideInAnyPackage(OFFLINE)))
+
+                // These two only print a file.
+                .and(not(nameMatching(".*State(Inspect|Verify)Command.*")));
+        DescribedPredicate<JavaClass> rules = resideInAnyPackage(
+                        PLANNER, "io.raftkms.consensus.ledger..", "io.raftkms.consensus.chain..")
+                .or(belongToAnyOf(
+                        KeyState.class, ConsensusState.class, OtherValidators.class, ChainSignatures.Search.class))
+                .and(not(belongToAnyOf(
+                        PlanRequest.class, PlanReport.class, SignerFile.class, Stage.class, Statement.class)));
+
+        noClasses().that(online).should().dependOnClassesThat(rules).check(ProductClasses.ALL);
+        for (MessageCode verdict : List.of(
+                MessageCode.MARK_BELOW_SIGNATURE,
+                MessageCode.FOREIGN_SIGNATURE,
+                MessageCode.CHAIN_NOT_WAITING,
+                MessageCode.IMPORT_FOREIGN,
+                MessageCode.RAISE_REFUSED,
+                MessageCode.LOWER_REFUSED)) {
+            noClasses()
+                    .that(online)
+                    .should()
+                    .accessField(MessageCode.class, verdict.name())
+                    .check(ProductClasses.ALL);
+        }
+        noClasses()
+                .that()
+                .resideInAnyPackage(OFFLINE)
+                .should()
+                .dependOnClassesThat(belongToAnyOf(MemberConnection.class, AdminClient.class))
                 .check(ProductClasses.ALL);
     }
 

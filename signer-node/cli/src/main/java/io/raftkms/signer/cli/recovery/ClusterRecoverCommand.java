@@ -19,7 +19,6 @@ import io.raftkms.signer.cli.init.NewClusterReport;
 import io.raftkms.signer.cli.recovery.Floors.RecoveredKey;
 import io.raftkms.signer.cli.recovery.OldMember.EarlierRecovery;
 import io.raftkms.signer.cli.rpc.ChainReading;
-import io.raftkms.signer.cli.rpc.HaltedChain;
 import io.raftkms.signer.cli.rpc.WatchOption;
 import io.raftkms.signer.service.api.ChainDefinition;
 import io.raftkms.signer.service.api.RecoveryFile;
@@ -27,6 +26,7 @@ import io.raftkms.signer.service.api.RecoveryRecord;
 import io.raftkms.signer.service.definitions.SalvagedDefinitions;
 import io.raftkms.signer.service.definitions.SignedDefinition;
 import io.raftkms.signer.service.origin.HomeOrigin;
+import io.raftkms.signer.service.rpc.HaltedChain;
 import java.io.Console;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
@@ -234,8 +234,8 @@ public final class ClusterRecoverCommand extends NewClusterCommand {
         }
         signing.stream()
                 .filter(key -> !key.lowerBound())
-                .forEach(key ->
-                        watch.requireAbove(key.key(), key.floor(), "set a --margin that reaches the chain's height"));
+                .forEach(key -> guards().requireAbove(
+                                key.key(), key.floor(), "set a --margin that reaches the chain's height"));
 
         RecoveryRecord record = new RecoveryRecord(
                 RecoveryRecord.STORED_WARNING,
@@ -453,12 +453,16 @@ public final class ClusterRecoverCommand extends NewClusterCommand {
         floors.keys().stream()
                 .filter(key ->
                         !watch.watches() && !key.sealed() && key.key().chainId().equals(chainId))
-                .forEach(key -> chain.warnIfHaltedBelow(
-                        key.floor(),
-                        Optional.of(address(key.key())),
-                        "In that case, delete the files that this command creates, and run it again with"
-                                + " --chain-waits."));
+                .forEach(key -> guards().warnIfHaltedBelow(
+                                key.key(),
+                                key.floor(),
+                                "In that case, delete the files that this command creates, and run it again with"
+                                        + " --chain-waits."));
         return floors;
+    }
+
+    private OfflineGuards guards() {
+        return new OfflineGuards(watch.addresses(), environment.clock(), this::say);
     }
 
     private static String address(KeyId key) {

@@ -3,7 +3,6 @@ package io.raftkms.signer.cli.rpc;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.storage.DataDirectory;
-import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.cli.connection.MemberConnection;
 import io.raftkms.signer.cli.console.TerminalQuestion;
 import io.raftkms.signer.config.Configuration;
@@ -15,6 +14,8 @@ import io.raftkms.signer.service.chain.RpcSources;
 import io.raftkms.signer.service.definitions.AcceptedDefinitions;
 import io.raftkms.signer.service.definitions.DefinedChains;
 import io.raftkms.signer.service.rpc.ChainRpc;
+import io.raftkms.signer.service.rpc.HaltedChain;
+import io.raftkms.signer.service.rpc.QuietChainException;
 import io.raftkms.signer.service.rpc.RelayedRpc;
 import io.raftkms.signer.service.rpc.RpcAddresses;
 import io.raftkms.signer.service.rpc.RpcReply;
@@ -28,7 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * What a command reads from a chain before it sets a mark. A chain without RPC, or one that cannot be read,
+ * What a command reads from a chain by itself, for example to show progress. A chain without RPC, or one that cannot be read,
  * refuses nothing and proves nothing; the operator gets a note about the latter.
  */
 public final class ChainReading {
@@ -143,56 +144,10 @@ public final class ChainReading {
         return Optional.empty();
     }
 
-    /**
-     * Warns before a mark closes the height at which the chain is halted, or one at which it would halt without this key.
-     * Asks if there is a terminal.
-     *
-     * @param address of the key, if it is known
-     * @param instead what to do if the chain waits for this validator
-     */
-    public void warnIfHaltedBelow(HeightRoundStep mark, Optional<String> address, String instead) {
-        read(rpc -> {
-                    if (rpc.current().height() + 1 >= mark.nextHeight()) {
-                        return Optional.<String>empty();
-                    }
-                    Optional<String> halted = haltWarning(rpc, address);
-                    return halted.isPresent()
-                            ? Optional.of(halted.get() + ". " + instead)
-                            : wouldHalt(rpc, mark, address);
-                })
-                .ifPresent(warning -> {
-                    say.accept("warning: " + warning);
-                    if (System.console() != null) {
-                        new TerminalQuestion(MessageCode.HALT_NOT_CONFIRMED, null)
-                                .require("continue", "Type \"continue\" to set this mark anyway: ", "\"continue\"");
-                    }
-                });
-    }
-
     /** Ends the command unless the operator accepts a mark that may keep the chain halted. */
     public static void askToAcceptHalt() {
         new TerminalQuestion(MessageCode.HALT_NOT_CONFIRMED, null)
                 .require("continue", "Type \"continue\" to set this mark anyway: ", "\"continue\"");
-    }
-
-    /** Some networks' nodes never show their votes, so a chain without new blocks is warned of without them too. */
-    private Optional<String> haltWarning(ChainRpc rpc, Optional<String> address)
-            throws IOException, InterruptedException {
-        try {
-            return HaltedChain.find(rpc, clock).map(halted -> halted.warning(address));
-        } catch (HaltedChain.QuietException e) {
-            return Optional.of("chain " + rpc.chainId() + " may be halted: " + e.getMessage()
-                    + ". With this mark the key never votes at the next height");
-        }
-    }
-
-    private static Optional<String> wouldHalt(ChainRpc rpc, HeightRoundStep mark, Optional<String> address)
-            throws IOException, InterruptedException {
-        if (address.isEmpty() || !rpc.validators().needs(List.of(address.get()))) {
-            return Optional.empty();
-        }
-        return Optional.of("this validator has a third of the voting power or more, so chain " + rpc.chainId()
-                + " cannot reach " + mark.asMark() + " without its votes. If you set this mark, the chain halts.");
     }
 
     /**
@@ -209,7 +164,7 @@ public final class ChainReading {
                             : HaltedChain.find(rpc, clock)
                                     .map(halted ->
                                             "chain " + rpc.chainId() + " is halted at height " + halted.waitsAt());
-                } catch (HaltedChain.QuietException e) {
+                } catch (QuietChainException e) {
                     return Optional.of("chain " + rpc.chainId() + " may be halted: " + e.getMessage());
                 }
             });

@@ -1,24 +1,18 @@
 package io.raftkms.signer.cli.rpc;
 
-import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
-import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.files.ConsensusAddress;
-import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.cli.console.BaseCommand;
 import io.raftkms.signer.cli.console.Text;
 import io.raftkms.signer.service.chain.BlockWatch;
-import io.raftkms.signer.service.chain.RpcProbe;
 import io.raftkms.signer.service.chain.WatchProgress;
-import io.raftkms.signer.service.plan.ChainGuards;
 import io.raftkms.signer.service.rpc.NodeRpc;
 import io.raftkms.signer.service.rpc.RpcAddresses;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.URI;
-import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -93,40 +87,6 @@ public final class WatchOption {
         err.say("watching " + blocks + " blocks of chain " + chainId + " for signatures by " + address);
         new BlockWatch(nodes(), chainId, BETWEEN, System::nanoTime)
                 .watch(address, blocks, FOR_ONE.multipliedBy(blocks + 2L), err);
-    }
-
-    /**
-     * For a command without a running member: refuses a mark below a signature that a node of {@code --rpc} has.
-     *
-     * @param next what to do once no other signer runs
-     */
-    public void requireAbove(KeyId key, HeightRoundStep mark, String next) {
-        guards(key, Clock.systemUTC())
-                .requireNoSignatureAbove(mark, found -> Advice.of(next))
-                .ifPresent(new Lines(command.commandLine().getErr())::say);
-    }
-
-    /**
-     * For a command without a running member: warns of a mark that would halt the chain. Asks if there is a terminal.
-     *
-     * @param instead what to do if the chain waits for this validator
-     */
-    public void warnIfHaltedBelow(KeyId key, HeightRoundStep mark, Clock clock, String instead) {
-        guards(key, clock).haltBelow(mark).ifPresent(warning -> {
-            new Lines(command.commandLine().getErr())
-                    .say("warning: " + warning.text() + (warning.halted() ? " " + instead : ""));
-            if (System.console() != null) {
-                ChainReading.askToAcceptHalt();
-            }
-        });
-    }
-
-    private ChainGuards guards(KeyId key, Clock clock) {
-        try {
-            return new ChainGuards(key, RpcProbe.of(key, addresses(), clock), clock.instant());
-        } catch (IllegalArgumentException e) {
-            throw usage("--rpc: " + e.getMessage());
-        }
     }
 
     /**
