@@ -42,7 +42,6 @@ class ReasonAdviceTest {
     /** The command with which the advice ends; empty if it has none. A new code does not compile without a case. */
     private static String commandOf(ReasonCode code) {
         return switch (code) {
-            case PAUSED -> "resume";
             case CONFLICT -> "audit conflicts";
             case BEYOND_JUMP_LIMIT, UNCONFIRMED -> "state raise";
             case GUESSED -> "state free";
@@ -63,6 +62,7 @@ class ReasonAdviceTest {
                 "doctor";
             case NOT_ENROLLED,
                     SEALED,
+                    PAUSED,
                     HEIGHT_REGRESSION,
                     ROUND_REGRESSION,
                     STEP_REGRESSION,
@@ -119,7 +119,7 @@ class ReasonAdviceTest {
             assertThat(chain.reason()).isEqualTo(code.word());
             assertThat(chain.headline()).endsWith(code.summary());
             assertThat(chain.cause()).contains("the details");
-            assertThat(chain.next()).isNotBlank().doesNotContain("FILE");
+            assertThat(chain.next()).isNotBlank().doesNotContain(" FILE");
         });
         List<String> commands = StatusScene.commands(refused.next());
         assertThat(commands).as(refused.next()).hasSize(commandOf(code).isEmpty() ? 0 : 1);

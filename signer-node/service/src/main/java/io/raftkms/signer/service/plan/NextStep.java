@@ -21,8 +21,8 @@ import java.util.Optional;
  * <tr><td>not enrolled<td>any<td>take over, or recover if the key is from a lost cluster
  * <tr><td>paused for a second signer<td>any<td>stop that signer, raise, resume
  * <tr><td>paused by a recovery<td>any<td>recover
- * <tr><td>mark far above the chain<td>any<td>pause, lower, resume
  * <tr><td>paused<td>any<td>resume
+ * <tr><td>mark far above the chain<td>any<td>pause, lower, resume; all optional
  * <tr><td>mark at or a little above the open height<td>any<td>wait
  * <tr><td>unconfirmed, recovered<td>halted, or no RPC<td>recover
  * <tr><td>unconfirmed, no state file<td>halted<td>take over with the file
@@ -112,17 +112,16 @@ public record NextStep(
     /** For a paused key. */
     public Advice paused() {
         if (!isHalted()) {
-            boolean byOperator = key.secondSigner() == null && key.recovering() == null;
-            return naming(byOperator && isFarAbove() ? lowering() : afterPause(key));
+            return naming(afterPause(key));
         }
         Remedy resume = Remedy.run("resume").chain(id());
         if (key.secondSigner() != null) {
             // The other signer may have voted at the open height, and no block will close it.
             return naming(Advice.of(
-                            "find the other signer, and stop it permanently. Then import its state file, resume, and"
-                                    + " restart the node: ",
+                            "find the other signer, and stop it permanently. Then import its state file: ",
                             Remedy.run("state import").chain(id()).with("--raise", Placeholder.STATE_FILE),
-                            " && ",
+                            ". The import is refused if the mark already covers the file, which is fine. Then run"
+                                    + " this command, and restart the node: ",
                             resume)
                     .after(Remedy.stopOtherSigner(id()))
                     .then(restart()));
@@ -130,21 +129,27 @@ public record NextStep(
         if (key.recovering() != null) {
             return recoverHalted();
         }
-        return naming(
-                isFarAbove()
-                        ? lowering()
-                        : Advice.of("run this command, and then restart the node: ", resume)
-                                .then(restart()));
+        return naming(Advice.of("run this command, and then restart the node: ", resume)
+                .then(restart()));
     }
 
     /** For a request that was refused for this reason. */
     public Advice afterRefusal(ReasonCode reason) {
         return switch (reason) {
-            case PAUSED -> paused();
+            case NOT_ENROLLED, SEALED -> resolved();
+            case PAUSED -> key.state().equals("paused") ? paused() : resolved();
             case UNCONFIRMED -> unconfirmed();
             case HEIGHT_REGRESSION -> aboveChain().orElseGet(() -> reason.advice(situation));
             default -> naming(reason.advice(situation));
         };
+    }
+
+    /** The key has been enrolled, unsealed or resumed since the refusal. */
+    private Advice resolved() {
+        return isHalted()
+                ? halted(false)
+                : Advice.of("wait for the next block. If the refusals go on, the node uses another key than "
+                        + key.address());
     }
 
     /** For an unconfirmed mark. */
@@ -220,7 +225,7 @@ public record NextStep(
         return newest.filter(height -> height + 1 < first)
                 .map(height -> Advice.of("the mark is above the chain, which must reach height " + first
                                 + " without this validator. If it" + " cannot, see docs/operate/chains/lower-mark.md")
-                        .then(naming(lowering()).map(Remedy::asOptional).remedies()));
+                        .then(naming(lowering()).remedies()));
     }
 
     private boolean isFarAbove() {
@@ -230,12 +235,13 @@ public record NextStep(
                 .orElse(false);
     }
 
-    /** A node that syncs again looks like a chain that was reset, so the height must come from the operator. */
+    /** A node that syncs again looks like a chain that was reset, so only the operator can choose these steps. */
     private Advice lowering() {
         return Advice.of(
                         "signing resumes at height " + key.mark().position().nextHeight()
                                 + ", far above the node's height."
-                                + " Look up the chain's height in a block explorer. If only the node is behind, do not lower the mark."
+                                + " Look up the chain's height in a block explorer. If only the node is behind, or the mark"
+                                + " is a safety margin, wait."
                                 + " If the chain was reset or the mark was mistyped, and the key has signed nothing above that height"
                                 + " on the present chain, run this on the leader (docs/operate/chains/lower-mark.md): ",
                         Remedy.run("pause").chain(id()).onLeader(),
@@ -247,7 +253,8 @@ public record NextStep(
                         " && ",
                         Remedy.run("resume").chain(id()).onLeader())
                 .then(shared ? List.of(acceptLowering(id()).onEveryMember()) : List.of())
-                .then(isHalted() ? List.of(restart()) : List.of());
+                .then(isHalted() ? List.of(restart()) : List.of())
+                .map(Remedy::asOptional);
     }
 
     private Advice recoverHalted() {

@@ -20,9 +20,16 @@ import java.util.stream.Collectors;
  * @param noiseIdentity the peer id with which the member dials the chain's {@code noise://} nodes; null if it dials none
  * @param address of the chain's key, upper-case hex
  * @param nextAddress of the key of a pending rotation; null if there is none
+ * @param threshold how many shares sign; null for a whole key, and from older releases
  */
 public record DefinedChain(
-        String chainId, boolean removed, String fault, String noiseIdentity, String address, String nextAddress) {
+        String chainId,
+        boolean removed,
+        String fault,
+        String noiseIdentity,
+        String address,
+        String nextAddress,
+        Integer threshold) {
     public static DefinedChain of(ChainDefinition chain, String fault, String noiseIdentity) {
         return new DefinedChain(
                 chain.id(),
@@ -30,7 +37,8 @@ public record DefinedChain(
                 fault,
                 noiseIdentity,
                 address(chain.publicKey()),
-                chain.next() == null ? null : address(chain.next().publicKey()));
+                chain.next() == null ? null : address(chain.next().publicKey()),
+                chain.threshold());
     }
 
     /** Whether a rotation to this key, in hex, is pending. */

@@ -130,12 +130,15 @@ record DefinedTroubles(ClusterReport report, ChainEvidence chain) {
                     Remedy.run("chain rotate")
                             .with(chain.id(), "--public-key", ahead.get().publicKey()));
         }
+        Integer threshold = chain.definition().map(DefinedChain::threshold).orElse(null);
         return holder(chain.held())
                 .map(name -> on(name, Remedy.run("chain push").with(chain.id())))
                 .orElseGet(() -> Advice.of(
                         "if the key is in a device or was split offline, add its table under [providers] on"
                                 + " every member and reload the members. Otherwise send the key again: ",
-                        Remedy.run("chain add").with(chain.id(), "--key", Placeholder.KEY_FILE)));
+                        Remedy.run("chain add")
+                                .with(chain.id(), "--key", Placeholder.KEY_FILE)
+                                .withIf(threshold != null, "--threshold", threshold)));
     }
 
     /** A node on {@code noise://} admits one identity key, so members with another one can never serve it. */

@@ -35,7 +35,7 @@ class NextStepTest {
                     500  | halted copied         | stop_other_signer, state import --raise STATE_FILE, resume, restart_node
                     20   | rpc recovering        | state recover
                     20   | halted recovering     | state recover --chain-waits, restart_node
-                    9000 | rpc                   | pause, state lower --height HEIGHT --forget-recent, resume
+                    9000 | rpc                   | resume
                     """)
     void pauseEndsAsItsCauseDemands(long mark, String facts, String expected) {
         assertThat(steps(table(mark, facts).paused())).isEqualTo(expected);
@@ -48,7 +48,7 @@ class NextStepTest {
                     500 | halted unconfirmed nofile           | chain take-over --chain-waits --state STATE_FILE, restart_node
                     500 | halted unconfirmed nofile recovered | state recover --chain-waits, restart_node
                     501 | halted unconfirmed                  | ''
-                    601 | halted                              | pause, state lower --height HEIGHT --forget-recent, resume, restart_node
+                    601 | halted                              | ''
                     """)
     void haltNeedsNoMemoryOfARefusal(long mark, String facts, String expected) {
         assertThat(steps(table(mark, facts).halted(false))).isEqualTo(expected);
@@ -61,13 +61,25 @@ class NextStepTest {
                     UNCONFIRMED       | 20   | unconfirmed nofile rpc       | ''
                     UNCONFIRMED       | 20   | unconfirmed nofile           | state confirm --rpc URL
                     UNCONFIRMED       | 20   | unconfirmed nofile recovered | state recover
+                    NOT_ENROLLED      | 500  | halted unconfirmed           | state raise --height 500 --chain-waits, restart_node
+                    PAUSED            | 500  | halted                       | restart_node
                     HEIGHT_REGRESSION | 600  | rpc                          | ''
-                    HEIGHT_REGRESSION | 601  | rpc                          | pause, state lower --height HEIGHT --forget-recent, resume
-                    HEIGHT_REGRESSION | 1501 | ''                           | ''
-                    HEIGHT_REGRESSION | 1502 | shared                       | pause, state lower --height HEIGHT --forget-recent, resume, cluster shares accept-lowering --height HEIGHT
                     """)
     void refusalGetsStepsOnlyIfWaitingDoesNotHelp(ReasonCode reason, long mark, String facts, String expected) {
         assertThat(steps(table(mark, facts).afterRefusal(reason))).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"600, rpc, false", "601, rpc, true", "1501, shared, false", "1502, shared, true"})
+    void loweringIsOfferedFarAboveTheChainButIsNeverRequired(long mark, String facts, boolean offered) {
+        Advice advice = table(mark, facts).afterRefusal(ReasonCode.HEIGHT_REGRESSION);
+
+        assertThat(steps(advice)).isEmpty();
+        assertThat(advice.sentence().contains("state lower -c FILE --chain-id one --height HEIGHT --forget-recent"))
+                .isEqualTo(offered);
+        assertThat(advice.remedies()
+                        .contains(NextStep.acceptLowering("one").onEveryMember().asOptional()))
+                .isEqualTo(offered && facts.equals("shared"));
     }
 
     @Test
