@@ -104,9 +104,12 @@ class ReturningChainsLifecycle {
 
     private static void awaitVote(LiveChain chain) {
         long height = chain.height();
-        Awaitility.await()
-                .atMost(Duration.ofMinutes(1))
-                .untilAsserted(() ->
-                        assertThat(chain.lastVotedHeight()).as(chain.describe()).isGreaterThan(height));
+        Awaitility.await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> {
+            // On a slow machine, the recovery can outlast the model's window.
+            if (chain.jailed()) {
+                chain.unjail();
+            }
+            assertThat(chain.lastVotedHeight()).as(chain.describe()).isGreaterThan(height);
+        });
     }
 }

@@ -30,7 +30,7 @@ import java.util.Optional;
  *   <tr><td>raise, late file<td>taken over without a state file, and the late file is far below the mark
  *       <td>refused<td>none
  *   <tr><td>raise, late file<td>taken over without a state file<td>raised<td>the higher of mark and floor,
- *       unconfirmed as after any raise
+ *       unconfirmed as after any raise; since version 5, a file at the mark of a key without reservations adds its bytes
  *   <tr><td>raise<td>mark already at the floor, with the same bytes or none given<td>already raised<td>none,
  *       except that {@code chainWaits} gives an unconfirmed mark {@link MarkTrust#WAITING_CHAIN}
  *   <tr><td>raise<td>mark at or above the floor<td>refused<td>none
@@ -187,7 +187,12 @@ final class MarkCommands {
                     key);
         }
         if (floor.at().compareTo(key.mark()) <= 0) {
-            return unchanged(state.with(key.withStateFile(origin.since())), new Answer.Raised(key.mark(), true));
+            // A halted chain may still need the vote at a recovered mark.
+            boolean addsBytes = origin.version() >= KnownVersions.firstWithRecoveryPauses()
+                    && floor.at().equals(key.mark())
+                    && key.reservations().isEmpty();
+            KeyState next = addsBytes ? key.withBytesAtMark(floor) : key;
+            return unchanged(state.with(next.withStateFile(origin.since())), new Answer.Raised(key.mark(), true));
         }
         return moved(state, key.raised(floor).withStateFile(origin.since()), new Answer.Raised(floor.at(), false));
     }

@@ -314,6 +314,11 @@ public record KeyState(
         return with(floor.at(), withBytesOf(floor, withoutGuessesUpTo(floor.at())), floor.at(), seal);
     }
 
+    /** The state with the sign bytes of a floor that is at the mark, so that they can be signed again. */
+    public KeyState withBytesAtMark(Enrolment.Floor floor) {
+        return with(mark, withBytesOf(floor, recent), horizon, seal);
+    }
+
     /**
      * The state after lowering the mark. The reservations remain binding, unless the operator chose to forget them.
      * Open guesses are always kept and become ordinary reservations, because the run that made them may sign them

@@ -45,9 +45,12 @@ public record Identity(String clusterId, MemberId member, boolean joins) {
         DurableFiles.create(directory.identity(), encode(FORMAT));
     }
 
-    /** Makes the member permanently unable to start. Its data can still be inspected. The caller holds the lock. */
+    /** Makes the member permanently unable to start. Its data can still be inspected. Fails while it runs. */
     public static void retire(DataDirectory directory) throws IOException, MemberFaultException {
-        DurableFiles.replace(directory.identity(), read(directory, true).encode(RETIRED));
+        DataDirectory.DataLock lock = directory.lock();
+        try (lock) {
+            DurableFiles.replace(directory.identity(), read(directory, true).encode(RETIRED));
+        }
     }
 
     /**

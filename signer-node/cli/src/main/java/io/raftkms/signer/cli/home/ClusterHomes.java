@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Writes a directory that contains a complete home for each member of a new cluster, and the CA's key next to them:
@@ -39,7 +40,7 @@ public final class ClusterHomes {
 
     private final Clock clock;
     private final SecureRandom random;
-    private final Additions additions;
+    private final Supplier<Map<Path, byte[]>> additions;
 
     /**
      * Describes a member whose home is to be made.
@@ -79,17 +80,15 @@ public final class ClusterHomes {
         void write(MemberPlan member, Path home) throws IOException;
     }
 
-    /** Further files, which replace those of the same name. */
-    public interface Additions {
-        /** Called once, when the directory is known to be usable and still has no home. Paths are relative to it. */
-        Map<Path, byte[]> files();
-    }
-
     public ClusterHomes(Clock clock, SecureRandom random) {
         this(clock, random, Map::of);
     }
 
-    public ClusterHomes(Clock clock, SecureRandom random, Additions additions) {
+    /**
+     * @param additions gives further files by their paths in the directory, which replace those of the same name. Called
+     *     once, when the directory is known to be usable and still has no home
+     */
+    public ClusterHomes(Clock clock, SecureRandom random, Supplier<Map<Path, byte[]>> additions) {
         this.additions = additions;
         this.clock = clock;
         this.random = random;
@@ -229,7 +228,7 @@ public final class ClusterHomes {
                 CertificateAuthority.create(plan.clusterId(), clock, random, plan.caValidity());
         String fingerprint = authority.credential().fingerprint();
         try (StagedDirectory staged = new StagedDirectory(directory, random)) {
-            Map<Path, byte[]> further = additions.files();
+            Map<Path, byte[]> further = additions.get();
             Path ca = staged.path().resolve(CA_DIRECTORY);
             NewFiles.createDirectory(ca);
             AuthorityDirectory.write(ca, authority, authority.credential().certificatePem());

@@ -36,6 +36,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -250,7 +251,7 @@ public abstract class NewClusterCommand extends BaseCommand {
 
     /** As the other method, with further files. */
     public final NewClusterReport write(
-            ClusterPlan planned, Optional<HomeOrigin> origin, ClusterHomes.Additions additions) {
+            ClusterPlan planned, Optional<HomeOrigin> origin, Supplier<Map<Path, byte[]>> additions) {
         try (SecretSeed seed = key == null ? null : consensusKey(environment.path(key))) {
             ClusterHomes homes = new ClusterHomes(environment.clock(), environment.random(), additions);
             Optional<SecretSeed> given = Optional.ofNullable(seed);

@@ -1,5 +1,6 @@
 package io.raftkms.signer.cli.recovery;
 
+import com.google.protobuf.ByteString;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.CommandException.Failure;
 import io.raftkms.consensus.message.MessageCode;
@@ -7,10 +8,10 @@ import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.Pause;
 import io.raftkms.consensus.storage.StateInspection;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
-import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.signer.cli.recovery.RecoverySource.SeenKey;
 import io.raftkms.signer.service.api.ChainDefinition;
 import io.raftkms.signer.service.api.KeyFloor;
+import io.raftkms.signer.service.plan.RecoveryRule;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -36,9 +37,6 @@ import java.util.function.Predicate;
 public record Floors(List<RecoveredKey> keys, List<RecoverySource.UnnamedMark> unnamed) {
     /** Largest margin in heights; a larger one is a typing error. */
     public static final long MAX_MARGIN = 10_000_000;
-
-    /** For a key that has not signed yet. It can still vote for the first block. */
-    private static final HeightRoundStep LOWEST = new HeightRoundStep(1, 0, Step.PROPOSAL);
 
     public Floors {
         keys = List.copyOf(keys);
@@ -129,7 +127,14 @@ public record Floors(List<RecoveredKey> keys, List<RecoverySource.UnnamedMark> u
             List<HeightRoundStep> known = new ArrayList<>(seen.apply(key.key()));
             known.addAll(List.of(key.highest(), HeightRoundStep.endOf(waitsAt - 1)));
             all.add(new RecoveredKey(
-                    key.key(), key.highest(), key.highestFrom(), Collections.max(known), false, key.pause(), false));
+                    key.key(),
+                    key.highest(),
+                    key.highestFrom(),
+                    Collections.max(known),
+                    false,
+                    key.pause(),
+                    false,
+                    Optional.empty()));
         }
         return new Floors(all, unnamed);
     }
@@ -247,8 +252,18 @@ public record Floors(List<RecoveredKey> keys, List<RecoverySource.UnnamedMark> u
                             + "; adding " + margin + " heights would exceed the maximum height");
         }
         HeightRoundStep floor =
-                margin > 0 ? HeightRoundStep.endOf(at.height() + margin) : at.height() > 0 ? at : LOWEST;
-        return new RecoveredKey(key.key(), at, highest.from(), floor, key.sealed(), key.pause(), margin == 0);
+                margin > 0 ? HeightRoundStep.endOf(at.height() + margin) : at.height() > 0 ? at : RecoveryRule.LOWEST;
+        return new RecoveredKey(
+                key.key(),
+                at,
+                highest.from(),
+                floor,
+                key.sealed(),
+                key.pause(),
+                margin == 0,
+                margin == 0 && key.signBytes().size() == 1
+                        ? key.signBytes().stream().findAny()
+                        : Optional.empty());
     }
 
     /**
@@ -260,6 +275,7 @@ public record Floors(List<RecoveredKey> keys, List<RecoverySource.UnnamedMark> u
      * @param sealed whether a source says that another signer may have the key; it stays sealed then
      * @param pause the pause that the key had, according to the sources
      * @param lowerBound whether the chain's height has to replace the floor
+     * @param signBytes what is reserved at the floor, if the sources agree
      */
     public record RecoveredKey(
             KeyId key,
@@ -268,13 +284,14 @@ public record Floors(List<RecoveredKey> keys, List<RecoverySource.UnnamedMark> u
             HeightRoundStep floor,
             boolean sealed,
             Optional<Pause> pause,
-            boolean lowerBound) {
+            boolean lowerBound,
+            Optional<ByteString> signBytes) {
         RecoveredKey asSealed() {
-            return new RecoveredKey(key, highest, highestFrom, floor, true, pause, lowerBound);
+            return new RecoveredKey(key, highest, highestFrom, floor, true, pause, lowerBound, signBytes);
         }
 
         RecoveredKey asLowerBound() {
-            return new RecoveredKey(key, highest, highestFrom, floor, sealed, pause, true);
+            return new RecoveredKey(key, highest, highestFrom, floor, sealed, pause, true, signBytes);
         }
 
         public boolean pausedBefore() {
@@ -293,7 +310,7 @@ public record Floors(List<RecoveredKey> keys, List<RecoverySource.UnnamedMark> u
                     pausedBefore(),
                     floor.endsHeight() ? null : floor.toString(),
                     withoutStateFile ? true : null,
-                    lowerBound ? KeyFloor.TakeOver.of(pause) : null);
+                    lowerBound ? KeyFloor.TakeOver.of(pause, signBytes) : null);
         }
 
         public long floorHeight() {

@@ -174,7 +174,11 @@ final class LedgerWalk {
                 key.key(),
                 highest,
                 key.sealed(),
-                key.pause().map(pause -> new Pause(pause.fromHeight(), pause.copiedKey())));
+                key.pause().map(pause -> new Pause(pause.fromHeight(), pause.copiedKey())),
+                key.recent()
+                        .at(highest)
+                        .map(reserved -> Set.of(reserved.signBytes()))
+                        .orElse(Set.of()));
     }
 
     private void see(SeenKey key) {
@@ -190,10 +194,7 @@ final class LedgerWalk {
         for (SeenKey one : seen.values()) {
             SeenKey last = ledger.key(one.key()).map(LedgerWalk::of).orElse(at(one.key(), one.highest()));
             last = last.mergedWith(notLifted.getOrDefault(one.key(), last));
-            keys.add(
-                    whole
-                            ? new SeenKey(one.key(), one.mergedWith(last).highest(), last.sealed(), last.pause())
-                            : one.mergedWith(last));
+            keys.add(whole ? one.mergedWith(last).stopped(last.sealed(), last.pause()) : one.mergedWith(last));
         }
         return keys;
     }

@@ -81,7 +81,7 @@ public record RecoverySource(
         boolean outdated = sources.stream()
                 .anyMatch(later -> later.committedIndex > lastIndex
                         && later.keys.stream().anyMatch(known -> known.key().equals(key.key())));
-        return outdated ? new SeenKey(key.key(), key.highest(), false, false) : key;
+        return outdated ? key.stopped(false, Optional.empty()) : key;
     }
 
     RecoveryRecord.SourceUsed used() {
@@ -138,10 +138,20 @@ public record RecoverySource(
      * @param highest highest position at which the key may have signed, according to the source
      * @param sealed whether another signer may have the key
      * @param pause its pause, from any height on
+     * @param signBytes what is reserved at the highest position; logs that have diverged can have different bytes
      */
-    public record SeenKey(KeyId key, HeightRoundStep highest, boolean sealed, Optional<Pause> pause) {
+    public record SeenKey(
+            KeyId key, HeightRoundStep highest, boolean sealed, Optional<Pause> pause, Set<ByteString> signBytes) {
+        SeenKey(KeyId key, HeightRoundStep highest, boolean sealed, Optional<Pause> pause) {
+            this(key, highest, sealed, pause, Set.of());
+        }
+
         SeenKey(KeyId key, HeightRoundStep highest, boolean sealed, boolean paused) {
             this(key, highest, sealed, paused ? Optional.of(new Pause(OptionalLong.empty())) : Optional.empty());
+        }
+
+        SeenKey stopped(boolean isSealed, Optional<Pause> itsPause) {
+            return new SeenKey(key, highest, isSealed, itsPause, signBytes);
         }
 
         boolean paused() {
@@ -155,11 +165,16 @@ public record RecoverySource(
 
         /** Combines two statements to the stricter one: the higher position, and a seal or pause in either. */
         SeenKey mergedWith(SeenKey other) {
+            HeightRoundStep higher = highest.compareTo(other.highest) >= 0 ? highest : other.highest;
             return new SeenKey(
                     key,
-                    highest.compareTo(other.highest) >= 0 ? highest : other.highest,
+                    higher,
                     sealed || other.sealed,
-                    Stream.concat(pause.stream(), other.pause.stream()).reduce(Pause::and));
+                    Stream.concat(pause.stream(), other.pause.stream()).reduce(Pause::and),
+                    Stream.of(this, other)
+                            .filter(seen -> seen.highest.equals(higher))
+                            .flatMap(seen -> seen.signBytes.stream())
+                            .collect(Collectors.toUnmodifiableSet()));
         }
     }
 

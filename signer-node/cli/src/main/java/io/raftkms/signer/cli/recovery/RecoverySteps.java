@@ -1,5 +1,6 @@
 package io.raftkms.signer.cli.recovery;
 
+import io.raftkms.consensus.message.Placeholder;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.names.HostPort;
 import io.raftkms.consensus.names.SocketAddressText;
@@ -59,13 +60,19 @@ record RecoverySteps(
         record.oldMembers().forEach(member -> out.println("fenced   " + member.member() + ": " + member.how()));
         survivors.forEach(
                 old -> out.println("retired  " + old.home() + " can never start again. Keep its key files until"
-                        + " every chain signs. If it is a copy, you must still fence the original."));
+                        + " every chain signs. The keys of removed chains were not copied."
+                        + " If the home is a copy, you must still fence the original."));
         record.keys().forEach(key -> out.println(floor(key)));
         for (RecoveryRecord.LostMark mark : record.unnamedMarks()) {
             out.println("LOST     an unidentified key with the high-water mark " + mark.mark()
                     + " is not recovered (name " + mark.name() + ")");
         }
         record.definitions().forEach(chain -> out.println("chain    " + chain.id() + ": " + definition(chain)));
+        record.definitions().stream()
+                .filter(chain -> chain.next() != null && !chain.removed())
+                .forEach(chain -> out.println("chain    " + chain.id() + ": a pending rotation also needs the key "
+                        + chain.next().publicKey() + ". If the new members lack it, run after the last step: "
+                        + Remedy.local("chain rotate").with(chain.id(), "--key", Placeholder.KEY_FILE)));
         record.admissions()
                 .forEach(relay -> out.println("relay    " + relay.name() + ": its key " + relay.fingerprint()
                         + " will be admitted, unless you revoke the relay in the new cluster first"));
@@ -109,10 +116,6 @@ record RecoverySteps(
                 + (chain.threshold() == null
                         ? ""
                         : " (threshold " + chain.threshold() + ", unless it was reshared since)")
-                + (chain.next() == null
-                        ? ""
-                        : "; a pending rotation also needs the key "
-                                + chain.next().publicKey())
                 + "; connects to " + String.join(", ", ChainChanges.nodes(chain))
                 + (chain.rpc().isEmpty() ? "" : "; uses RPC " + String.join(", ", chain.rpc()))
                 + (chain.rpcCa() == null ? "" : "; has an rpc_ca")

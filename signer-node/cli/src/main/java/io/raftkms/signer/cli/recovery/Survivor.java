@@ -4,7 +4,6 @@ import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.storage.DataDirectory;
-import io.raftkms.consensus.storage.DataDirectory.DataLock;
 import io.raftkms.consensus.storage.Identity;
 import io.raftkms.signer.cli.console.Text;
 import io.raftkms.signer.cli.home.HomeLayout;
@@ -39,10 +38,7 @@ record Survivor(Configuration configuration) {
     void retire() {
         DataDirectory data = new DataDirectory(configuration.dataDirectory());
         try {
-            DataLock lock = data.lock();
-            try (lock) {
-                Identity.retire(data);
-            }
+            Identity.retire(data);
         } catch (MemberFaultException e) {
             throw new CommandException(e.fault(), e.getMessage(), e);
         } catch (IOException e) {

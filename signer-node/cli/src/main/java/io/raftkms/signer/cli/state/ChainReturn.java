@@ -2,6 +2,7 @@ package io.raftkms.signer.cli.state;
 
 import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.signer.cli.connection.MemberConnection;
 import io.raftkms.signer.cli.console.Table;
 import io.raftkms.signer.cli.console.TerminalQuestion;
@@ -126,7 +127,7 @@ final class ChainReturn {
                     new ReturnRequest(
                             chains, givenHeights, confirmed, wanted.chainWaits(), wanted.rpc(), wanted.rpcCa()),
                     CALL,
-                    file -> "raftkms state recover -c " + file);
+                    Remedy.run("state recover"));
             answers.putAll(
                     report.chains().stream().map(this::withOwnFile).collect(Collectors.groupingBy(Chain::chainId)));
         }

@@ -232,7 +232,7 @@ final class StateRecoverCommand extends BaseCommand {
                                 record.newClusterId(),
                                 keys.stream().map(KeyFloor::enrolment).toList()),
                         LIMIT,
-                        other -> "raftkms state recover -c " + other + " " + Text.shellWord(file))
+                        Remedy.run("state recover").with(file))
                 .keys();
     }
 

@@ -43,6 +43,8 @@ class LedgerWalkTest {
         assertThat(only(walk).highest().height()).isEqualTo(3);
         assertThat(walk.damages()).isEmpty();
         assertThat(walk.upTo()).isEqualTo("entry 3 of term 1");
+        assertThat(only(walk).signBytes())
+                .containsExactly(((Command.Reserve) reserve(3)).reservation().signBytes());
     }
 
     @Test

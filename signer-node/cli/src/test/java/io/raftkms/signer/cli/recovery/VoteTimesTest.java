@@ -91,7 +91,8 @@ class VoteTimesTest {
                 outrun.floor(),
                 false,
                 Optional.empty(),
-                false);
+                false,
+                Optional.empty());
 
         Floors compared = new Floors(List.of(outrun, other), List.of())
                 .comparedWithChains(sources, LAST.plus(Duration.ofDays(30)), null, OptionalLong.empty());

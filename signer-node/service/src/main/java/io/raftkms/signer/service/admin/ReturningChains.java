@@ -70,7 +70,7 @@ public record ReturningChains(
     private static final int MOST_PLANS = 6;
 
     /** @param next the key of the rotation that was pending in the lost cluster */
-    private record Returning(OldKey old, Optional<KeyId> next, Claims claims) {}
+    private record Returning(OldKey old, Optional<OldKey> next, Claims claims) {}
 
     @Override
     public void addTo(Router router) {
@@ -116,18 +116,21 @@ public record ReturningChains(
                 .sorted(Comparator.comparing(key -> RecoveryCommands.wanted(key.enrolment()), RecoveryCommands.ORDER))
                 .toList()) {
             RecoveryCommands.RequestedKey key = RecoveryCommands.wanted(floor.enrolment());
+            Optional<ChainDefinition> defined = record.definitions().stream()
+                    .filter(chain -> chain.key().equals(key.key()) && !key.sealed())
+                    .findFirst();
+            OldKey old = new OldKey(
+                    key.key(),
+                    key.floor().at(),
+                    key.sealed(),
+                    floor.pausedBefore() ? Optional.of(floor.takeOver().pause()) : Optional.empty(),
+                    key.withoutFile(),
+                    floor.takeOver().reserved(),
+                    defined.map(ChainDefinition::threshold));
             keys.add(new Returning(
-                    new OldKey(
-                            key.key(),
-                            key.floor().at(),
-                            key.sealed(),
-                            floor.pausedBefore() ? Optional.of(floor.takeOver().pause()) : Optional.empty(),
-                            key.withoutFile()),
-                    record.definitions().stream()
-                            .filter(chain -> chain.key().equals(key.key()) && !key.sealed())
-                            .findFirst()
-                            .flatMap(ChainDefinition::rotated)
-                            .map(ChainDefinition::key),
+                    old,
+                    defined.flatMap(ChainDefinition::rotated)
+                            .map(next -> old.succeededBy(next.key(), Optional.ofNullable(next.threshold()))),
                     new Claims(
                             request.chainWaits(),
                             height(request.givenHeights().get(floor.chainId())),
@@ -160,11 +163,15 @@ public record ReturningChains(
     private Facts facts(Returning key) {
         LedgerState now = member.ledger();
         List<KeyId> own = held.get();
-        Optional<KeyId> successor =
-                key.next().filter(next -> now.hasRotated(key.old().key(), next.publicKey()));
-        OldKey old = successor.map(key.old()::succeededBy).orElse(key.old());
+        OldKey old = key.next()
+                .filter(next -> now.hasRotated(key.old().key(), next.key().publicKey()))
+                .orElse(key.old());
         return new Facts(
-                old, now.key(old.key()), own.contains(old.key()), key.next().filter(own::contains), key.claims());
+                old,
+                now.key(old.key()),
+                own.contains(old.key()),
+                key.next().map(OldKey::key).filter(own::contains),
+                key.claims());
     }
 
     private ReturnReport.Chain bringBack(Returning key, RpcAddresses rpc) {

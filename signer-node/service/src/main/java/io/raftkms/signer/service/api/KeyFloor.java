@@ -1,7 +1,9 @@
 package io.raftkms.signer.service.api;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.google.protobuf.ByteString;
 import io.raftkms.consensus.rule.Pause;
+import java.util.HexFormat;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -30,19 +32,29 @@ public record KeyFloor(
         @JsonInclude(JsonInclude.Include.NON_NULL) TakeOver takeOver) {
 
     /**
-     * What a key that was {@code pausedBefore} needs to get the same pause again.
+     * What else the old data says about a key.
      *
      * @param pausedFrom the first height of a planned pause; else null
      * @param secondSigner whether another signer caused the pause
+     * @param signBytes what was reserved at the floor, in hex; null if that is not known
      */
-    public record TakeOver(Long pausedFrom, boolean secondSigner) {
-        public static TakeOver of(Optional<Pause> pause) {
+    public record TakeOver(Long pausedFrom, boolean secondSigner, String signBytes) {
+        public static TakeOver of(Optional<Pause> pause, Optional<ByteString> signBytes) {
             OptionalLong from = pause.map(Pause::fromHeight).orElse(OptionalLong.empty());
             return new TakeOver(
                     from.isPresent() ? from.getAsLong() : null,
-                    pause.filter(Pause::copiedKey).isPresent());
+                    pause.filter(Pause::copiedKey).isPresent(),
+                    signBytes
+                            .map(bytes -> HexFormat.of().formatHex(bytes.toByteArray()))
+                            .orElse(null));
         }
 
+        public Optional<ByteString> reserved() {
+            return Optional.ofNullable(signBytes)
+                    .map(hex -> ByteString.copyFrom(HexFormat.of().parseHex(hex)));
+        }
+
+        /** The pause of a key that was {@code pausedBefore}. */
         public Pause pause() {
             return new Pause(pausedFrom == null ? OptionalLong.empty() : OptionalLong.of(pausedFrom), secondSigner);
         }

@@ -1,5 +1,6 @@
 package io.raftkms.signer.service.plan;
 
+import com.google.protobuf.ByteString;
 import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.ledger.KeySelection;
 import io.raftkms.consensus.message.Advice;
@@ -13,6 +14,7 @@ import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.consensus.rule.Pause;
 import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.signer.service.rpc.NodeStatus;
 import io.raftkms.signer.service.rpc.ValidatorSet;
 import java.util.ArrayList;
@@ -43,18 +45,32 @@ import java.util.OptionalLong;
  * <p>A key that was paused in the lost cluster gets an ordinary pause where another key is resumed.
  */
 public final class RecoveryRule {
+    /** The lowest floor that the ledger takes. A key with it can still vote for the first block. */
+    public static final HeightRoundStep LOWEST = new HeightRoundStep(1, 0, Step.PROPOSAL);
+
+    /** The number of blocks by which a block explorer may be ahead of a node that works. */
+    private static final long MOST_AHEAD = 10;
+
     private RecoveryRule() {}
 
     /**
      * What the old data says about a key.
      *
      * @param lackedStateFile whether the lost cluster itself did not know what an earlier signer had signed
+     * @param signBytes what was reserved at the lower bound
+     * @param threshold empty for a whole key
      */
     public record OldKey(
-            KeyId key, HeightRoundStep lowerBound, boolean sealed, Optional<Pause> pause, boolean lackedStateFile) {
+            KeyId key,
+            HeightRoundStep lowerBound,
+            boolean sealed,
+            Optional<Pause> pause,
+            boolean lackedStateFile,
+            Optional<ByteString> signBytes,
+            Optional<Integer> threshold) {
         /** A rotation hands the mark and the pause to the next key. */
-        public OldKey succeededBy(KeyId next) {
-            return new OldKey(next, lowerBound, sealed, pause, lackedStateFile);
+        public OldKey succeededBy(KeyId next, Optional<Integer> itsThreshold) {
+            return new OldKey(next, lowerBound, sealed, pause, lackedStateFile, Optional.empty(), itsThreshold);
         }
     }
 
@@ -114,6 +130,18 @@ public final class RecoveryRule {
             return byOperator(
                     facts, state, Math.max(given.getAsLong(), newest(chain).orElse(0L)), chain);
         }
+        if (given.isPresent()
+                && newest(chain)
+                        .filter(shown -> given.getAsLong() - shown > MOST_AHEAD)
+                        .isPresent()) {
+            return new Plan.Refuse(
+                    MessageCode.RECOVERY_REFUSED,
+                    "RPC shows block " + newest(chain).orElseThrow() + ", far below the given height "
+                            + given.getAsLong(),
+                    Advice.of(
+                            "Correct the height, or use another node: ",
+                            Remedy.run("state recover").chain(facts.chainId()).with("--rpc", Placeholder.URL)));
+        }
         OptionalLong confirmed = facts.claims().confirmedHeight();
         if (confirmed.isPresent() && state.pausedForRecovery()) {
             HeightRoundStep floor = HeightRoundStep.endOf(confirmed.getAsLong());
@@ -123,8 +151,9 @@ public final class RecoveryRule {
                     floor.compareTo(state.mark()) > 0 ? List.of(new Command.Raise(state.key(), at(floor))) : List.of());
         }
         return newest(chain)
-                .<Plan>map(height ->
-                        state.pausedForRecovery() ? new Plan.Ask(Statement.CHAIN_HEIGHT, height) : new Plan.Done())
+                .<Plan>map(height -> state.pausedForRecovery()
+                        ? new Plan.Ask(Statement.CHAIN_HEIGHT, Math.max(height, given.orElse(0)))
+                        : new Plan.Done())
                 .orElseGet(() -> unreadable(facts, chain));
     }
 
@@ -145,7 +174,12 @@ public final class RecoveryRule {
         KeyId key = facts.old().key();
         Advice advice = Advice.of(
                         "For a chain in raftkms.toml, add its tables and key file on every member, and reload. Otherwise run: ",
-                        Remedy.run("chain add").with(key.chainId(), "--key", Placeholder.KEY_FILE))
+                        Remedy.run("chain add")
+                                .with(key.chainId(), "--key", Placeholder.KEY_FILE)
+                                .withIf(
+                                        facts.old().threshold().isPresent(),
+                                        "--threshold",
+                                        facts.old().threshold().orElse(0)))
                 .then(again(facts));
         Plan missing = new Plan.Refuse(
                 MessageCode.CONFIGURATION_NO_KEY, "the leader does not have the key " + address(key), advice);
@@ -197,7 +231,18 @@ public final class RecoveryRule {
         }
         long shown =
                 halt.found().map(found -> found.waitsAt() - 1).or(() -> newest).orElse(0L);
-        return byOperator(facts, state, blind.isEmpty() ? shown : Math.max(shown, given.getAsLong()), chain);
+        // A stuck node looks like a halted chain. The key may have signed every height between the two.
+        if (blind.isEmpty() && given.orElse(shown) > shown) {
+            return new Plan.Refuse(
+                    MessageCode.CHAIN_NOT_WAITING,
+                    "the RPC node ends at block " + shown + ", below the given height " + given.getAsLong(),
+                    Advice.of(
+                            "Give the newest block, not the halted height. If the node is stuck, run: ",
+                            Remedy.run("state recover")
+                                    .chain(facts.chainId())
+                                    .with("--chain-waits", "--rpc", Placeholder.URL)));
+        }
+        return byOperator(facts, state, Math.max(shown, given.orElse(0)), chain);
     }
 
     /** The old data and the operator's word take the place of a state file. */
@@ -233,10 +278,21 @@ public final class RecoveryRule {
         if (!facts.claims().confirmedHeight().equals(OptionalLong.of(newest))) {
             return new Plan.Ask(waits ? Statement.CHAIN_WAITS : Statement.CHAIN_HEIGHT, newest);
         }
-        List<HeightRoundStep> known = new ArrayList<>(List.of(state.mark(), HeightRoundStep.endOf(newest)));
+        List<HeightRoundStep> known = new ArrayList<>(List.of(LOWEST, state.mark(), HeightRoundStep.endOf(newest)));
         chain.openVote().found().ifPresent(known::add);
         Enrolment.Floor floor = at(Collections.max(known));
-        Command vouch = new Command.Raise(state.key(), floor, false, true);
+        // The cluster may have been lost between a reservation and its signature, and then the chain needs that very
+        // vote.
+        // A vote that a node already has may come from a later leader, with other bytes.
+        boolean needsLastVote = waits
+                && state.lacksStateFile()
+                && floor.at().equals(facts.old().lowerBound())
+                && !chain.openVote().found().equals(Optional.of(floor.at()));
+        Command vouch = new Command.Raise(
+                state.key(),
+                needsLastVote ? new Enrolment.Floor(floor.at(), facts.old().signBytes()) : floor,
+                false,
+                true);
         return release(
                 facts, state, waits ? List.of(vouch, new Command.Raise(state.key(), floor, true)) : List.of(vouch));
     }

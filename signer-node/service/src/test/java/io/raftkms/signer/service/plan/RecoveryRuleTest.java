@@ -2,17 +2,23 @@ package io.raftkms.signer.service.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
+import io.raftkms.consensus.ledger.Answer;
 import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.ledger.Entry;
 import io.raftkms.consensus.ledger.KeySelection;
 import io.raftkms.consensus.ledger.LedgerState;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.rule.Decision;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.consensus.rule.KnownVersions;
 import io.raftkms.consensus.rule.MarkTrust;
 import io.raftkms.consensus.rule.Pause;
+import io.raftkms.consensus.rule.Reservation;
 import io.raftkms.protocol.files.ConsensusAddress;
+import io.raftkms.protocol.signbytes.BlockId;
+import io.raftkms.protocol.signbytes.CanonicalMessage.CanonicalVote;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.signer.RecordedKey;
@@ -35,13 +41,15 @@ class RecoveryRuleTest {
     private static final KeyId KEY = new KeyId("chain-1", new RecordedKey(1).publicKey());
     private static final KeyId NEXT = new KeyId("chain-1", new RecordedKey(2).publicKey());
     private static final HeightRoundStep BOUND = new HeightRoundStep(100, 0, Step.PREVOTE);
+    private static final ByteString RESERVED =
+            new CanonicalVote(1, 100, 0, BlockId.NIL, Instant.EPOCH, KEY.chainId()).signBytes();
     private static final OptionalLong NONE = OptionalLong.empty();
     private static final OptionalLong NEWEST = OptionalLong.of(500);
     private static final Claims CONFIRMED = new Claims(false, NONE, NEWEST);
     private static final Claims WAITS = new Claims(true, NONE, NEWEST);
 
     private final Chain chain = new Chain();
-    private OldKey old = new OldKey(KEY, BOUND, false, Optional.empty(), false);
+    private OldKey old = oldKey(false, Optional.empty(), false);
     private List<KeyId> held = List.of(KEY);
     private LedgerState ledger = LedgerState.EMPTY;
     private long index;
@@ -79,7 +87,7 @@ class RecoveryRuleTest {
 
     @Test
     void anOldPauseStaysWithItsCause() {
-        old = new OldKey(KEY, BOUND, false, Optional.of(new Pause(NONE, true)), false);
+        old = oldKey(false, Optional.of(new Pause(NONE, true)), false);
         run(CONFIRMED);
 
         assertKey(HeightRoundStep.endOf(500), MarkTrust.WITHOUT_FILE, true);
@@ -89,7 +97,7 @@ class RecoveryRuleTest {
 
     @Test
     void aSealedKeyStaysSealedAndNeedsNoKeyFile() {
-        old = new OldKey(KEY, BOUND, true, Optional.empty(), false);
+        old = oldKey(true, Optional.empty(), false);
         held = List.of();
 
         assertThat(run(CONFIRMED)).isEqualTo(new Plan.Done());
@@ -117,7 +125,7 @@ class RecoveryRuleTest {
         chain.active = NEXT;
         run(Claims.NONE);
         assertThat(state().sealed()).isTrue();
-        old = old.succeededBy(NEXT);
+        old = old.succeededBy(NEXT, Optional.empty());
         run(CONFIRMED);
         assertKey(HeightRoundStep.endOf(500), MarkTrust.WITHOUT_FILE, false);
     }
@@ -162,7 +170,7 @@ class RecoveryRuleTest {
         assertRefused(WAITS, MessageCode.CHAIN_NOT_WAITING);
 
         chain.newest = 500;
-        old = new OldKey(KEY, BOUND, false, Optional.empty(), true);
+        old = oldKey(false, Optional.empty(), true);
         assertRefused(WAITS, MessageCode.RECOVERY_REFUSED);
         assertRefused(new Claims(false, NEWEST, NEWEST), MessageCode.RECOVERY_REFUSED);
         assertKey(BOUND, MarkTrust.WITHOUT_FILE, true);
@@ -180,6 +188,43 @@ class RecoveryRuleTest {
             run(WAITS);
             assertKey(HeightRoundStep.endOf(500), MarkTrust.WAITING_CHAIN, false);
         }
+    }
+
+    @Test
+    void aGivenHeightExposesAStuckNode() {
+        Claims further = new Claims(false, OptionalLong.of(600), NEWEST);
+        assertRefused(further, MessageCode.RECOVERY_REFUSED);
+
+        chain.halted = true;
+        assertRefused(new Claims(true, further.givenHeight(), NEWEST), MessageCode.CHAIN_NOT_WAITING);
+        assertKey(BOUND, MarkTrust.WITHOUT_FILE, true);
+    }
+
+    @Test
+    void theLastReservedVoteIsSignedOnlyIfTheChainWaitsForIt() {
+        chain.newest = 99;
+        chain.halted = true;
+        OptionalLong newest = OptionalLong.of(99);
+        run(new Claims(false, NONE, newest));
+        assertThat(state().reservations()).isEmpty();
+        LedgerState resumed = ledger;
+
+        run(new Claims(true, NONE, newest));
+        Command vote = new Command.Reserve(KEY, new Reservation(BOUND, RESERVED));
+        assertThat(((Answer.Decided) ledger.apply(new Entry(ledger.version(), vote), ++index)
+                                .answer())
+                        .decision())
+                .isEqualTo(new Decision.Reuse(BOUND, RESERVED));
+
+        ledger = resumed;
+        chain.vote = Optional.of(BOUND);
+        run(new Claims(true, NONE, newest));
+        assertKey(BOUND, MarkTrust.WAITING_CHAIN, false);
+        assertThat(state().reservations()).isEmpty();
+    }
+
+    private static OldKey oldKey(boolean sealed, Optional<Pause> pause, boolean lackedStateFile) {
+        return new OldKey(KEY, BOUND, sealed, pause, lackedStateFile, Optional.of(RESERVED), Optional.empty());
     }
 
     private Plan plan(Claims claims) {
