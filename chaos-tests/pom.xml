@@ -66,6 +66,51 @@
       <artifactId>raftkms-protocol</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- The rules and the ledger, for the package simulation alone. They need none of their libraries, and stay out of target/lib. -->
+    <dependency>
+      <groupId>io.raftkms</groupId>
+      <artifactId>raftkms-consensus</artifactId>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.raftkms</groupId>
+      <artifactId>raftkms-signing</artifactId>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.raftkms</groupId>
+      <artifactId>raftkms-config</artifactId>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.raftkms</groupId>
+      <artifactId>raftkms-service</artifactId>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
   </dependencies>
 
   <build>
@@ -96,6 +141,7 @@
             <configuration>
               <outputDirectory>${project.build.directory}/lib</outputDirectory>
               <includeScope>test</includeScope>
+              <excludeArtifactIds>raftkms-consensus,raftkms-signing,raftkms-config,raftkms-service</excludeArtifactIds>
             </configuration>
           </execution>
         </executions>

@@ -1,0 +1,59 @@
+package io.raftkms.chaos.simulation;
+
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.Stream;
+
+/** What can happen in one step of a history. */
+enum Action {
+    WAIT(5),
+    START_NODE(4),
+    LOSE_WAL(2),
+    STOP_NODE(1),
+    HALT(1),
+    END_HALT(2),
+    JAIL(1),
+    UNJAIL(3),
+    PRUNE(1),
+    RESET(1),
+    CHANGE_RPC(3),
+    ELECT(1),
+    UPGRADE(1),
+    TAKE_OVER(3),
+    TAKE_OVER_NEW_CHAIN(3),
+    TAKE_OVER_WRONG_KEY(1),
+    TAKE_OVER_BESIDE_OLD_SIGNER(1),
+    TAKE_OVER_WITH_FILE(4),
+    TAKE_OVER_WAITING_CHAIN(2),
+    IMPORT(1),
+    RAISE(1),
+    RAISE_FOR_WAITING_CHAIN(2),
+    PAUSE(1),
+    RESUME(2),
+    LOWER(2),
+    REMOVE(2),
+    REMOVE_WITH_FILE(2),
+    REMOVE_UNCONFIRMED(1),
+    GROW(1),
+    RESTORE(1),
+    LOSE_CLUSTER(2),
+    RECOVER(3),
+    RECOVER_WITH_HEIGHT(2),
+    RECOVER_WAITING_CHAIN(3),
+    HEAL(1);
+
+    private static final List<Action> WEIGHTED = Stream.of(values())
+            .flatMap(action -> Collections.nCopies(action.weight, action).stream())
+            .toList();
+
+    private final int weight;
+
+    Action(int weight) {
+        this.weight = weight;
+    }
+
+    static Action pick(Random random) {
+        return WEIGHTED.get(random.nextInt(WEIGHTED.size()));
+    }
+}

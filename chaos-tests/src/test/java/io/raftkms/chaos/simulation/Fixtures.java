@@ -1,0 +1,93 @@
+package io.raftkms.chaos.simulation;
+
+import com.google.protobuf.ByteString;
+import io.raftkms.chaos.chain.FileSigner;
+import io.raftkms.chaos.chain.Message;
+import io.raftkms.chaos.chain.Request;
+import io.raftkms.chaos.judge.Canonical.Block;
+import io.raftkms.chaos.judge.Canonical.Position;
+import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.protocol.ConsensusPublicKey;
+import io.raftkms.signer.service.origin.FirstMarks;
+import io.raftkms.signer.service.origin.HomeOrigin;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.List;
+import org.bouncycastle.math.ec.rfc8032.Ed25519;
+
+/** The keys and homes that all histories of a run share. */
+final class Fixtures {
+    static final String CHAIN = "test-1";
+    static final String GROWN_CLUSTER = "grown";
+
+    final KeyId key;
+    final KeyId wrongKey;
+    final byte[] wrongFile;
+    final FirstMarks recoveredHome;
+    final FirstMarks grownHome;
+
+    private final Path directory;
+    private final byte[] secret = secret("validator");
+
+    Fixtures(Path directory) throws IOException {
+        this.directory = directory;
+        key = writeKey("validator");
+        wrongKey = writeKey("stranger");
+        recoveredHome = home(HomeOrigin.RECOVER, "recovered");
+        grownHome = home(HomeOrigin.GROW, GROWN_CLUSTER);
+        FileSigner stranger = newSigner("stranger");
+        Message vote = new Message(CHAIN, new Position(5010, 0, Position.PREVOTE), Block.NIL, Instant.EPOCH);
+        stranger.answer(new Request.Sign(vote, wrongKey.publicKey().hex()));
+        wrongFile = Files.readAllBytes(stranger.stateFile());
+    }
+
+    /** A signer of the key with this name that has signed nothing. */
+    FileSigner newSigner(String name) throws IOException {
+        Path state = directory.resolve(name + "-state.json");
+        Files.deleteIfExists(state);
+        return new FileSigner(name, directory.resolve(name + ".json"), state);
+    }
+
+    byte[] sign(ByteString bytes) {
+        byte[] signature = new byte[Ed25519.SIGNATURE_SIZE];
+        Ed25519.sign(
+                secret,
+                0,
+                key.publicKey().bytes().toByteArray(),
+                0,
+                bytes.toByteArray(),
+                0,
+                bytes.size(),
+                signature,
+                0);
+        return signature;
+    }
+
+    private static byte[] secret(String name) {
+        return Arrays.copyOf(name.getBytes(StandardCharsets.UTF_8), Ed25519.SECRET_KEY_SIZE);
+    }
+
+    private KeyId writeKey(String name) throws IOException {
+        byte[] publicKey = new byte[Ed25519.PUBLIC_KEY_SIZE];
+        Ed25519.generatePublicKey(secret(name), 0, publicKey, 0);
+        Files.writeString(
+                directory.resolve(name + ".json"),
+                "{\"priv_key\":{\"value\":\"" + Base64.getEncoder().encodeToString(secret(name)) + "\"}}");
+        return new KeyId(CHAIN, ConsensusPublicKey.ofBytes(ByteString.copyFrom(publicKey)));
+    }
+
+    private FirstMarks home(String madeBy, String cluster) throws IOException {
+        Path home = Files.createDirectories(directory.resolve(cluster));
+        List<HomeOrigin.Key> keys =
+                List.of(new HomeOrigin.Key(CHAIN, key.publicKey().hex()));
+        Files.writeString(
+                home.resolve(HomeOrigin.FILE),
+                HomeOrigin.of(madeBy, cluster, keys).text());
+        return FirstMarks.of(home);
+    }
+}

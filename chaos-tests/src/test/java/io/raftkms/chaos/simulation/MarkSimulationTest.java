@@ -1,0 +1,58 @@
+package io.raftkms.chaos.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.EnumMap;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Runs fixed seeds. With {@code -Draftkms.simulation.seconds=N} it runs new seeds for that time, and with
+ * {@code -Draftkms.simulation.seed=N} it begins at that seed.
+ */
+class MarkSimulationTest {
+    private static final int FIXED_SEEDS = 100;
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void historiesKeepEveryPromise() throws IOException {
+        Fixtures fixtures = new Fixtures(directory);
+        Duration duration = Duration.ofSeconds(Long.getLong("raftkms.simulation.seconds", 0));
+        long first = Long.getLong("raftkms.simulation.seed", duration.isZero() ? 0 : System.currentTimeMillis());
+        long deadline = System.nanoTime() + duration.toNanos();
+        Map<Action, Integer> done = new EnumMap<>(Action.class);
+        Map<Risk, Integer> risks = new EnumMap<>(Risk.class);
+        Map<KnownFault, Integer> known = new EnumMap<>(KnownFault.class);
+        long seed = first;
+        for (; seed < first + FIXED_SEEDS || System.nanoTime() - deadline < 0; seed++) {
+            Simulation.Result result = Simulation.run(fixtures, seed, Simulation.moves(seed));
+            if (result.broken().isPresent()) {
+                throw new AssertionError("broken promise: " + result.broken().get() + "\n"
+                        + String.join("\n", Simulation.shortest(fixtures, seed).log())
+                        + "\nRepeat: mvn -pl chaos-tests -am test -Dtest=MarkSimulationTest -Dsurefire.failIfNoSpecifiedTests=false -Draftkms.simulation.seed="
+                        + seed);
+            }
+            result.done().forEach(action -> done.merge(action, 1, Integer::sum));
+            result.known().ifPresent(fault -> known.merge(fault, 1, Integer::sum));
+            result.risks().forEach(risk -> risks.merge(risk, 1, Integer::sum));
+        }
+        System.out.println((seed - first) + " histories from seed " + first + "\nwith a success: " + done
+                + "\nwith a residual risk: " + risks + "\nended by a known fault: " + known);
+        assertThat(done).containsOnlyKeys(Action.values());
+    }
+
+    @Test
+    void seedDecidesTheWholeHistory() throws IOException {
+        Fixtures fixtures = new Fixtures(directory);
+        Simulation.Result first = Simulation.run(fixtures, 1, Simulation.moves(1));
+
+        assertThat(Simulation.run(fixtures, 2, Simulation.moves(2))).isNotEqualTo(first);
+        assertThat(Simulation.run(fixtures, 1, Simulation.moves(1))).isEqualTo(first);
+    }
+}

@@ -1,0 +1,232 @@
+package io.raftkms.chaos.simulation;
+
+import io.raftkms.consensus.ledger.Command;
+import io.raftkms.consensus.ledger.LedgerState;
+import io.raftkms.consensus.rule.KeyState;
+import io.raftkms.signer.service.plan.Plan;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** One history: its steps, and then the healing. The same seed and steps always give the same log. */
+final class Simulation {
+    private static final int STEPS = 40;
+    private static final int RECENT_COPIES = 6;
+
+    /** @param pick the seed of the step's own choices, so that other steps can be left out */
+    record Move(Action action, long pick) {}
+
+    /** @param done the actions that have succeeded */
+    record Result(
+            Optional<String> broken, Optional<KnownFault> known, List<String> log, Set<Action> done, Set<Risk> risks) {}
+
+    private final World world;
+    private final Operator operator;
+    private final Exits exits;
+    private final Set<Action> done = EnumSet.noneOf(Action.class);
+
+    private Simulation(World world) {
+        this.world = world;
+        this.operator = new Operator(world);
+        this.exits = new Exits(world, operator);
+    }
+
+    static List<Move> moves(long seed) {
+        Random random = scrambled(~seed);
+        return Stream.generate(() -> new Move(Action.pick(random), random.nextLong()))
+                .limit(STEPS)
+                .toList();
+    }
+
+    /** The first numbers of {@link Random} are nearly equal for neighboring seeds. */
+    private static Random scrambled(long seed) {
+        return new Random(new SplittableRandom(seed).nextLong());
+    }
+
+    static Result run(Fixtures fixtures, long seed, List<Move> moves) throws IOException {
+        World world = new World(fixtures, scrambled(seed));
+        Simulation simulation = new Simulation(world);
+        Optional<String> broken = Optional.empty();
+        try {
+            moves.forEach(simulation::step);
+            simulation.step(new Move(Action.HEAL, 0));
+        } catch (RuntimeException e) {
+            world.note(world.describe());
+            broken = Optional.of(
+                    e instanceof Violation
+                            ? e.getMessage()
+                            : e + " at " + Stream.of(e.getStackTrace()).limit(5).toList());
+        }
+        Optional<KnownFault> known = broken.flatMap(promise -> KnownFault.of(promise, world));
+        return new Result(broken.filter(promise -> known.isEmpty()), known, world.log, simulation.done, world.risks);
+    }
+
+    /** Leaves out every step of a failing history that the failure does not need. */
+    static Result shortest(Fixtures fixtures, long seed) throws IOException {
+        List<Move> moves = moves(seed);
+        Result best = run(fixtures, seed, moves);
+        for (int size : List.of(8, 3, 1, 1)) {
+            for (int end = moves.size(); end > 0; end -= size) {
+                List<Move> fewer = new ArrayList<>(moves);
+                fewer.subList(Math.max(0, end - size), end).clear();
+                Result result = run(fixtures, seed, fewer);
+                if (result.broken().equals(best.broken())) {
+                    moves = fewer;
+                    best = result;
+                }
+            }
+        }
+        return best;
+    }
+
+    private void step(Move move) {
+        if (!isPossible(move.action())) {
+            return;
+        }
+        Random random = new Random(move.pick());
+        world.log.add(move.action().name());
+        operator.submissions.stopKilling();
+        if (random.nextInt(4) == 0) {
+            operator.submissions.killAfter(1 + random.nextInt(3));
+        }
+        if (perform(move.action(), random)) {
+            done.add(move.action());
+        }
+        Violation.require(
+                !world.fileMayRun || !world.leader.is(key -> !key.sealed() && !key.pausedForRecovery()),
+                "a key that was moved out stays out");
+        if (world.signer != rightSigner() && move.action() != Action.STOP_NODE && random.nextBoolean()) {
+            world.startNode(rightSigner(), random.nextBoolean());
+        }
+        world.run(random.nextInt(4));
+        if (world.leader.state().isPresent()) {
+            world.leader.backups.add(world.leader.ledger);
+        }
+        world.note(world.describe());
+    }
+
+    private boolean isPossible(Action action) {
+        Leader leader = world.leader;
+        boolean inCluster = leader.is(key -> !key.sealed());
+        boolean seenVoting = world.signer == World.Signer.FILE
+                && world.rpc.mode() == ModelRpc.Mode.CURRENT
+                && !world.chain.jailed()
+                && !world.halted
+                && world.chain.lastVotedHeight() == world.chain.height();
+        return switch (action) {
+            case END_HALT -> world.halted;
+            case UNJAIL -> world.chain.jailed();
+            case RESET -> world.chain.height() >= World.OLD_CHAIN_HEIGHT;
+            case TAKE_OVER_NEW_CHAIN -> world.chain.highestSigned().isEmpty();
+            case TAKE_OVER_WRONG_KEY, TAKE_OVER_BESIDE_OLD_SIGNER -> seenVoting;
+            case RAISE, RAISE_FOR_WAITING_CHAIN, PAUSE, GROW, RESTORE -> inCluster;
+            case RESUME -> leader.is(KeyState::paused);
+            case LOWER -> inCluster && leader.mark().height() > world.chain.height() + 1;
+            case REMOVE, REMOVE_WITH_FILE, LOSE_CLUSTER -> leader.state().isPresent();
+            case REMOVE_UNCONFIRMED -> inCluster && world.isAboveAllSignatures(leader.mark());
+            case RECOVER, RECOVER_WITH_HEIGHT, RECOVER_WAITING_CHAIN -> leader.lost.isPresent();
+            default -> true;
+        };
+    }
+
+    private boolean perform(Action action, Random random) {
+        return switch (action) {
+            case WAIT -> always(() -> world.run(random.nextInt(24)));
+            case START_NODE -> always(() -> world.startNode(rightSigner(), false));
+            case LOSE_WAL -> always(() -> world.startNode(rightSigner(), true));
+            case STOP_NODE -> always(world::stopNode);
+            case HALT -> always(() -> world.setHalted(true));
+            case END_HALT -> always(() -> world.setHalted(false));
+            case JAIL -> always(world.chain::jail);
+            case UNJAIL -> always(world.chain::unjail);
+            case PRUNE -> always(world.chain::prune);
+            case RESET -> always(world::reset);
+            case CHANGE_RPC -> always(() -> world.rpc.set(any(List.of(ModelRpc.Mode.values()), random)));
+            case ELECT -> always(world.leader::forgetAttempt);
+            case UPGRADE -> changes(operator::upgrade);
+            case TAKE_OVER -> changes(operator::takeOver);
+            case TAKE_OVER_NEW_CHAIN -> changes(operator::takeOverNewChain);
+            case TAKE_OVER_WRONG_KEY -> always(operator::takeOverWrongKey);
+            case TAKE_OVER_BESIDE_OLD_SIGNER -> changes(operator::takeOver) && always(this::runSecondSigner);
+            case TAKE_OVER_WITH_FILE -> changes(() -> operator.giveFile(anyFile(random), true, false));
+            case TAKE_OVER_WAITING_CHAIN -> changes(() -> operator.giveFile(anyFile(random), true, true));
+            case IMPORT -> changes(() -> operator.giveFile(anyFile(random), false, false));
+            case RAISE -> changes(operator::raise);
+            case RAISE_FOR_WAITING_CHAIN -> changes(() -> operator.raiseForWaitingChain(Optional.empty()));
+            case PAUSE -> changes(operator::pause);
+            case RESUME -> changes(operator::resume);
+            case LOWER -> operator.pause() instanceof Plan.Done && changes(operator::lower);
+            case REMOVE -> exits.remove(Optional.empty(), false);
+            case REMOVE_WITH_FILE -> exits.remove(Optional.of(anyFile(random)), false);
+            case REMOVE_UNCONFIRMED -> exits.remove(Optional.empty(), true);
+            case GROW -> exits.grow();
+            case RESTORE -> always(() -> restore(anyBackup(random)));
+            case LOSE_CLUSTER -> always(() -> exits.lose(anyBackup(random)));
+            case RECOVER -> changes(() -> operator.recover(false, false));
+            case RECOVER_WITH_HEIGHT -> changes(() -> operator.recover(false, true));
+            case RECOVER_WAITING_CHAIN -> changes(() -> operator.recover(true, random.nextBoolean()));
+            case HEAL -> always(new Healing(world, operator)::run);
+        };
+    }
+
+    private static boolean always(Runnable event) {
+        event.run();
+        return true;
+    }
+
+    /** A command that finds nothing to do does not count as a success. */
+    private boolean changes(Supplier<Plan> command) {
+        LedgerState before = world.leader.ledger;
+        return command.get() instanceof Plan.Done && !world.leader.ledger.equals(before);
+    }
+
+    /** A service manager starts the old signer again right after a takeover without a state file. */
+    private void runSecondSigner() {
+        boolean watched = !world.leader.is(KeyState::paused);
+        world.secondSignerRan = true;
+        world.startNode(World.Signer.FILE, false);
+        world.run(40);
+        world.stopNode();
+        Violation.require(
+                !watched || world.leader.is(KeyState::pausedForSecondSigner), "a second signer pauses the key");
+    }
+
+    /** A single member starts from a copy of its home, and notices that. */
+    private void restore(LedgerState backup) {
+        world.leader.ledger = backup;
+        world.leader.submit(new Command.Distrust(world.fixtures.key));
+        world.leader.forgetAttempt();
+        world.usedElsewhere |= !world.isAboveAllSignatures(world.leader.mark());
+        world.refusal = Optional.empty();
+        world.answered = false;
+    }
+
+    private World.Signer rightSigner() {
+        return world.fileMayRun ? World.Signer.FILE : World.Signer.CLUSTER;
+    }
+
+    private LedgerState anyBackup(Random random) {
+        return random.nextInt(3) == 0 ? world.leader.ledger : any(world.leader.backups, random);
+    }
+
+    private byte[] anyFile(Random random) {
+        List<byte[]> files = world.files;
+        return switch (random.nextInt(10)) {
+            case 0 -> world.fixtures.wrongFile;
+            case 1 -> any(files, random);
+            case 2, 3, 4 -> any(files.subList(Math.max(0, files.size() - RECENT_COPIES), files.size()), random);
+            default -> world.file();
+        };
+    }
+
+    private static <T> T any(List<T> choices, Random random) {
+        return choices.get((int) (random.nextDouble() * choices.size()));
+    }
+}

@@ -1,0 +1,101 @@
+package io.raftkms.chaos.simulation;
+
+import io.raftkms.consensus.ledger.Command;
+import io.raftkms.consensus.ledger.LedgerState;
+import io.raftkms.consensus.message.CommandException.Failure;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.signer.service.plan.Plan;
+import java.util.List;
+import java.util.Optional;
+
+/** Carries out the plans of a command, and checks that an interruption after any ledger entry does no harm. */
+final class Submissions {
+    private static final int MOST_ENTRIES = 12;
+
+    /** A command whose questions are answered. It returns a question that the operator cannot truthfully answer. */
+    interface Planning {
+        /** @param repeated whether the running command has lost the reply to a submission */
+        Plan next(boolean repeated);
+    }
+
+    private final World world;
+    private int entries;
+    private int killedAfter = MOST_ENTRIES;
+
+    Submissions(World world) {
+        this.world = world;
+    }
+
+    /** Commands are killed after this many entries, and the history goes on without their remaining entries. */
+    void killAfter(int count) {
+        killedAfter = count;
+    }
+
+    void stopKilling() {
+        killedAfter = MOST_ENTRIES;
+    }
+
+    /** @param untilDone whether the command plans again after a submission */
+    Plan run(String name, boolean untilDone, Planning command) {
+        Leader leader = world.leader;
+        LedgerState before = leader.ledger;
+        Plan end = carryOut(command, untilDone, false, MOST_ENTRIES);
+        Violation.require(entries < MOST_ENTRIES, name + " ends");
+        LedgerState after = leader.ledger;
+        String expected = leader.describe();
+        int total = entries;
+        for (int cut = 1; cut <= total && end instanceof Plan.Done; cut++) {
+            leader.ledger = before;
+            carryOut(command, untilDone, false, cut);
+            LedgerState interrupted = leader.ledger;
+            for (boolean sameProcess : List.of(true, false)) {
+                leader.ledger = interrupted;
+                Plan again = carryOut(command, untilDone, sameProcess, MOST_ENTRIES);
+                if (!(again instanceof Plan.Done) || !leader.describe().equals(expected)) {
+                    world.note((sameProcess ? "reply lost" : "killed") + " after entry " + cut + " of " + total + ": "
+                            + describe(again) + "; expected " + expected);
+                    throw new Violation("a repeated " + name + " ends like an uninterrupted one");
+                }
+            }
+        }
+        leader.ledger = after;
+        if (killedAfter < total) {
+            leader.ledger = before;
+            end = carryOut(command, untilDone, false, killedAfter);
+        }
+        world.note(name + ": " + describe(end));
+        return end;
+    }
+
+    private Plan carryOut(Planning command, boolean untilDone, boolean repeated, int limit) {
+        entries = 0;
+        Plan plan = command.next(repeated);
+        while (plan instanceof Plan.Submit submit) {
+            for (Command entry : submit.commands()) {
+                if (entries == limit) {
+                    return new Plan.Refuse(MessageCode.OUTCOME_UNKNOWN, "killed after entry " + limit);
+                }
+                entries++;
+                Optional<String> refusal = world.leader.submit(entry);
+                if (refusal.isPresent()) {
+                    return new Plan.Refuse(MessageCode.RAISE_REFUSED, "the ledger says: " + refusal.get());
+                }
+            }
+            plan = untilDone ? command.next(repeated) : new Plan.Done();
+        }
+        return plan;
+    }
+
+    static Optional<Failure> failure(Plan end) {
+        if (end instanceof Plan.Wait wait) {
+            return Optional.of(wait.reason());
+        }
+        return end instanceof Plan.Refuse refuse ? Optional.of(refuse.failure()) : Optional.empty();
+    }
+
+    private static String describe(Plan end) {
+        return failure(end)
+                .map(failure -> failure.code() + " " + failure.detail())
+                .orElse(end instanceof Plan.Ask ask ? "cannot state " + ask.statement() : "done");
+    }
+}
