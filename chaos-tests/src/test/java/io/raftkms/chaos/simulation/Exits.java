@@ -1,25 +1,26 @@
 package io.raftkms.chaos.simulation;
 
-import java.util.List;
-import java.util.Optional;
-import java.util.Arrays;
 import com.google.protobuf.ByteString;
-import java.util.function.Supplier;
-import io.raftkms.signer.service.export.FinalState;
-import io.raftkms.signer.service.export.ExportFormat;
-import io.raftkms.signer.service.plan.Plan;
-import io.raftkms.signer.service.plan.ExitRule;
-import io.raftkms.consensus.rule.KnownVersions;
-import io.raftkms.signer.service.plan.RecoveryRule;
-import io.raftkms.consensus.rule.KeyState;
-import io.raftkms.signer.service.api.ExitRequest;
-import io.raftkms.protocol.signbytes.HeightRoundStep;
-import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.consensus.ledger.LedgerState;
 import io.raftkms.consensus.message.CommandException;
-import io.raftkms.signer.service.plan.GrowthRule;
-import io.raftkms.signer.service.api.GrowthRequest;
 import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.consensus.rule.KeyState;
+import io.raftkms.consensus.rule.KnownVersions;
+import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.protocol.signbytes.Step;
+import io.raftkms.signer.service.api.ExitRequest;
+import io.raftkms.signer.service.api.GrowthRequest;
+import io.raftkms.signer.service.export.ExportFormat;
+import io.raftkms.signer.service.export.FinalState;
+import io.raftkms.signer.service.plan.ExitRule;
+import io.raftkms.signer.service.plan.GrowthRule;
+import io.raftkms.signer.service.plan.Plan;
+import io.raftkms.signer.service.plan.RecoveryRule;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
 /** The ways in which a key leaves its cluster. Every state that is handed on is compared with all signatures. */
 record Exits(World world, Operator operator) {
     /** {@code chain remove}. The signer with the file may run afterward, with the exported state if there is one. */
@@ -27,16 +28,28 @@ record Exits(World world, Operator operator) {
         Leader leader = world.leader;
         List<FinalState> given;
         try {
-            given = FinalState.read(world.fixtures.key, file.stream().map(content -> new ExitRequest.File("state.json", content)).toList());
+            given = FinalState.read(
+                    world.fixtures.key,
+                    file.stream()
+                            .map(content -> new ExitRequest.File("state.json", content))
+                            .toList());
         } catch (CommandException refused) {
-            Violation.require(Arrays.equals(file.orElseThrow(), world.fixtures.wrongFile), "the key's own file is read");
+            Violation.require(
+                    Arrays.equals(file.orElseThrow(), world.fixtures.wrongFile), "the key's own file is read");
             return false;
         }
         given.forEach(state -> world.note("the file is at " + state.at()));
         boolean repeated = leader.is(KeyState::sealed);
-        Supplier<ExitRule> rule = () -> new ExitRule(leader.state().orElseThrow(), leader.home, ExitRequest.SAFETY, given, acceptUnconfirmed);
-        if (!(operator.submissions.run("chain remove", false, again -> rule.get().plan()) instanceof Plan.Done)) { return false; }
-        if (!repeated) { world.usedElsewhere = false; }
+        Supplier<ExitRule> rule = () ->
+                new ExitRule(leader.state().orElseThrow(), leader.home, ExitRequest.SAFETY, given, acceptUnconfirmed);
+        if (!(operator.submissions.run(
+                        "chain remove", false, again -> rule.get().plan())
+                instanceof Plan.Done)) {
+            return false;
+        }
+        if (!repeated) {
+            world.usedElsewhere = false;
+        }
         Optional<FinalState> state = rule.get().state();
         HeightRoundStep own = World.positionOf(world.file());
         world.note("exported: " + state.map(FinalState::at) + "; the signer's own file is at " + own);
@@ -45,9 +58,14 @@ record Exits(World world, Operator operator) {
         } else if (world.isAboveAllSignatures(state.get().at())) {
             world.install(encode(state.get()));
         } else {
-            boolean lowerBound = repeated && world.usedElsewhere && !rule.get().warnings(true).isEmpty();
-            boolean oldFile = given.stream().anyMatch(copy -> copy.at().compareTo(own) < 0) && leader.is(key -> key.doubt().isPresent());
-            Violation.require(world.isAboveAllSignatures(own) && (lowerBound || oldFile), "an exported state is not below a signature");
+            boolean lowerBound = repeated
+                    && world.usedElsewhere
+                    && !rule.get().warnings(true).isEmpty();
+            boolean oldFile = given.stream().anyMatch(copy -> copy.at().compareTo(own) < 0)
+                    && leader.is(key -> key.doubt().isPresent());
+            Violation.require(
+                    world.isAboveAllSignatures(own) && (lowerBound || oldFile),
+                    "an exported state is not below a signature");
             world.risks.add(lowerBound ? Risk.REPEATED_EXPORT : Risk.OLD_FILE_AT_EXIT);
         }
         world.fileMayRun = true;
@@ -58,11 +76,25 @@ record Exits(World world, Operator operator) {
     boolean grow() {
         Leader old = world.leader;
         KeyId key = world.fixtures.key;
-        Plan end = operator.submissions.run("cluster grow", false, repeated -> GrowthRule.plan(old.state().orElseThrow(), old.home, true,
-                new GrowthRequest(List.of(new GrowthRequest.Key(key.chainId(), key.publicKey().hex(), old.is(KeyState::sealed))), false)));
-        if (!(end instanceof Plan.Done)) { return false; }
+        Plan end = operator.submissions.run(
+                "cluster grow",
+                false,
+                repeated -> GrowthRule.plan(
+                        old.state().orElseThrow(),
+                        old.home,
+                        true,
+                        new GrowthRequest(
+                                List.of(new GrowthRequest.Key(
+                                        key.chainId(), key.publicKey().hex(), old.is(KeyState::sealed))),
+                                false)));
+        if (!(end instanceof Plan.Done)) {
+            return false;
+        }
         FinalState state = FinalState.of(old.state().orElseThrow());
-        Violation.require(world.isAboveAllSignatures(state.at()) || old.is(sealed -> sealed.doubt().isPresent() && sealed.unused()), "a growth hands on the last signature, or the imported mark");
+        Violation.require(
+                world.isAboveAllSignatures(state.at())
+                        || old.is(last -> last.doubt().isPresent() && last.unused()),
+                "a growth hands on the last signature, or the imported mark");
         world.stopNode();
         world.leader = new Leader(key, KnownVersions.newest(), world.fixtures.grownHome, true, Optional.empty());
         Violation.require(operator.importGrown(encode(state)) instanceof Plan.Done, "a grown cluster takes its key");
@@ -74,17 +106,24 @@ record Exits(World world, Operator operator) {
         KeyState old = backup.key(world.fixtures.key).orElseThrow();
         HeightRoundStep highest = old.closed().mark();
         boolean sealedSince = world.leader.is(KeyState::sealed) || world.fileMayRun;
-        RecoveryRule.OldKey lost = new RecoveryRule.OldKey(old.key(), highest.height() > 0 ? highest : new HeightRoundStep(1, 0, Step.PROPOSAL),
-                old.sealed() || sealedSince, old.pause().filter(pause -> !pause.recovery()), old.lacksStateFile());
-        world.note("the old data ends at " + highest.asMark() + (lost.sealed() ? ", sealed" : "") + (lost.lackedStateFile() ? ", without a file" : ""));
-        world.leader = new Leader(old.key(), KnownVersions.newest(), world.fixtures.recoveredHome, false, Optional.of(lost));
+        RecoveryRule.OldKey lost = new RecoveryRule.OldKey(
+                old.key(),
+                highest.height() > 0 ? highest : new HeightRoundStep(1, 0, Step.PROPOSAL),
+                old.sealed() || sealedSince,
+                old.pause().filter(pause -> !pause.recovery()),
+                old.lacksStateFile());
+        world.note("the old data ends at " + highest.asMark() + (lost.sealed() ? ", sealed" : "")
+                + (lost.lackedStateFile() ? ", without a file" : ""));
+        world.leader =
+                new Leader(old.key(), KnownVersions.newest(), world.fixtures.recoveredHome, false, Optional.of(lost));
         world.usedElsewhere |= !world.isAboveAllSignatures(highest);
         world.refusal = Optional.empty();
         world.answered = false;
     }
 
     private byte[] encode(FinalState state) {
-        Optional<ByteString> signature = state.signBytes().map(bytes -> ByteString.copyFrom(world.fixtures.sign(bytes)));
+        Optional<ByteString> signature =
+                state.signBytes().map(bytes -> ByteString.copyFrom(world.fixtures.sign(bytes)));
         return new FinalState(state.at(), state.signBytes(), signature, state.block()).encode(ExportFormat.FILEPV);
     }
 }
