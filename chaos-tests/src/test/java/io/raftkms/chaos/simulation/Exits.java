@@ -6,8 +6,8 @@ import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.consensus.rule.KnownVersions;
+import io.raftkms.consensus.rule.Reservation;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
-import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.signer.service.api.ExitRequest;
 import io.raftkms.signer.service.api.GrowthRequest;
 import io.raftkms.signer.service.export.ExportFormat;
@@ -108,10 +108,12 @@ record Exits(World world, Operator operator) {
         boolean sealedSince = world.leader.is(KeyState::sealed) || world.fileMayRun;
         RecoveryRule.OldKey lost = new RecoveryRule.OldKey(
                 old.key(),
-                highest.height() > 0 ? highest : new HeightRoundStep(1, 0, Step.PROPOSAL),
+                highest.height() > 0 ? highest : RecoveryRule.LOWEST,
                 old.sealed() || sealedSince,
                 old.pause().filter(pause -> !pause.recovery()),
-                old.lacksStateFile());
+                old.lacksStateFile(),
+                old.recent().at(highest).map(Reservation::signBytes),
+                Optional.empty());
         world.note("the old data ends at " + highest.asMark() + (lost.sealed() ? ", sealed" : "")
                 + (lost.lackedStateFile() ? ", without a file" : ""));
         world.leader =
