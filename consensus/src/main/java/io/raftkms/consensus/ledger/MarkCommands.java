@@ -69,11 +69,6 @@ import java.util.Optional;
  * ({@link Doubt}) require an entry of at least version {@link KnownVersions#firstWithUnconfirmedMarks()}.
  */
 final class MarkCommands {
-    /**
-     * The maximum distance of a late state file below the mark, in heights. The old signer was stopped at about the
-     * height of the mark.
-     */
-    private static final long LATE_FILE_BELOW = 10;
 
     private MarkCommands() {}
 
@@ -177,7 +172,7 @@ final class MarkCommands {
                             + "file of the signer that has held the key since then",
                     key);
         }
-        if (key.mark().height() - floor.at().height() > LATE_FILE_BELOW) {
+        if (key.mark().height() - floor.at().height() > Command.Raise.LATE_FILE_BELOW) {
             return refused(
                     state,
                     "the state file ends at " + floor.at().asMark() + ", far below the mark "

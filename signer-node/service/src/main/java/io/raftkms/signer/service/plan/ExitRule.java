@@ -31,6 +31,7 @@ import java.util.stream.Stream;
  * <tr><td>the mark was recovered from a lost cluster<td>no: no file has that cluster's last votes
  * <tr><td>the mark is the enrolled one, and came from a growth or is only exported again<td>yes
  * <tr><td>the ledger may lack its own votes, as after a restore<td>with a file that is newer than the ledger
+ * <tr><td>the key was taken over without a state file<td>with a file that ends near the mark or above it
  * <tr><td>any other unconfirmed mark<td>with the last signer's file
  * </table>
  *
@@ -166,10 +167,16 @@ public record ExitRule(KeyState key, Home home, String need, List<FinalState> gi
             int order = file.compareTo(key.mark());
             return mayLackOwnVotes() ? order > 0 : order >= 0;
         }
+        if (key.lacksStateFile()) {
+            // The last signer was stopped at about the mark. An older file is of another signer, or is our own export.
+            return file.height() > 0
+                    && key.mark().height() - file.height() <= Command.Raise.LATE_FILE_BELOW
+                    && key.seal()
+                            .filter(seal -> seal.lifted() && file.compareTo(seal.at()) <= 0)
+                            .isEmpty();
+        }
         HeightRoundStep first = key.enrolment().mark();
-        if (key.horizon().equals(first)
-                && !key.lacksStateFile()
-                && (home.grown() || key.enrolment() instanceof Enrolment.NewChain)) {
+        if (key.horizon().equals(first) && (home.grown() || key.enrolment() instanceof Enrolment.NewChain)) {
             return true;
         }
         // The end of a height is the chain's position, which the signer of a jailed validator has never reached.

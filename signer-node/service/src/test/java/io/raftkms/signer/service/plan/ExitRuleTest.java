@@ -100,6 +100,26 @@ class ExitRuleTest {
     }
 
     @Test
+    void aTakeoverWithoutAFileIsUndoneOnlyWithARecentFile() {
+        KeyState taken = AT_HEIGHT.raised(new Enrolment.Floor(HeightRoundStep.endOf(1000), Optional.empty()));
+        KeyState returned = CONFIRMED
+                .closed()
+                .readmitted(new Enrolment.Floor(HeightRoundStep.endOf(15), Optional.empty()))
+                .doubted(MarkTrust.WITHOUT_FILE, 2);
+
+        assertThat(leaving(taken, 989)).isEqualTo("refused");
+        assertThat(leaving(taken, 990)).isEqualTo("1000");
+        assertThat(leaving(taken, 1001)).isEqualTo("1001");
+        assertThat(leaving(returned, 11)).isEqualTo("refused");
+        assertThat(leaving(returned, 12)).isEqualTo("15");
+    }
+
+    private static String leaving(KeyState key, long fileHeight) {
+        FinalState file = FinalState.of(KeyState.enrolled(ID, new Enrolment.Floor(at(fileHeight), Optional.empty())));
+        return outcome(new ExitRule(key, home("ordinary"), ExitRequest.SAFETY, List.of(file), false));
+    }
+
+    @Test
     void everyKeyCanBeRetiredOrVouchedFor() {
         for (KeyState key : KEYS.values()) {
             assertThat(outcome(new ExitRule(key, home("recovered"), ExitRequest.NOTHING, List.of(), false)))
