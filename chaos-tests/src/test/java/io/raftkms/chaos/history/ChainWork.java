@@ -30,7 +30,7 @@ final class ChainWork {
         String id = "id = \"" + validator.id() + "\"\n";
         Path file = Files.writeString(
                 validator.newFile("chains.toml"),
-                exported.replaceAll("(?m)^max_height.*\n", "").replace(id, id + "max_height = 800000000\n"));
+                exported.replaceAll("(?m)^max_height.*\n", "").replace(id, id + "max_height = \"800000000\"\n"));
         return Result.of(operator.change("chain apply --yes " + file));
     }
 

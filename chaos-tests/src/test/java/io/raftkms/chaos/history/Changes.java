@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -19,6 +20,8 @@ import java.util.regex.Pattern;
 final class Changes {
     private static final Pattern HAS_DRY_RUN = Pattern.compile("chain .*|state import|cluster relay admit");
     private static final Duration PARTITION = Duration.ofSeconds(3);
+
+    private static final int REFUSALS = 3;
 
     private final Site site;
     private final Shell shell;
@@ -60,10 +63,12 @@ final class Changes {
         Attempt first = attempt(member, line, commandsBefore-- == 0 ? mishap : Mishap.NONE);
         AtomicReference<Reply> last = new AtomicReference<>(first.reply());
         if (!first.reply().ok() && (first.disturbed() || first.reply().asksToRepeat())) {
+            // A member that has just started may refuse for a moment, until it has tested its keys.
+            AtomicInteger refusals = new AtomicInteger();
             Patience.within(Patience.LONG, () -> {
                 site.awaitAgreement();
                 last.set(shell.run(again.get(), line));
-                return !last.get().asksToRepeat();
+                return last.get().ok() || (!last.get().asksToRepeat() && refusals.incrementAndGet() == REFUSALS);
             });
         }
         Reply reply = last.get();

@@ -76,17 +76,19 @@ final class FileChains {
             if (validator.inFile) {
                 tables.append("chain_ids = [\"%1$s\"]\n[[chain]]\nid = \"%1$s\"\nrpc = \"%2$s\"\n"
                         .formatted(validator.id(), validator.rpc()));
-                tables.append(site.has(Trait.RELAY) ? "" : nodeTables(validator));
+                tables.append(
+                        site.has(Trait.RELAY)
+                                ? ""
+                                : nodeTables(validator, site.has(Trait.TWO_NODES) ? "shared_key = true\n" : ""));
             }
         });
         replaceTables(member.configuration(), tables.toString());
     }
 
-    static String nodeTables(Validator validator) {
-        List<Integer> ports = validator.chain.signerPorts();
-        return ports.stream()
+    static String nodeTables(Validator validator, String moreSettings) {
+        return validator.chain.signerPorts().stream()
                 .map(port -> "\n[[validator]]\nchain_id = \"%s\"\naddr = \"tcp://127.0.0.1:%d\"\n%s"
-                        .formatted(validator.id(), port, ports.size() > 1 ? "shared_key = true\n" : ""))
+                        .formatted(validator.id(), port, moreSettings))
                 .collect(Collectors.joining());
     }
 

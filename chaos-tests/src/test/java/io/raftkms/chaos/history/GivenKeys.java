@@ -40,6 +40,10 @@ final class GivenKeys {
         }
     }
 
+    boolean surviveOn(Member member) throws IOException, InterruptedException {
+        return lostAmong(List.of(member)).isEmpty();
+    }
+
     boolean surviveWithout(Member member) throws IOException, InterruptedException {
         return lostAmong(
                         site.members().stream().filter(other -> other != member).toList())

@@ -154,7 +154,8 @@ public final class Histories {
 
     private Path keep(String name, Path directory, Replay replay) throws IOException {
         Path kept = Files.createDirectories(
-                program.home().resolve("target/histories").resolve(name));
+                        program.home().resolve("target/histories").resolve(name))
+                .toRealPath();
         Workplace.remove(kept);
         Workplace.copy(directory, kept);
         Files.writeString(kept.resolve(name), replay.text());

@@ -101,8 +101,9 @@ record History(Set<Trait> layout, List<Step> steps, List<String> fails) {
                 case ONE_MEMBER -> 5;
                 case CHAINS_IN_FILE, POWER_40, IDLE_CHAIN, TWO_NODES -> 3;
                 case SHARES, RELAY -> 2;
+                case FORTY_CHAINS, OLD_BUNDLE -> 0;
             };
-            if (random.nextInt(oneIn) == 0) {
+            if (oneIn > 0 && random.nextInt(oneIn) == 0) {
                 layout.add(trait);
             }
         }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -41,7 +42,7 @@ class HistoryTest {
                 steps.stream().filter(step -> step.operation().commands() > 0).toList();
 
         assertThat(SAMPLE.stream().flatMap(history -> history.layout().stream()))
-                .contains(Trait.values());
+                .containsAll(EnumSet.complementOf(EnumSet.of(Trait.FORTY_CHAINS, Trait.OLD_BUNDLE)));
         assertThat(steps).extracting(Step::operation).contains(Operation.values());
         assertThat(steps).extracting(Step::mishap).contains(Mishap.values());
         assertThat(100

@@ -70,16 +70,11 @@ final class MarkWork {
     }
 
     /** Lowers the mark to the last position that any signer has signed in this life of the chain. */
-    static void lower(Operator operator, Validator validator) throws Exception {
+    private static void lower(Operator operator, Validator validator) throws Exception {
         String chain = " --chain-id " + validator.id();
         operator.change("pause" + chain).required();
-        String position = validator
-                .lastSigned()
-                .map(last -> " --height " + last.height() + " --round " + last.round() + " --step "
-                        + List.of("proposal", "prevote", "precommit").get(last.step() - 1))
-                .orElse(" --height 0");
-        operator.change("state lower --forget-recent" + chain + position + Shell.TYPING + validator.id()
-                        + ",forget,a mistake or a reset")
+        String position = lastPosition(validator);
+        operator.change("state lower --forget-recent" + chain + position + loweringAnswers(validator))
                 .required();
         if (operator.site().has(Trait.SHARES)) {
             operator.site().startAll();
@@ -89,5 +84,17 @@ final class MarkWork {
         }
         operator.change("resume" + chain).required();
         validator.wasReset = false;
+    }
+
+    static String lastPosition(Validator validator) {
+        return validator
+                .lastSigned()
+                .map(last -> " --height " + last.height() + " --round " + last.round() + " --step "
+                        + List.of("proposal", "prevote", "precommit").get(last.step() - 1))
+                .orElse(" --height 0");
+    }
+
+    static String loweringAnswers(Validator validator) {
+        return Shell.TYPING + validator.id() + ",forget,a mistake or a reset";
     }
 }

@@ -5,11 +5,19 @@ import io.raftkms.chaos.cluster.TestCluster.Place;
 import io.raftkms.chaos.history.Operation.Result;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** Moves all keys into a new cluster: by growth from one member, or by recovery after a loss. */
 final class NewClusters {
+    private static final String RETURN = "state recover --yes";
+
     private NewClusters() {}
 
     static Result grow(Operator operator) throws Exception {
@@ -39,7 +47,8 @@ final class NewClusters {
     /** Two members are lost. */
     static Result recover(Operator operator) throws Exception {
         operator.site().startAll();
-        return recover(operator, " --from " + operator.anyMember().data());
+        Member survivor = operator.anyMember();
+        return recover(operator, " --survivor " + survivor.home(), Optional.of(survivor));
     }
 
     /** All members are lost, some votes after the last bundle was exported. */
@@ -60,50 +69,78 @@ final class NewClusters {
                                 .map(site::place)
                                 .map(old -> " --old-member " + old.name() + "=127.0.0.1:"
                                         + old.ports().raft() + "," + old.ports().peer())
-                                .collect(Collectors.joining()));
+                                .collect(Collectors.joining()),
+                Optional.empty());
     }
 
-    private static Result recover(Operator operator, String sources) throws Exception {
+    private static Result recover(Operator operator, String sources, Optional<Member> survivor) throws Exception {
         Site site = operator.site();
+        // One share gives no key, and a member may have been down when a key was sent.
+        boolean carried = survivor.isPresent() && operator.keys().surviveOn(survivor.get());
         StringBuilder command = new StringBuilder("cluster recover --old-ca " + site.ca.resolve("ca.pem") + sources);
         for (Member member : site.members()) {
             site.lose(member);
             command.append(" --fenced ").append(member.name()).append("=stopped-and-locked-away");
         }
-        operator.keys().forgetAll();
+        if (!carried) {
+            operator.keys().forgetAll();
+            Path backups = Files.createDirectory(site.newPath("backups"));
+            for (Validator validator : operator.validators()) {
+                Files.copy(
+                        validator.given.file(),
+                        backups.resolve(validator.id() + ".json"),
+                        StandardCopyOption.COPY_ATTRIBUTES);
+                if (validator.isInCluster()) {
+                    operator.keys().add(validator, validator.given);
+                }
+            }
+            command.append(" --keys ").append(backups);
+        }
         List<Place> places = site.newPlaces(3);
         Path made = Files.createDirectory(site.newPath("recovery")).resolve("new");
         command.append(Site.memberOptions(places)).append(" --out ").append(made);
-        Reply recovered = operator.shell().run(command + " --margin 20");
-        if (!recovered.ok()) {
-            long advised = recovered.all("(?<=--margin )\\d+").stream()
-                    .mapToLong(Long::parseLong)
-                    .max()
-                    .orElse(0);
-            operator.shell().run(command + " --margin " + (advised + 20)).required();
-        }
+        Reply recovery = operator.shell().run(command.toString()).required();
         site.installAll(places, made);
-        operator.fileChains().install(operator.validators());
+        if (survivor.isEmpty()) { // A bundle does not contain raftkms.toml.
+            operator.fileChains().install(operator.validators());
+        }
         site.startAll();
-        String restore = "state recover " + made.resolve("recovery.json");
-        // The first run restores the definitions, and fails for lack of the keys.
-        operator.shell().run(site.leader(), restore);
-        for (Validator validator : operator.validators()) {
-            if (validator.custody != Custody.OUTSIDE) {
-                if (!validator.inFile) {
-                    operator.changeOn(site.leader(), "chain add " + validator.id() + operator.giving(validator.given))
-                            .required();
-                }
-                operator.keys().add(validator, validator.given);
-            }
+        operator.links().move(operator, recovery);
+        if (site.has(Trait.FORTY_CHAINS)) {
+            finishInTime(operator);
+        } else {
+            operator.change(RETURN).required();
         }
-        operator.change(restore).required();
-        operator.links().setUp(operator);
-        for (Validator validator : operator.validators()) {
-            if (validator.custody == Custody.INSIDE) {
-                operator.change("resume --chain-id " + validator.id()).required();
-            }
-        }
+        operator.keys().check();
         return Settling.settle(operator);
+    }
+
+    /** Each chain must vote within five of its blocks plus 15 s after the last command. */
+    private static void finishInTime(Operator operator) throws Exception {
+        Map<Validator, Long> down = new HashMap<>();
+        for (Validator validator : operator.validators()) {
+            // A real chain takes hours to jail a validator, so the model forgets the missed blocks.
+            validator.chain.jail();
+            validator.chain.catchUpToNow();
+            validator.chain.unjail();
+            down.put(validator, validator.chain.height());
+        }
+        operator.change(RETURN).required();
+        Instant last = Instant.now();
+        Patience.within(Patience.LONG.multipliedBy(2), () -> {
+            Duration waited = Duration.between(last, Instant.now());
+            for (Validator validator : List.copyOf(down.keySet())) {
+                if (waited.compareTo(validator.blockTime().multipliedBy(5).plusSeconds(15)) > 0) {
+                    throw new Finding.Fatal(Check.LIVENESS, "slow recovery", validator.chain.describe());
+                }
+                if (validator.chain.lastVotedHeight() > down.get(validator)) {
+                    down.remove(validator);
+                    operator.journal()
+                            .count("chains that voted within " + (waited.dividedBy(validator.blockTime()) + 1)
+                                    + " blocks after a recovery");
+                }
+            }
+            return down.isEmpty();
+        });
     }
 }

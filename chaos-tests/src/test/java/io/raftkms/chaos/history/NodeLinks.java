@@ -1,10 +1,8 @@
 package io.raftkms.chaos.history;
 
 import io.raftkms.chaos.cluster.ChildProcess;
-import io.raftkms.chaos.cluster.FreePorts;
 import io.raftkms.chaos.cluster.Workplace;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -48,7 +46,6 @@ final class NodeLinks implements AutoCloseable {
                 + (admitted.isEmpty() ? " --rpc " + validator.rpc() : " --relay-rpc " + validator.chain.rpcPort());
     }
 
-    /** Gives every relay a new home for the present cluster. */
     void setUp(Operator operator) throws Exception {
         for (String name : admitted) {
             admit(operator, name, "");
@@ -64,9 +61,23 @@ final class NodeLinks implements AutoCloseable {
                             + " --chain-id " + any.id() + " --validator tcp://127.0.0.1:"
                             + any.chain.signerPorts().get(0))
                     .required();
-            adoptHome(CERTIFIED, home);
+            homes.put(CERTIFIED, home);
             writeFileChains(operator);
             renewCertified(operator);
+        }
+    }
+
+    /** Moves each relay to a recovered cluster, with the command that the recovery has printed. */
+    void move(Operator operator, Reply recovery) throws Exception {
+        for (String name : admitted) {
+            shell.run(recovery.first("relay init " + name + " .*--move") + " --out " + homes.get(name))
+                    .required();
+        }
+        if (homes.containsKey(CERTIFIED)) {
+            String command = recovery.first("relay init " + admitted.get(0) + " .*--move")
+                    .replaceFirst(admitted.get(0), CERTIFIED);
+            shell.run(command + " --out " + homes.get(CERTIFIED) + " --tls " + issueCertificate(operator))
+                    .required();
         }
     }
 
@@ -103,7 +114,8 @@ final class NodeLinks implements AutoCloseable {
     void writeFileChains(Operator operator) throws IOException, InterruptedException {
         if (homes.containsKey(CERTIFIED)) {
             FileChains.replaceTables(
-                    homes.get(CERTIFIED).resolve("relay.toml"), ofFileChains(operator, FileChains::nodeTables));
+                    homes.get(CERTIFIED).resolve("relay.toml"),
+                    ofFileChains(operator, validator -> FileChains.nodeTables(validator, "")));
             if (processes.containsKey(CERTIFIED)) {
                 processes.get(CERTIFIED).hangUp();
             }
@@ -117,12 +129,17 @@ final class NodeLinks implements AutoCloseable {
     }
 
     private void renewCertified(Operator operator) throws IOException, InterruptedException {
+        Workplace.copy(
+                issueCertificate(operator).resolve("tls"), homes.get(CERTIFIED).resolve("tls"));
+        restart(CERTIFIED);
+    }
+
+    private Path issueCertificate(Operator operator) throws IOException, InterruptedException {
         Path renewed = site.newPath("renewed");
         shell.run("cluster relay renew " + CERTIFIED + " --ca " + site.ca + " --out " + renewed
                         + ofFileChains(operator, validator -> " --chain-id " + validator.id()))
                 .required();
-        Workplace.copy(renewed.resolve("tls"), homes.get(CERTIFIED).resolve("tls"));
-        restart(CERTIFIED);
+        return renewed;
     }
 
     private static String ofFileChains(Operator operator, Function<Validator, String> text) {
@@ -135,7 +152,7 @@ final class NodeLinks implements AutoCloseable {
     private void admit(Operator operator, String name, String options) throws Exception {
         Path home = site.newPath(name);
         String admission = init(name, home).first("cluster relay admit .*");
-        adoptHome(name, home);
+        homes.put(name, home);
         operator.change(admission + options).required();
         restart(name);
     }
@@ -145,13 +162,6 @@ final class NodeLinks implements AutoCloseable {
                 .required()
                 .first("relay init .*--ca-fingerprint.*");
         return shell.run(invitation + " --out " + home).required();
-    }
-
-    /** Relays share this machine, so each needs an HTTP port of its own. */
-    private void adoptHome(String name, Path home) throws IOException {
-        Path file = home.resolve("relay.toml");
-        Files.writeString(file, Files.readString(file).replace(":26679", ":" + FreePorts.take()));
-        homes.put(name, home);
     }
 
     private void restart(String name) throws IOException {

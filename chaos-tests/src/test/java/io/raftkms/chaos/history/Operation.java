@@ -63,8 +63,8 @@ enum Operation {
     REPLACE_CA(1, 3, TrustWork::replaceCa),
     REPLACE_RELAY(2, 2, TrustWork::replaceRelay),
     GROW(4, 2, NewClusters::grow),
-    RECOVER(1, 2, NewClusters::recover),
-    RECOVER_FROM_BUNDLE(1, 2, NewClusters::recoverFromBundle);
+    RECOVER(1, 1, NewClusters::recover),
+    RECOVER_FROM_BUNDLE(1, 1, NewClusters::recoverFromBundle);
 
     /** How a step ended. */
     enum Result {

@@ -49,6 +49,14 @@ final class Replay {
         if (history.has(Trait.IDLE_CHAIN)) {
             create("idle", 900, 10, 1, Duration.ofDays(30));
         }
+        for (int more = 0; history.has(Trait.FORTY_CHAINS) && more < 36; more++) {
+            create(
+                    "x" + more,
+                    (int) (500 * Math.pow(24, more / 35.0)),
+                    10,
+                    1,
+                    Duration.ofDays(history.has(Trait.OLD_BUNDLE) ? 30 : 0));
+        }
         Shell shell = new Shell(first, site, journal);
         operator = new Operator(
                 site,
@@ -142,6 +150,7 @@ final class Replay {
         Validator idle = validators.get("idle");
         if (idle != null) {
             Patience.within(Patience.LONG, () -> idle.chain.lastVotedHeight() > FIRST_HEIGHT + 5);
+            idle.idle = true;
             idle.chain.jail();
             idle.chain.catchUpToNow();
         }
@@ -150,7 +159,13 @@ final class Replay {
 
     private void signFromGenesis(Validator validator) throws Exception {
         if (!validator.inFile) {
-            WaysIn.add(operator, validator);
+            operator.shell()
+                    .run(
+                            site.leader(),
+                            "chain add " + validator.id() + operator.giving(validator.key)
+                                    + operator.links().options(validator))
+                    .required();
+            operator.keys().add(validator, validator.key);
         }
         operator.change((validator.inFile ? "state init --chain-id " : "chain take-over --no-wait ") + validator.id()
                         + " --new-chain --initial-height " + FIRST_HEIGHT)

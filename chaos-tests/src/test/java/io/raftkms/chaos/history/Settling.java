@@ -1,15 +1,11 @@
 package io.raftkms.chaos.history;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.raftkms.chaos.cluster.Cluster;
-import io.raftkms.chaos.cluster.Member;
 import io.raftkms.chaos.history.Operation.Result;
-import io.raftkms.chaos.judge.Canonical.Position;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.Optional;
 
 /**
  * {@link Check#LIVENESS}: all faults and halts end, and the operator does only what the status advises. Every chain that
@@ -18,8 +14,6 @@ import java.util.regex.Pattern;
 final class Settling {
     private static final int LOOKS = 20;
     private static final Duration BETWEEN_LOOKS = Duration.ofSeconds(3);
-    private static final Pattern COMMAND =
-            Pattern.compile("(?:on member (\\S+): )?raftkms ((?:(?!raftkms ).)* -c (?:(?!raftkms ).)*)$");
 
     private Settling() {}
 
@@ -33,7 +27,7 @@ final class Settling {
                 validator.chain.restartNodes(false);
             }
             validator.halted = false;
-            if (validator.custody == Custody.INSIDE && !validator.isIdle()) {
+            if (validator.custody == Custody.INSIDE && !validator.idle) {
                 down.put(validator, validator.chain.height() + 1);
             }
         }
@@ -54,7 +48,7 @@ final class Settling {
                     throw new Finding.Fatal(Check.LIVENESS, "no way back: " + cause(operator, validator, line), seen);
                 }
                 operator.journal().note(seen);
-                follow(operator, validator, line.path("next").asText());
+                Remedies.follow(operator, Optional.of(validator), line.path("remedies"));
             }
         }
     }
@@ -72,65 +66,9 @@ final class Settling {
     /** Before planned work on members, the operator gives each member the keys that the status says it lacks. */
     static void followWarnings(Operator operator) throws Exception {
         operator.site().startAll();
-        for (JsonNode warning : operator.site().status().path("verdict").path("warnings")) {
-            operator.journal().note("warning: " + warning.asText());
-            run(operator, warning.asText());
-        }
-    }
-
-    private static void follow(Operator operator, Validator validator, String advice) throws Exception {
-        if (advice.contains("--chain-waits") && !validator.chain.waitsForUs()) {
-            return;
-        }
-        if (advice.contains("--chain-waits")
-                && !advice.contains("STATE-FILE")
-                && !markCoversOpenHeight(operator, validator)) {
-            operator.journal().note("the operator cannot state that nothing was signed above the mark");
-            return;
-        }
-        run(
-                operator,
-                advice.replace("STATE-FILE", validator.state + " --old-signer-stopped")
-                        .replace("--rpc URL", "--rpc " + validator.rpc()));
-        if (advice.contains("lower-mark.md") && validator.wasReset) {
-            MarkWork.lower(operator, validator);
-        }
-        if (advice.contains("unjail")) {
-            validator.chain.unjail();
-        }
-        if (advice.contains("start the node")) {
-            validator.chain.restartNodes(false);
-        }
-    }
-
-    private static boolean markCoversOpenHeight(Operator operator, Validator validator) {
-        Position mark =
-                Cluster.LedgerView.position(operator.site().enrolment(validator).path("mark"));
-        return validator
-                .lastSigned()
-                .filter(last -> last.height() > validator.chain.height() && last.compareTo(mark) > 0)
-                .isEmpty();
-    }
-
-    /** Runs the command at the end of a sentence, and answers its questions. */
-    private static void run(Operator operator, String advice) throws Exception {
-        Matcher command = COMMAND.matcher(advice);
-        if (!command.find()) {
-            return;
-        }
-        Member member = command.group(1) == null
-                ? operator.site().leader()
-                : operator.site().cluster().member(command.group(1));
-        String line = command.group(2).replaceFirst(" -c \\S+", "");
-        String answers = switch (Shell.nameOf(line)) {
-            case "chain push" -> operator.receivers();
-            case "chain take-over" -> " --yes --no-wait";
-            case "state raise" -> " --yes";
-            default -> "";
-        };
-        operator.journal().count("advice: " + Shell.nameOf(line));
-        for (String lacking : operator.shell().run(member, line + answers).all("(?<=cluster shares repair )m\\d+")) {
-            ShareWork.repair(operator, operator.site().cluster().member(lacking));
+        for (JsonNode warning : operator.site().status().path("warning_remedies")) {
+            operator.journal().note("warning: " + warning.path("warning").asText());
+            Remedies.follow(operator, Optional.empty(), warning.path("remedies"));
         }
     }
 }

@@ -28,6 +28,8 @@ final class Validator implements AutoCloseable {
     Custody custody = Custody.OUTSIDE;
     /** Whether the chain is configured in raftkms.toml. */
     boolean inFile;
+    /** Whether the validator was jailed long ago, and the operator leaves it so. */
+    boolean idle;
     /** Whether other validators are away. */
     boolean halted;
     /** Whether the chain has started again, and the cluster may still have a mark from before. */
@@ -102,9 +104,8 @@ final class Validator implements AutoCloseable {
         return halted || (settings.powerPercent() * 3 >= 100 && !chain.jailed());
     }
 
-    /** Whether the validator was jailed long ago, and the operator leaves it so. */
-    boolean isIdle() {
-        return !settings.age().isZero();
+    Duration blockTime() {
+        return settings.blockTime();
     }
 
     boolean isInCluster() {

@@ -33,9 +33,7 @@ final class WaysIn {
 
     /** The dry run stands for the part of the command that comes before "stop the old signer now". */
     static Result takeOver(Operator operator, Validator validator) throws Exception {
-        if (validator.inFile) {
-            return takeOverWithState(operator, validator);
-        }
+
         String command = "chain take-over " + validator.id() + " --yes --no-wait";
         if (!operator.shell()
                 .run(operator.site().leader(), command + " --dry-run")
@@ -58,7 +56,7 @@ final class WaysIn {
 
     private static Result withFile(Operator operator, Validator validator, Path file, String statement)
             throws Exception {
-        String command = validator.inFile
+        String command = operator.random().nextInt(3) == 0
                 ? "state import --chain-id " + validator.id() + " " + file
                 : "chain take-over " + validator.id() + " --no-wait --state " + file;
         return finish(validator, operator.change(command + " --old-signer-stopped --yes" + statement));

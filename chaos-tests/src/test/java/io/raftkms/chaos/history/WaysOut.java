@@ -10,19 +10,25 @@ final class WaysOut {
     private WaysOut() {}
 
     static Result remove(Operator operator, Validator validator) throws Exception {
-        return validator.inFile
-                ? export(operator, validator)
-                : leave(operator, validator, "chain remove " + validator.id(), Custody.OUTSIDE);
+        return leave(
+                operator,
+                validator,
+                "chain remove " + validator.id(),
+                validator.inFile ? Custody.PREPARED : Custody.OUTSIDE);
     }
 
     static Result export(Operator operator, Validator validator) throws Exception {
         return leave(operator, validator, "state export --final --chain-id " + validator.id(), Custody.PREPARED);
     }
 
-    /** The operator installs the state file if the command writes one. */
+    /** The operator passes the old state file only if asked, and installs a new one only if the command writes it. */
     private static Result leave(Operator operator, Validator validator, String command, Custody next) throws Exception {
         Path file = validator.newFile("final.json");
-        Reply left = operator.change(command + " --yes --out " + file);
+        String line = command + " --yes --out " + file;
+        Reply left = operator.change(line);
+        if (!left.ok() && !left.all("--state ").isEmpty()) {
+            left = operator.change(line + " --state " + validator.state);
+        }
         if (!left.ok()) {
             return Result.REFUSED;
         }
