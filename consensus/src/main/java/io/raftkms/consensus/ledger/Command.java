@@ -154,6 +154,12 @@ public sealed interface Command {
      * @param lateFile whether the floor is from the state file that was missing when the key was taken over
      */
     record Raise(KeyId key, Enrolment.Floor floor, boolean chainWaits, boolean lateFile) implements OnKey {
+        /**
+         * The maximum distance of a late state file below the mark, in heights. The old signer was stopped at about the
+         * height of the mark.
+         */
+        public static final long LATE_FILE_BELOW = 10;
+
         public Raise {
             Objects.requireNonNull(key, "key");
             Objects.requireNonNull(floor, "floor");
@@ -233,12 +239,6 @@ public sealed interface Command {
      * @param replaces {@link Definition#index} of the current definition with this name; 0 if there is none
      */
     record Define(String name, long replaces, ByteString signed) implements Command {
-        /**
-         * The maximum distance of a late state file below the mark, in heights. The old signer was stopped at about the
-         * height of the mark.
-         */
-        public static final long LATE_FILE_BELOW = 10;
-
         public Define {
             Definition.requireValid(name, signed);
             if (replaces < 0) {
