@@ -71,7 +71,9 @@ public final class ChainReading {
         Map<String, ChainDefinition> defined = AcceptedDefinitions.read(new DataDirectory(file.dataDirectory()))
                 .chains();
         RpcSources sources = RpcSources.of(
-                chainId, DefinedChains.addTo(file, defined).chain(chainId), Optional.ofNullable(defined.get(chainId)));
+                chainId,
+                DefinedChains.addTo(file).chain(chainId),
+                Optional.ofNullable(defined.get(chainId)).filter(chain -> !chain.removed()));
         return new ChainReading(sources.with(given), through(member), clock, say);
     }
 

@@ -40,6 +40,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -179,7 +180,15 @@ public final class LedgerCommands implements RouteGroup {
         OptionalLong from = request.atHeight() == null ? OptionalLong.empty() : OptionalLong.of(request.atHeight());
         Pause pause = usage(() -> new Pause(from));
         requireLeader();
-        return submit(new Command.Pause(keys, pause)).thenApply(answer -> pauses(answer, Optional.empty()));
+        // A pause replaces that of a recovery, so a later resumption of all chains would skip the recovery's checks.
+        List<KeyState> all = member.ledger().keys();
+        List<KeyState> others =
+                all.stream().filter(state -> !state.pausedForRecovery()).toList();
+        boolean partly = request.chainId() == null && others.size() < all.size();
+        return (partly
+                        ? submitForEach(others, one -> new Command.Pause(one, pause))
+                        : submit(new Command.Pause(keys, pause)))
+                .thenApply(answer -> pauses(answer, Optional.empty()));
     }
 
     /** Ends pauses, unless the planner refuses one of the keys. A resumption of all chains leaves a recovery's pauses alone. */
@@ -198,14 +207,15 @@ public final class LedgerCommands implements RouteGroup {
                     planning.submission(Intent.of(state.key(), new Claim.Resumption()), false),
                     (note, planned) -> note.or(planned::unchecked));
         }
-        return unchecked.thenCompose(note -> (partly ? resumeEach(others) : submit(new Command.Resume(selection)))
-                .thenApply(answer -> pauses(answer, note)));
+        return unchecked.thenCompose(
+                note -> (partly ? submitForEach(others, Command.Resume::new) : submit(new Command.Resume(selection)))
+                        .thenApply(answer -> pauses(answer, note)));
     }
 
     /** The answer lists all keys, so that it shows which are still paused. */
-    private CompletableFuture<Answer> resumeEach(List<KeyState> keys) {
+    private CompletableFuture<Answer> submitForEach(List<KeyState> keys, Function<KeySelection, Command> command) {
         return CompletableFuture.allOf(keys.stream()
-                        .map(state -> submit(new Command.Resume(new KeySelection.One(state.key()))))
+                        .map(state -> submit(command.apply(new KeySelection.One(state.key()))))
                         .toArray(CompletableFuture<?>[]::new))
                 .thenApply(done -> new Answer.Pauses(member.ledger().keys()));
     }

@@ -219,7 +219,7 @@ public final class MarkConfirmations {
             return Optional.empty();
         }
         MarkConfirmation confirmation =
-                new MarkConfirmation(key, since.get(), chain, sources.isOptional(), ledger, clock, nanoTime);
+                new MarkConfirmation(key, since.get(), chain, sources.triesUsualPort(), ledger, clock, nanoTime);
         Reading reading = new Reading(confirmation, given, sources, term, new CompletableFuture<>());
         readings.put(key, reading);
         try {

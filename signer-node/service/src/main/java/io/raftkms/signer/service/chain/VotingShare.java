@@ -66,7 +66,7 @@ public final class VotingShare implements VotingPower {
             return !share.isThird();
         }
         RpcSources rpc = configured.sources(chainId);
-        return configured.isConfigured(chainId) && (rpc.isEmpty() || rpc.isOptional());
+        return configured.isConfigured(chainId) && (rpc.isEmpty() || rpc.triesUsualPort());
     }
 
     /**
@@ -117,7 +117,7 @@ public final class VotingShare implements VotingPower {
             retry.reset();
         } catch (IOException e) {
             retry.failed();
-            if (source.addresses().isOptional()) {
+            if (source.addresses().triesUsualPort()) {
                 troubles.remove(chain);
             } else if (!shares.containsKey(chain)) {
                 String trouble = "chain " + chain

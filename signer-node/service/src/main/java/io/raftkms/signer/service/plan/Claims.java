@@ -43,9 +43,13 @@ final class Claims {
             // An export can be read as a position above the seal, at which nobody has signed.
             boolean unused =
                     SealedFile.of(state.get()).isUnusedExport(chosen.file().content());
+            // A recovered seal has no sign bytes that those of the file could contradict.
+            HeightRoundStep seal = state.get().mark();
+            boolean atBareSeal = chosen.enrolment().mark().equals(seal)
+                    && state.get().recent().at(seal).isEmpty();
             return new Command.Unseal(
                     key,
-                    unused ? floor(state.get().mark()) : chosen.floor(),
+                    unused || atBareSeal ? floor(state.get().mark()) : chosen.floor(),
                     intent.has(Statement.NEVER_USED_ELSEWHERE));
         }
         if (state.get().lacksStateFile()) {

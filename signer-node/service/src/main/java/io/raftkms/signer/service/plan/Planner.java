@@ -192,12 +192,14 @@ public final class Planner {
             return intent.takeOver();
         }
         HeightRoundStep at = ChosenFile.highest(given.files());
+        if (intent.stage() != Stage.SUBMISSION
+                && intent.has(Statement.NEVER_USED_ELSEWHERE)
+                && enrolled.seal().filter(seal -> at.equals(seal.at())).isPresent()) {
+            return true;
+        }
         boolean unsealedByIt = intent.stage() != Stage.SUBMISSION
                 && !given.mayRaise()
-                && enrolled.seal()
-                        .filter(seal -> at.compareTo(seal.at()) > 0
-                                || (at.equals(seal.at()) && intent.has(Statement.NEVER_USED_ELSEWHERE)))
-                        .isPresent();
+                && enrolled.seal().filter(seal -> at.compareTo(seal.at()) > 0).isPresent();
         return (intent.takeOver() || intent.stage() == Stage.REPETITION || unsealedByIt)
                 && !enrolled.lacksStateFile()
                 && at.compareTo(enrolled.mark()) <= 0;
@@ -208,7 +210,7 @@ public final class Planner {
             file = Optional.of(ChosenFile.among(given.files(), key, this::say));
         }
         Plan done = done(enrolled);
-        if (enrolled.lacksStateFile() && !facts.chain().hasRpc()) {
+        if (intent.takeOver() && enrolled.lacksStateFile() && !facts.chain().hasRpc()) {
             return new Plan.Refuse(
                     MessageCode.TAKE_OVER_UNFINISHED,
                     key.chainId() + " was taken over without a state file, so only RPC can confirm its mark",
@@ -232,6 +234,19 @@ public final class Planner {
     private Plan fromFiles(Claim.FromFiles given) {
         ChosenFile chosen = ChosenFile.among(given.files(), key, this::say);
         file = Optional.of(chosen);
+        boolean belowSeal = state.filter(
+                        one -> one.sealed() && chosen.enrolment().mark().compareTo(one.mark()) < 0)
+                .isPresent();
+        if (belowSeal && takeOver.looksReset()) {
+            return new Plan.Refuse(
+                    MessageCode.IMPORT_REFUSED,
+                    "the key is sealed at " + state.get().mark() + ", above the state file and far above the chain",
+                    Advice.of(
+                            "If the chain was reset, take it over without a file, and then lower the mark: ",
+                            Remedy.run("chain take-over")
+                                    .with(key.chainId(), "--no-wait")
+                                    .onLeader()));
+        }
         rehearse(Claims.fromFile(intent, chosen, given.mayRaise(), facts), MessageCode.IMPORT_REFUSED);
         if (intent.takeOver() && intent.isFirstPlan() && !intent.has(Statement.CHAIN_WAITS)) {
             takeOver.warnIfNeeded();
@@ -267,7 +282,7 @@ public final class Planner {
         }
         long newest = takeOver.height();
         long floor = Math.max(newest, stated.orElseGet(takeOver::typedHeight));
-        rehearse(Claims.chainHeight(key, floor, facts), MessageCode.IMPORT_REFUSED);
+        rehearse(Claims.chainHeight(key, Math.max(1, floor), facts), MessageCode.IMPORT_REFUSED);
         if (stated.isEmpty() && intent.lacks(Statement.CHAIN_HEIGHT)) {
             return new Plan.Ask(Statement.CHAIN_HEIGHT, newest);
         }

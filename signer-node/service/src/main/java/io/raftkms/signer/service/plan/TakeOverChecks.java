@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  * <tr><td>the key is no active validator, but the RPC node's key is<td>refuse<td>warn
  * <tr><td>neither key is an active validator<td>warn<td>warn
  * <tr><td>the key is sealed far above the chain<td>warn<td>warn
- * <tr><td>no state file, and the chain is unreadable, halted or needs the key<td>refuse<td>refuse
+ * <tr><td>no state file, and the chain is unreadable, halted or needs the key<td>refuse<td>refuse, unless it looks reset
  * </table>
  */
 final class TakeOverChecks {
@@ -91,16 +91,27 @@ final class TakeOverChecks {
                         + ". Unless your validator is jailed or new, this is the wrong key, and you still need the old signer.");
     }
 
+    /** Whether the key is sealed far above the chain's height. */
+    boolean looksReset() {
+        return facts.ledger()
+                .key(intent.key())
+                .filter(KeyState::sealed)
+                .flatMap(state -> guards.height().filter(newest -> state.mark().height() - newest > NEAR))
+                .isPresent();
+    }
+
     /** A node that syncs again looks like a chain that was reset, so only an operator can lower the mark. */
     void warnOfReset(KeyState sealed) {
         guards.height()
-                .filter(newest -> sealed.mark().height() - newest > NEAR)
+                .filter(newest -> looksReset())
                 .ifPresent(newest -> notes.accept(Advice.of(
                         "warning: the key is sealed at height " + sealed.mark().height() + ", but RPC shows " + id
                                 + " at height " + newest
                                 + ". The key will not sign below the seal. If the RPC node is only behind, use another node."
-                                + " If the chain was reset, take it over with --no-wait. Then run these commands on the"
-                                + " leader, with the height that the chain has at that time:\n  ",
+                                + " If the chain was reset, stop the old signer, and take the chain over with"
+                                + " --old-signer-stopped and --no-wait. Then run these commands on the"
+                                + " leader, with the chain's height three blocks after that stop. If the chain waits for"
+                                + " you, give the last position that the old signer signed on it instead:\n  ",
                         Remedy.run("pause").chain(id),
                         "\n  ",
                         Remedy.run("state lower")
@@ -134,6 +145,10 @@ final class TakeOverChecks {
                             "To trust only that node, set it as the chain's RPC address, and then repeat the takeover"
                                     + " without --rpc. To set the address, run: ",
                             Remedy.run("chain set").with(id, "--rpc", Placeholder.URL)));
+        }
+        // The key returns at its seal, and signs nothing on such a chain until an operator lowers the mark.
+        if (looksReset() && intent.has(Statement.OLD_SIGNER_STOPPED) && stated - height() <= NEAR) {
+            return;
         }
         readable(chain.dependence()).or(() -> halt(stated)).ifPresent(why -> {
             throw refused(

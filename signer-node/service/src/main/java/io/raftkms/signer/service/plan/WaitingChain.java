@@ -7,6 +7,7 @@ import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.consensus.rule.KnownVersions;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.protocol.signbytes.Step;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -17,6 +18,9 @@ import java.util.function.Consumer;
  * unconfirmed. Whatever RPC shows against the statement refuses it with a {@link CommandException}.
  */
 final class WaitingChain {
+    /** No floor can be at height 0. This one costs only the first proposal of a chain. */
+    private static final HeightRoundStep LOWEST = new HeightRoundStep(1, 0, Step.PROPOSAL);
+
     private final Intent intent;
     private final Facts facts;
     private final ChainGuards guards;
@@ -73,7 +77,7 @@ final class WaitingChain {
         HeightRoundStep at = ledger.key(intent.key())
                 .map(KeyState::mark)
                 .filter(mark -> mark.compareTo(floor) > 0 && mark.nextHeight() == floor.nextHeight())
-                .orElse(floor);
+                .orElse(floor.height() == 0 ? LOWEST : floor);
         return new Command.Raise(
                 intent.key(), Claims.floor(at), ledger.version() >= KnownVersions.firstWithUnconfirmedMarks());
     }

@@ -9,6 +9,7 @@ import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
+import io.raftkms.consensus.rule.KnownVersions;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.FakeMember;
 import io.raftkms.signer.RecordedKey;
@@ -130,6 +131,18 @@ class LifeCycleCommandsTest {
                         .join())
                 .hasMessageContaining("the key is sealed at ");
         assertThat(member.ledger().key(KEY)).get().matches(KeyState::sealed);
+    }
+
+    @Test
+    void pauseOfAllChainsKeepsThePauseOfARecovery() {
+        KeyId recovered = new KeyId("chain-2", KEY.publicKey());
+        member.commit(new Command.FinalizeUpgrade(KnownVersions.newest()));
+        member.commit(new Command.Enrol(recovered, new Enrolment.Floor(at(5), Optional.empty()), true, true));
+
+        ledger.pause(new PauseRequest(null, null, null)).join();
+
+        assertThat(member.ledger().keys()).allMatch(KeyState::paused);
+        assertThat(member.ledger().key(recovered)).get().matches(KeyState::pausedForRecovery);
     }
 
     @Test

@@ -194,6 +194,32 @@ class PlannerTest {
     }
 
     @Test
+    void resetChainWithoutABlockReturnsAtItsSealOnceTheOldSignerIsStopped() {
+        sealAt(5000);
+        chain.newest = 0;
+        chain.needsKey = "no commit yet";
+        assertRefused(Intent.takeOver(KEY, file(1), OLD_SIGNER_STOPPED), MessageCode.IMPORT_REFUSED);
+        assertRefused(Intent.takeOver(KEY, FROM_CHAIN), MessageCode.TAKE_OVER_REFUSED);
+
+        carryOut(Intent.takeOver(KEY, FROM_CHAIN, CHAIN_HEIGHT, OLD_SIGNER_STOPPED));
+
+        assertThat(state().mark().height()).isEqualTo(5000);
+        assertThat(state().lacksStateFile()).isTrue();
+    }
+
+    @Test
+    void chainCanWaitAtItsFirstHeight() {
+        chain.newest = 0;
+        apply(new Command.Enrol(KEY, new Enrolment.NewChain(1)));
+        apply(new Command.Distrust(KEY));
+
+        carryOut(Intent.of(KEY, new Claim.HigherMark(Optional.of(HeightRoundStep.endOf(0))), CHAIN_WAITS));
+
+        assertThat(state().mark()).isEqualTo(new HeightRoundStep(1, 0, Step.PROPOSAL));
+        assertThat(state().doubt().orElseThrow().trust()).isEqualTo(MarkTrust.WAITING_CHAIN);
+    }
+
+    @Test
     void onlyTheLeadersSocketUnsealsAndARepetitionIsDone() {
         sealAt(50);
         Intent intent = Intent.of(KEY, new Claim.FromFiles(file(100).files(), false), OLD_SIGNER_STOPPED);
