@@ -48,7 +48,12 @@ final class Settling {
                     throw new Finding.Fatal(Check.LIVENESS, "no way back: " + cause(operator, validator, line), seen);
                 }
                 operator.journal().note(seen);
-                Remedies.follow(operator, Optional.of(validator), line.path("remedies"));
+                if (!validator.given.equals(validator.key)
+                        && line.path("next").asText().contains(validator.given.address())) {
+                    WaysIn.correctKey(operator, validator);
+                } else {
+                    Remedies.follow(operator, Optional.of(validator), line.path("remedies"));
+                }
             }
         }
     }

@@ -40,6 +40,10 @@ final class WaysIn {
                 .ok()) {
             return validator.isNeeded() ? takeOverWithState(operator, validator) : Result.REFUSED;
         }
+        if (!validator.given.equals(validator.key) && !validator.chain.jailed()) {
+            throw new Finding.Fatal(
+                    Check.LIVENESS, "told to stop the signer for a wrong key", validator.chain.describe());
+        }
         validator.chain.stopNodes();
         return finish(validator, operator.change(command + " --old-signer-stopped"));
     }
@@ -71,6 +75,15 @@ final class WaysIn {
         long height = validator.chain.height() + 3;
         Patience.within(Patience.LONG, () -> validator.chain.height() >= height);
         return finish(validator, operator.change("state init --chain-id " + validator.id() + " --height " + height));
+    }
+
+    /** The status asks the operator to compare the key's address, and to add the chain again if the key is wrong. */
+    static void correctKey(Operator operator, Validator validator) throws Exception {
+        operator.change("chain remove " + validator.id() + " --retire --yes").required();
+        validator.custody = Custody.OUTSIDE;
+        validator.startOwnSigner();
+        add(operator, validator);
+        takeOver(operator, validator);
     }
 
     private static Result finish(Validator validator, Reply enrolled) throws IOException {
