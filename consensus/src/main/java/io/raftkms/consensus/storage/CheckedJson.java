@@ -11,7 +11,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.message.MessageCode;
-import io.raftkms.consensus.storage.DiskFault.Remedy;
+import io.raftkms.consensus.storage.DiskFault.Repair;
 import io.raftkms.protocol.Sha256;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -176,7 +176,7 @@ public final class CheckedJson {
                     MessageCode.FORMAT_VERSION_UNKNOWN,
                     "The " + what + " " + file + " was written by a different version of raftkms: " + getMessage()
                             + ". "
-                            + Remedy.NEWER_PROGRAM,
+                            + Repair.NEWER_PROGRAM,
                     this);
         }
     }

@@ -2,7 +2,8 @@ package io.raftkms.consensus.storage;
 
 import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.message.MessageCode;
-import io.raftkms.consensus.storage.DiskFault.Remedy;
+import io.raftkms.consensus.message.Remedy;
+import io.raftkms.consensus.storage.DiskFault.Repair;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -117,7 +118,8 @@ public record DataDirectory(Path root) {
                     MessageCode.DATA_DIRECTORY_UNUSABLE,
                     "There is no data directory " + root
                             + ". If a volume is not mounted, mount it. If the path is wrong, correct it. The"
-                            + " directory is created together with a new member's home. `raftkms start` never creates"
+                            + " directory is created together with a new member's home. `" + Remedy.named("start")
+                            + "` never creates"
                             + " the directory.");
         }
         try {
@@ -125,7 +127,7 @@ public record DataDirectory(Path root) {
         } catch (IOException e) {
             throw new MemberFaultException(
                     MessageCode.DATA_DIRECTORY_UNUSABLE,
-                    "Cannot lock " + lockFile() + ": " + DiskFault.reason(e) + ". " + Remedy.ACCESS,
+                    "Cannot lock " + lockFile() + ": " + DiskFault.reason(e) + ". " + Repair.ACCESS,
                     e);
         }
     }

@@ -3,7 +3,7 @@ package io.raftkms.consensus.storage;
 import io.raftkms.consensus.FailStop;
 import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.message.MessageCode;
-import io.raftkms.consensus.storage.DiskFault.Remedy;
+import io.raftkms.consensus.storage.DiskFault.Repair;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -77,6 +77,6 @@ public final class DirectoryWatch implements Runnable {
 
     static String gone(Path path, String what) {
         return path + " is not the directory that this member started with: " + what
-                + ". Data that Raft has written since the directory changed may be lost. " + Remedy.MOUNT_OR_REPLACE;
+                + ". Data that Raft has written since the directory changed may be lost. " + Repair.MOUNT_OR_REPLACE;
     }
 }

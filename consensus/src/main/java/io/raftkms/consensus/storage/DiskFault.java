@@ -39,17 +39,17 @@ public final class DiskFault {
         if (Files.exists(file.getParent()) && !Files.isDirectory(file.getParent())) {
             return new MemberFaultException(
                     MessageCode.DATA_DIRECTORY_UNUSABLE,
-                    file.getParent() + " is not a directory. " + Remedy.ACCESS,
+                    file.getParent() + " is not a directory. " + Repair.ACCESS,
                     cause);
         }
         if (cause instanceof AccessDeniedException) {
             return new MemberFaultException(
                     MessageCode.DATA_DIRECTORY_UNUSABLE,
-                    "Permission denied for " + cause.getMessage() + ". " + Remedy.ACCESS,
+                    "Permission denied for " + cause.getMessage() + ". " + Repair.ACCESS,
                     cause);
         }
         return new MemberFaultException(
-                MessageCode.DISK_READ_FAILED, "Cannot read " + file + ": " + reason(cause) + ". " + Remedy.DISK, cause);
+                MessageCode.DISK_READ_FAILED, "Cannot read " + file + ": " + reason(cause) + ". " + Repair.DISK, cause);
     }
 
     static MemberFaultException writing(Path file, IOException cause) {
@@ -93,14 +93,14 @@ public final class DiskFault {
 
     private static String sentence(Path file, Throwable cause) {
         if (kind(cause) == MessageCode.FILE_LIMIT) {
-            return "Cannot open " + file + ": " + reason(cause) + ". " + Remedy.DESCRIPTORS;
+            return "Cannot open " + file + ": " + reason(cause) + ". " + Repair.DESCRIPTORS;
         }
         return "Cannot write or fsync " + file + ": " + reason(cause)
-                + ". The member exits because the state of the disk is unknown. " + Remedy.DISK;
+                + ". The member exits because the state of the disk is unknown. " + Repair.DISK;
     }
 
     /** Instructions for operators, appended to the message when a member refuses its own files. */
-    static final class Remedy {
+    static final class Repair {
         /**
          * A member whose files cannot be trusted must never run again, because it could cast two Raft votes in one term
          * or double-sign.
@@ -135,6 +135,6 @@ public final class DiskFault {
                 "Raise the limit on open files (LimitNOFILE in a systemd unit, ulimit -n in a shell), "
                         + "or find out what is opening so many connections to this member.";
 
-        private Remedy() {}
+        private Repair() {}
     }
 }

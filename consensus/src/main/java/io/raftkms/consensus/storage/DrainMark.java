@@ -1,5 +1,6 @@
 package io.raftkms.consensus.storage;
 
+import io.raftkms.consensus.message.Remedy;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -10,7 +11,8 @@ import java.nio.file.Path;
  * is a file and not a log entry, so that a drain needs neither a leader nor a majority.
  */
 public final class DrainMark {
-    private static final String TEXT = "drained: does not stand for election until `raftkms cluster undrain`\n";
+    private static final String TEXT =
+            "drained: does not stand for election until `" + Remedy.named("cluster undrain") + "`\n";
 
     private final Path file;
 

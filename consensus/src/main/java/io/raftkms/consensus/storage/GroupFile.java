@@ -2,7 +2,7 @@ package io.raftkms.consensus.storage;
 
 import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.message.MessageCode;
-import io.raftkms.consensus.storage.DiskFault.Remedy;
+import io.raftkms.consensus.storage.DiskFault.Repair;
 import io.raftkms.consensus.storage.LogScan.SegmentScan;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -142,7 +142,7 @@ public final class GroupFile {
                     "The membership file " + files.configurationFile()
                             + " is missing. The membership cannot be recovered from the Raft log, because older log"
                             + " entries may have been deleted. "
-                            + Remedy.REPLACE);
+                            + Repair.REPLACE);
         }
     }
 
@@ -170,7 +170,7 @@ public final class GroupFile {
                 "The membership file " + file
                         + " does not contain a valid membership. The membership cannot be recovered reliably "
                         + "from other files. "
-                        + Remedy.REPLACE,
+                        + Repair.REPLACE,
                 cause);
     }
 }

@@ -3,10 +3,11 @@ package io.raftkms.consensus.storage;
 import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.storage.CheckedJson.DamagedFileException;
 import io.raftkms.consensus.storage.CheckedJson.Fields;
 import io.raftkms.consensus.storage.CheckedJson.UnknownFormatException;
-import io.raftkms.consensus.storage.DiskFault.Remedy;
+import io.raftkms.consensus.storage.DiskFault.Repair;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -80,16 +81,17 @@ public record Identity(String clusterId, MemberId member, boolean joins) {
             throw new MemberFaultException(
                     MessageCode.IDENTITY_MISSING,
                     "There is no identity file at " + file
-                            + ". The file is created together with a new member's home. `raftkms start` never creates"
+                            + ". The file is created together with a new member's home. `" + Remedy.named("start")
+                            + "` never creates"
                             + " the file. "
-                            + Remedy.MOUNT_OR_REPLACE,
+                            + Repair.MOUNT_OR_REPLACE,
                     e);
         } catch (UnknownFormatException e) {
             throw e.refusal("identity file", file);
         } catch (DamagedFileException e) {
             throw new MemberFaultException(
                     MessageCode.IDENTITY_DAMAGED,
-                    "The identity file " + file + " is damaged: " + e.getMessage() + ". " + Remedy.REPLACE,
+                    "The identity file " + file + " is damaged: " + e.getMessage() + ". " + Repair.REPLACE,
                     e);
         } catch (IOException e) {
             throw DiskFault.reading(file, e);

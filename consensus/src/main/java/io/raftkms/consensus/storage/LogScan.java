@@ -8,7 +8,7 @@ import io.raftkms.consensus.ledger.SnapshotFormatException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.storage.CheckedJson.DamagedFileException;
 import io.raftkms.consensus.storage.CheckedJson.UnknownFormatException;
-import io.raftkms.consensus.storage.DiskFault.Remedy;
+import io.raftkms.consensus.storage.DiskFault.Repair;
 import io.raftkms.consensus.storage.VoteDirectoryFsync.VoteFile;
 import io.raftkms.consensus.storage.VoteDirectoryFsync.VoteNames;
 import java.io.BufferedInputStream;
@@ -120,7 +120,7 @@ public record LogScan(
     private static MemberFaultException snapshotDamaged(RaftFiles.Snapshot snapshot, String reason, Exception cause) {
         return new MemberFaultException(
                 MessageCode.SNAPSHOT_DAMAGED,
-                "The snapshot " + snapshot.file() + " is damaged: " + reason + ". " + Remedy.REPLACE,
+                "The snapshot " + snapshot.file() + " is damaged: " + reason + ". " + Repair.REPLACE,
                 cause);
     }
 
@@ -160,7 +160,7 @@ public record LogScan(
                         + " is expected"
                         + (previous == null ? "" : " after " + previous.file().getFileName())
                         + ". Either a segment is missing, or this segment does not belong to this log. "
-                        + Remedy.REPLACE);
+                        + Repair.REPLACE);
     }
 
     private static long voteTerm(RaftFiles files) throws IOException, MemberFaultException {
@@ -182,7 +182,7 @@ public record LogScan(
         return new MemberFaultException(
                 MessageCode.VOTE_FILE_DAMAGED,
                 "The Raft vote file " + files.voteFile() + " " + what
-                        + ". This member may have lost the record of a Raft vote that it cast. " + Remedy.REPLACE,
+                        + ". This member may have lost the record of a Raft vote that it cast. " + Repair.REPLACE,
                 cause);
     }
 
@@ -197,7 +197,7 @@ public record LogScan(
                     "The newest snapshot in " + files.snapshotDirectory() + " ends at " + snapshot.get()
                             + ", but the log has term " + term
                             + " at that index. Either the snapshot or the log belongs to a different member. "
-                            + Remedy.REPLACE);
+                            + Repair.REPLACE);
         }
     }
 
@@ -210,7 +210,7 @@ public record LogScan(
                     MessageCode.VOTE_FILE_OLD,
                     "The Raft vote file " + files.voteFile() + " has term " + voteTerm
                             + ", but the log reaches term " + logTerm
-                            + ". The file is an older copy, and later Raft votes are lost. " + Remedy.REPLACE);
+                            + ". The file is an older copy, and later Raft votes are lost. " + Repair.REPLACE);
         }
     }
 
@@ -247,7 +247,7 @@ public record LogScan(
                 MessageCode.RAFT_LOG_LOST,
                 "The Raft data in " + files.groupDirectory() + " " + found + ", but " + recordedIn
                         + " says that this member has applied entry " + applied
-                        + ". The directory was lost or replaced by an older copy. " + Remedy.MOUNT_OR_REPLACE);
+                        + ". The directory was lost or replaced by an older copy. " + Repair.MOUNT_OR_REPLACE);
     }
 
     /**
@@ -387,7 +387,7 @@ public record LogScan(
                     "The last record of the log, in " + segment.file() + " at byte " + end + ", is incomplete ("
                             + reason
                             + "). Power was probably lost during the write. This member cannot tell whether it"
-                            + " acknowledged that record to the leader. " + Remedy.REPLACE,
+                            + " acknowledged that record to the leader. " + Repair.REPLACE,
                     cause);
         }
 
@@ -395,7 +395,7 @@ public record LogScan(
             return new MemberFaultException(
                     MessageCode.RAFT_LOG_DAMAGED,
                     "The log segment " + segment.file() + " is damaged at byte " + end + ": " + reason + ". "
-                            + Remedy.REPLACE,
+                            + Repair.REPLACE,
                     cause);
         }
     }

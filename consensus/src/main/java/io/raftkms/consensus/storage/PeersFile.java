@@ -7,7 +7,7 @@ import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.storage.CheckedJson.DamagedFileException;
 import io.raftkms.consensus.storage.CheckedJson.Fields;
 import io.raftkms.consensus.storage.CheckedJson.UnknownFormatException;
-import io.raftkms.consensus.storage.DiskFault.Remedy;
+import io.raftkms.consensus.storage.DiskFault.Repair;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -95,7 +95,7 @@ public record PeersFile(
                 throw new MemberFaultException(
                         MessageCode.IDENTITY_MISMATCH,
                         "The file " + file + " belongs to a different member: " + read.member + ", not " + run.member()
-                                + ". Never copy files from one member to another. " + Remedy.REPLACE);
+                                + ". Never copy files from one member to another. " + Repair.REPLACE);
             }
             return read;
         } catch (NoSuchFileException e) {
@@ -107,7 +107,7 @@ public record PeersFile(
                     MessageCode.PEERS_FILE_DAMAGED,
                     "The file " + file + " is damaged: " + e.getMessage()
                             + ". A crash cannot have caused the damage, because the file is written atomically. "
-                            + Remedy.REPLACE,
+                            + Repair.REPLACE,
                     e);
         } catch (IOException e) {
             throw DiskFault.reading(file, e);
@@ -123,7 +123,7 @@ public record PeersFile(
             throw new MemberFaultException(
                     MessageCode.PEERS_FILE_MISSING,
                     "The file " + directory.peers() + " is missing, although this member has run before. "
-                            + Remedy.REPLACE);
+                            + Repair.REPLACE);
         }
         PeersFile first = first(run.member(), run.startId());
         try {

@@ -7,7 +7,7 @@ import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.storage.CheckedJson.DamagedFileException;
 import io.raftkms.consensus.storage.CheckedJson.Fields;
 import io.raftkms.consensus.storage.CheckedJson.UnknownFormatException;
-import io.raftkms.consensus.storage.DiskFault.Remedy;
+import io.raftkms.consensus.storage.DiskFault.Repair;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -79,7 +79,7 @@ public record RunRecord(
                     MessageCode.RUN_RECORD_DAMAGED,
                     "The run record " + file + " is damaged: " + e.getMessage()
                             + ". A crash cannot have caused the damage, because the file is written atomically. "
-                            + Remedy.REPLACE,
+                            + Repair.REPLACE,
                     e);
         } catch (IOException e) {
             throw DiskFault.reading(file, e);

@@ -1,5 +1,6 @@
 package io.raftkms.consensus.storage;
 
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.rule.Guess;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.storage.WatermarkFile.WatermarkSlot;
@@ -72,8 +73,8 @@ public final class SignedGuesses implements AutoCloseable {
             return Map.of();
         } catch (IOException | IllegalArgumentException e) {
             LOG.warn(
-                    "cannot read {}: {}. Without this file, `raftkms state free` cannot check whether this member"
-                            + " signed an earlier guess",
+                    "cannot read {}: {}. Without this file, `" + Remedy.named("state free")
+                            + "` cannot check whether this member" + " signed an earlier guess",
                     path,
                     e.getMessage());
             return Map.of();

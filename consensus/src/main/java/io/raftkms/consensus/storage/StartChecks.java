@@ -5,7 +5,7 @@ import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.storage.DataDirectory.DataLock;
-import io.raftkms.consensus.storage.DiskFault.Remedy;
+import io.raftkms.consensus.storage.DiskFault.Repair;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -156,7 +156,7 @@ public record StartChecks(
                     MessageCode.RAFT_DATA_FOREIGN,
                     "The Raft directory " + directory.raft() + " holds the Raft group " + String.join(", ", others)
                             + ", but cluster " + clusterId + " uses group " + raftGroup
-                            + ". The directory belongs to a different cluster. " + Remedy.MOUNT_OR_REPLACE);
+                            + ". The directory belongs to a different cluster. " + Repair.MOUNT_OR_REPLACE);
         }
     }
 
@@ -168,7 +168,7 @@ public record StartChecks(
             throw new MemberFaultException(
                     MessageCode.RUN_RECORD_MISSING,
                     "The run record " + directory.run() + " is missing, although this member has run before: " + beside
-                            + " exists. " + Remedy.REPLACE);
+                            + " exists. " + Repair.REPLACE);
         }
     }
 
@@ -178,7 +178,7 @@ public record StartChecks(
                     MessageCode.IDENTITY_MISMATCH,
                     "The run record " + directory.run() + " belongs to a different member: " + previous.member()
                             + ", not "
-                            + self + ". Never copy files from one member to another. " + Remedy.REPLACE);
+                            + self + ". Never copy files from one member to another. " + Repair.REPLACE);
         }
     }
 
@@ -189,7 +189,7 @@ public record StartChecks(
                         + previous.lastApplied()
                                 .map(l -> "has applied entry " + l)
                                 .orElse("has cast a Raft vote") + ". The directory was lost. "
-                        + Remedy.MOUNT_OR_REPLACE);
+                        + Repair.MOUNT_OR_REPLACE);
     }
 
     private LogScan scan(RaftFiles files, RunRecord run, Watermark watermark) throws MemberFaultException {

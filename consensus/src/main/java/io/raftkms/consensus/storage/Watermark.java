@@ -7,7 +7,7 @@ import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.storage.CheckedJson.DamagedFileException;
 import io.raftkms.consensus.storage.CheckedJson.UnknownFormatException;
-import io.raftkms.consensus.storage.DiskFault.Remedy;
+import io.raftkms.consensus.storage.DiskFault.Repair;
 import io.raftkms.consensus.storage.WatermarkFile.WatermarkLayout;
 import io.raftkms.consensus.storage.WatermarkFile.WatermarkSlot;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
@@ -104,7 +104,7 @@ public final class Watermark implements AutoCloseable {
         } catch (DamagedFileException e) {
             throw new MemberFaultException(
                     MessageCode.WATERMARK_DAMAGED,
-                    "The watermark " + path + " is damaged: " + e.getMessage() + ". " + Remedy.REPLACE,
+                    "The watermark " + path + " is damaged: " + e.getMessage() + ". " + Repair.REPLACE,
                     e);
         } catch (IOException e) {
             throw DiskFault.reading(path, e);
@@ -123,7 +123,7 @@ public final class Watermark implements AutoCloseable {
                         + run.lastApplied()
                                 .map(last -> "applied the log up to " + last + " and ")
                                 .orElse("") + "recorded " + run.marks()
-                        + (run.marks() == 1 ? " key. " : " keys. ") + Remedy.REPLACE);
+                        + (run.marks() == 1 ? " key. " : " keys. ") + Repair.REPLACE);
     }
 
     /** Records a mark that an applied entry set. Returns true if it was written, false if the entry is a replay. */
@@ -237,7 +237,7 @@ public final class Watermark implements AutoCloseable {
                                 + ", but after replaying the log up to entry " + appliedIndex + ", the ledger contains "
                                 + (at == null ? "no such key" : at)
                                 + ". The Raft data on disk is therefore not the data that this member wrote. "
-                                + Remedy.REPLACE);
+                                + Repair.REPLACE);
             }
         }
         return all;
@@ -290,7 +290,7 @@ public final class Watermark implements AutoCloseable {
         String sentence = found + ", which contradicts the mark " + record.at() + " from log entry " + record.entry()
                 + " in the watermark " + file.path()
                 + ". The cluster's log is older than the log that this member has already applied. Stop the other"
-                + " members too and find out which of them was restored. " + Remedy.REPLACE;
+                + " members too and find out which of them was restored. " + Repair.REPLACE;
         failStop.halt(MessageCode.WATERMARK_REGRESSION, sentence, null);
         return new IllegalStateException(sentence);
     }

@@ -1,5 +1,6 @@
 package io.raftkms.signer.cli.home;
 
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.names.SocketAddressText;
 import io.raftkms.signer.cli.home.ClusterHomes.MemberPlan;
 import io.raftkms.signer.cli.home.NewConfiguration.Derived;
@@ -84,7 +85,7 @@ public final class CarriedSettings {
         Derived made = NewConfiguration.basedOn(
                 survivor,
                 template,
-                "created by `raftkms cluster recover`",
+                "created by `" + Remedy.named("cluster recover") + "`",
                 plan.clusterId(),
                 plan.members().stream().map(other -> other.settings(false)).toList(),
                 plan.sites(),

@@ -2,6 +2,7 @@ package io.raftkms.signer.cli.home;
 
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.storage.Identity;
 import io.raftkms.protocol.files.SecretSeed;
 import io.raftkms.protocol.files.ShareFile;
@@ -209,7 +210,7 @@ public final class ClusterHomes {
         return NewConfiguration.basedOn(
                 like,
                 template,
-                "created by `raftkms cluster grow`",
+                "created by `" + Remedy.named("cluster grow") + "`",
                 plan.clusterId(),
                 plan.members().stream().map(member -> member.settings(false)).toList(),
                 plan.sites(),

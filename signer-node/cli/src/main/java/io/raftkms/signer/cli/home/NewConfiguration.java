@@ -2,6 +2,7 @@ package io.raftkms.signer.cli.home;
 
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.protocol.files.SoftsignFormat;
 import io.raftkms.protocol.network.Network;
 import io.raftkms.signer.cli.home.ClusterHomes.MemberPlan;
@@ -119,8 +120,8 @@ public final class NewConfiguration {
             StringBuilder toml, String clusterId, List<MemberPlan> members, MemberPlan self, boolean allowEven) {
         toml.append("# raftkms, member ")
                 .append(self.id().name())
-                .append(". See docs/reference/configuration.md for all settings. Check changes"
-                        + " with \"raftkms config check raftkms.toml\".\n\n");
+                .append(". See docs/reference/configuration.md for all settings. Check changes" + " with \""
+                        + Remedy.named("config check") + " raftkms.toml\".\n\n");
         toml.append("[cluster]\n");
         append(toml, "id", clusterId);
         append(toml, "self", self.id().name());

@@ -5,6 +5,7 @@ import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.CommandException.Failure;
 import io.raftkms.consensus.message.ExitCode;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.protocol.network.Network;
 import io.raftkms.protocol.noise.PeerId;
 import io.raftkms.signer.cli.connection.ConfigurationOption;
@@ -249,17 +250,19 @@ public final class InitCommand extends BaseCommand {
         out.println("Next:");
         if (newConfiguration) {
             out.println("  edit " + file + ": set addr in each [[validator]] table");
-            out.println("  import the key: raftkms softsign import priv_validator_key.json "
-                    + Text.shellWord(file.resolveSibling("secrets")) + "/CHAIN-ID-consensus.key");
+            out.println("  import the key: "
+                    + Remedy.local("softsign import")
+                            .with("priv_validator_key.json", file.resolveSibling("secrets/CHAIN-ID-consensus.key")));
         }
-        out.println("  raftkms config check " + Text.shellWord(file));
-        out.println("  raftkms start -c " + Text.shellWord(file));
+        out.println("  " + Remedy.local("config check").with(file));
+        out.println("  " + Remedy.run("start").at(file));
         out.println(
                 signed
                         ? "  A member has signed in this home before. Never import an old state"
-                                + " file. Once the member is running, `raftkms cluster status` shows the"
+                                + " file. Once the member is running, `" + Remedy.named("cluster status")
+                                + "` shows the"
                                 + " command that enrolls the key"
-                        : "  then enroll the key: see `raftkms state import --help` and `raftkms"
-                                + " state init --help`");
+                        : "  then enroll the key: see `" + Remedy.named("state import --help") + "` and `"
+                                + Remedy.named("state init --help") + "`");
     }
 }

@@ -2,6 +2,7 @@ package io.raftkms.signer.cli.init;
 
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.names.SocketAddressText;
 import io.raftkms.consensus.tls.RelayIdentity;
 import io.raftkms.protocol.ConsensusPublicKey;
@@ -222,8 +223,8 @@ public abstract class NewClusterCommand extends BaseCommand {
         out.println("Relay " + plan.name() + ", for the validator node's host: allow that host to connect to "
                 + plan.members().stream().map(SocketAddressText::toString).collect(Collectors.joining(", ")));
         out.println("  copy    scp -rp " + Text.shellWord(home) + " NODE:raftkms-relay");
-        out.println("  start   on that host: chmod -R go= raftkms-relay && raftkms relay -c raftkms-relay/"
-                + RelayConfiguration.FILE_NAME);
+        out.println("  start   on that host: chmod -R go= raftkms-relay && "
+                + Remedy.local("relay").at("raftkms-relay/" + RelayConfiguration.FILE_NAME));
         out.println("          To run it as a service, see docs/operate/relays/set-up.md");
     }
 

@@ -1,6 +1,8 @@
 package io.raftkms.signer.cli.init;
 
 import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.Placeholder;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.files.SecretSeed;
 import io.raftkms.protocol.files.ShareFile;
@@ -50,8 +52,11 @@ public final class ThresholdOptions {
             if (!inHomes) {
                 out.println("The homes contain no shares yet. Before you start a member, import its share on"
                         + " its host:");
-                out.println("  raftkms softsign import --threshold " + quorum.threshold()
-                        + (encrypted ? " --encrypt" : "") + " FILE HOME/" + plan.sharePath());
+                out.println("  "
+                        + Remedy.local("softsign import")
+                                .with("--threshold", quorum.threshold())
+                                .withIf(encrypted, "--encrypt")
+                                .with(Placeholder.FILE, "HOME/" + plan.sharePath()));
                 out.println("  FILE is that host's Horcrux shard (CHAIN_shard.json) or a share file,"
                         + " and HOME is the member's home directory. Never put two shares on one host.");
             }

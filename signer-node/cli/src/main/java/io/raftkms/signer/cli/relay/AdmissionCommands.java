@@ -2,6 +2,7 @@ package io.raftkms.signer.cli.relay;
 
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.signer.cli.chain.ChainClient;
 import io.raftkms.signer.cli.chain.ChangingCommand;
 import io.raftkms.signer.cli.connection.MemberCommand;
@@ -131,7 +132,8 @@ final class AdmissionCommands {
             out.println("relay " + report.name() + " " + state + " admitted with key " + report.fingerprint());
             out.println(
                     report.chains().isEmpty()
-                            ? "No chain uses this relay yet: pass --relay " + report.name() + " to `raftkms chain add`."
+                            ? "No chain uses this relay yet: pass --relay " + report.name() + " to `"
+                                    + Remedy.named("chain add") + "`."
                             : "Its chains: " + String.join(", ", report.chains()));
         }
     }
@@ -142,7 +144,8 @@ final class AdmissionCommands {
                     MessageCode.CONFIGURATION_CONFLICT,
                     configuration.file()
                             + " belongs to a single member, but a relay needs a cluster of several members",
-                    "Let this member connect to the node directly, or add members with raftkms cluster grow.");
+                    "Let this member connect to the node directly, or add members with " + Remedy.named("cluster grow")
+                            + ".");
         }
     }
 }

@@ -4,6 +4,7 @@ import io.raftkms.consensus.DaemonThreads;
 import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.tls.CertificateSubject;
 import io.raftkms.signer.cli.connection.ConfigurationOption;
 import io.raftkms.signer.cli.console.BaseCommand;
@@ -162,8 +163,8 @@ public final class RelayCommand extends BaseCommand {
             throw new CommandException(
                     MessageCode.CONFIGURATION_MISSING,
                     file + " does not exist",
-                    "specify the relay's configuration file with -c. To create a relay's home, use"
-                            + " `raftkms relay init` or `raftkms cluster relay add`");
+                    "specify the relay's configuration file with -c. To create a relay's home, use" + " `"
+                            + Remedy.named("relay init") + "` or `" + Remedy.named("cluster relay add") + "`");
         }
         ConfigurationReading reading = ConfigurationFile.readRelay(file);
         if (reading instanceof ConfigurationReading.Invalid invalid) {

@@ -243,7 +243,8 @@ final class RelayInitCommand extends BaseCommand {
                     MessageCode.FILE_EXISTS,
                     home + " contains a CA-issued certificate, and its CA certificates do not match the"
                             + " given fingerprints",
-                    "Renew the certificate with raftkms cluster relay renew, or give a new directory with --out.");
+                    "Renew the certificate with " + Remedy.named("cluster relay renew")
+                            + ", or give a new directory with --out.");
         }
         if (caChanged && !dryRun) {
             RelayHome.replaceAuthorities(home, pinned);
@@ -270,6 +271,6 @@ final class RelayInitCommand extends BaseCommand {
         out.println(
                 home.equals(PACKAGED_HOME)
                         ? "  sudo systemctl enable --now raftkms-relay"
-                        : "  raftkms relay -c " + Text.shellWord(home.resolve(RelayConfiguration.FILE_NAME)));
+                        : "  " + Remedy.local("relay").at(home.resolve(RelayConfiguration.FILE_NAME)));
     }
 }

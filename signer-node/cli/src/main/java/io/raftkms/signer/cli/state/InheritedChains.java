@@ -2,6 +2,7 @@ package io.raftkms.signer.cli.state;
 
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.signer.cli.connection.MemberConnection;
 import io.raftkms.signer.cli.growth.Handover;
 import io.raftkms.signer.cli.growth.HandoverKeys;
@@ -158,10 +159,7 @@ final class InheritedChains {
 
     private static void upgradeIfDue(MemberConnection connection) {
         if (connection.get(AdminRoute.DEFINITIONS).upgradeDue()) {
-            connection.onLeader(
-                    AdminRoute.FIRST_UPGRADE,
-                    new UpgradeRequest(),
-                    file -> "raftkms cluster finalize-upgrade -c " + file);
+            connection.onLeader(AdminRoute.FIRST_UPGRADE, new UpgradeRequest(), Remedy.run("cluster finalize-upgrade"));
             await(() -> !connection.get(AdminRoute.DEFINITIONS).upgradeDue());
         }
     }

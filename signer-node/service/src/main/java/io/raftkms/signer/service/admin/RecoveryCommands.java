@@ -7,6 +7,7 @@ import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.ledger.KeySelection;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
@@ -150,7 +151,7 @@ public final class RecoveryCommands implements RouteGroup {
             // A member that lacks an enrolled key does not stand for election: enrolling this one could cost the
             // cluster its leader.
             String fix = DefinedChain.isPrepared(member.ledger(), one.key())
-                    ? "Send the key's backup to the members with raftkms chain add"
+                    ? "Send the key's backup to the members with " + Remedy.named("chain add")
                     : "Add the chain and its key to raftkms.toml on every member, and restart the members";
             return CompletableFuture.completedFuture(
                     leftOut(one, "this member has no such key. " + fix + ". Then run this command again"));
@@ -178,8 +179,8 @@ public final class RecoveryCommands implements RouteGroup {
         Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
         if (cause instanceof CommandException refused
                 && WAITING.contains(refused.failures().get(0).code())) {
-            return refused.failures().get(0).detail()
-                    + ": run raftkms cluster finalize-upgrade, then run this command again";
+            return refused.failures().get(0).detail() + ": run " + Remedy.named("cluster finalize-upgrade")
+                    + ", then run this command again";
         }
         throw failure instanceof CompletionException known ? known : new CompletionException(failure);
     }

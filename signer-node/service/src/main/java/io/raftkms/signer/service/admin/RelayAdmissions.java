@@ -3,6 +3,7 @@ package io.raftkms.signer.service.admin;
 import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.names.HostPort;
 import io.raftkms.consensus.tls.MemberCertificates;
 import io.raftkms.consensus.tls.MemberCertificates.CertificateFacts;
@@ -110,7 +111,7 @@ public final class RelayAdmissions implements RouteGroup {
                 throw new CommandException(
                         MessageCode.DEFINITION_REFUSED,
                         "this key belongs to relay " + other.name(),
-                        "Correct the name, or create a new home directory with raftkms relay init.");
+                        "Correct the name, or create a new home directory with " + Remedy.named("relay init") + ".");
             }
         }
         if (!replace

@@ -111,6 +111,18 @@ public record NextStep(
 
     /** For a paused key. */
     public Advice paused() {
+        if (key.secondSigner() != null && isFarAbove()) {
+            return naming(Advice.of(
+                            "find the other signer, and stop it permanently. Wait for three new blocks. If a block explorer"
+                                    + " then shows the chain above the mark, run ",
+                            Remedy.run("state raise")
+                                    .chain(id())
+                                    .with("--height", Placeholder.HEIGHT)
+                                    .asOptional(),
+                            " with that height. Then run: ",
+                            Remedy.run("resume").chain(id()))
+                    .after(Remedy.stopOtherSigner(id())));
+        }
         if (!isHalted()) {
             return naming(afterPause(key));
         }
@@ -127,7 +139,7 @@ public record NextStep(
                     .then(restart()));
         }
         if (key.recovering() != null) {
-            return recoverHalted();
+            return aboveChain().isPresent() ? recover(id()) : recoverHalted();
         }
         return naming(Advice.of("run this command, and then restart the node: ", resume)
                 .then(restart()));

@@ -1,6 +1,7 @@
 package io.raftkms.signer.service.relay;
 
 import io.raftkms.consensus.PlainCause;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.names.SocketAddressText;
 import io.raftkms.consensus.peer.RelayChannel;
 import io.raftkms.consensus.rule.KeyId;
@@ -79,8 +80,8 @@ final class KnownMembers implements RelayTargets, AutoCloseable {
     private static final String CHOOSE_KEY =
             ". In the [[validator]] table of relay.toml, set key to the address of the node's key";
     private static final String NEW_ID =
-            ". If the chain has a new id, set that id in relay.toml. Then issue a certificate for the new id with"
-                    + " raftkms cluster relay renew";
+            ". If the chain has a new id, set that id in relay.toml. Then issue a certificate for the new id with" + " "
+                    + Remedy.named("cluster relay renew");
 
     private static final Logger LOG = LoggerFactory.getLogger(KnownMembers.class);
 

@@ -4,9 +4,11 @@ import com.codahale.metrics.Counter;
 import io.raftkms.consensus.DaemonThreads;
 import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.Silence;
+import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.CommandException.Failure;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.names.HostNames;
 import io.raftkms.consensus.names.HostPort;
 import io.raftkms.consensus.names.SocketAddressText;
@@ -61,6 +63,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -155,13 +158,16 @@ public final class RelayProcess implements AutoCloseable {
                 MessageCode.TLS_MISMATCH,
                 configuration.tls().certificate() + " allows " + String.join(", ", identity.chains())
                         + ", but a [[validator]] has chain " + chainId,
-                "correct chain_id in that table, or issue a certificate for all of the relay's chains. To issue the"
-                        + " certificate, go to the directory that contains ca/ and run: raftkms cluster relay renew "
-                        + identity.name() + " --ca ca --out renewed"
-                        + configuration.validators().stream()
-                                .map(validator -> " --chain-id " + validator.chainId())
-                                .distinct()
-                                .collect(Collectors.joining()));
+                Advice.of(
+                        "correct chain_id in that table, or issue a certificate for all of the relay's chains. To issue the"
+                                + " certificate, go to the directory that contains ca/ and run: ",
+                        Remedy.local("cluster relay renew")
+                                .with(identity.name(), "--ca", "ca", "--out", "renewed")
+                                .with(configuration.validators().stream()
+                                        .map(validator -> validator.chainId())
+                                        .distinct()
+                                        .flatMap(chain -> Stream.of("--chain-id", chain))
+                                        .toList())));
     }
 
     private RelayProcess(RelayConfiguration configuration, RelayTls tls, Clock clock, SecureRandom random) {
@@ -344,7 +350,9 @@ public final class RelayProcess implements AutoCloseable {
             server.listenSocket(configuration.socket());
         } catch (CommandException e) {
             // The home may be read-only, or another copy may run from it.
-            LOG.warn("raftkms reload and doctor cannot reach this relay, but SIGHUP reloads it: {}", e.getMessage());
+            LOG.warn(
+                    Remedy.named("reload") + " and doctor cannot reach this relay, but SIGHUP reloads it: {}",
+                    e.getMessage());
         }
         instance = hostName() + ":" + httpPort;
         LOG.info(

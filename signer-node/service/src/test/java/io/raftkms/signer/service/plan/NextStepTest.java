@@ -31,7 +31,8 @@ class NextStepTest {
                     500  | halted                | resume, restart_node
                     500  | rpc several           | resume --public-key 00
                     500  | rpc copied            | stop_other_signer, state raise --height HEIGHT, resume
-                    9000 | rpc copied            | stop_other_signer, state raise --height HEIGHT, resume
+                    9000 | rpc copied            | stop_other_signer, resume
+                    9000 | halted recovering     | state recover
                     500  | halted copied         | stop_other_signer, state import --raise STATE_FILE, resume, restart_node
                     20   | rpc recovering        | state recover
                     20   | halted recovering     | state recover --chain-waits, restart_node
