@@ -205,8 +205,15 @@ public final class ClusterRecoverCommand extends NewClusterCommand {
         if (sources.stream().anyMatch(source -> !source.damages().isEmpty())) {
             removed.forEach(chain -> sealed.add(chain.id()));
         }
-        // Another key of a removed chain may sign for a chain in raftkms.toml.
-        List<KeyId> movedOut = removed.stream().map(ChainDefinition::key).toList();
+        // A removed definition yields to a chain in raftkms.toml that has a second key. Then both keys may be in use.
+        List<RecoveredKey> known = Floors.lowerBounds(sources).keys();
+        List<KeyId> movedOut = removed.stream()
+                .map(ChainDefinition::key)
+                .filter(key -> known.stream()
+                        .noneMatch(other -> !other.sealed()
+                                && other.key().chainId().equals(key.chainId())
+                                && !other.key().equals(key)))
+                .toList();
         Floors withMargin = (margin == null ? Floors.lowerBounds(sources) : Floors.of(sources, margin))
                 .sealing(key -> sealed.contains(key.chainId()) || movedOut.contains(key));
         if (chainId == null) {

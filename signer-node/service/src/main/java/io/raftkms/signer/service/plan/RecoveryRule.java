@@ -100,12 +100,25 @@ public final class RecoveryRule {
         if (facts.state().isEmpty() && (facts.held() || facts.old().sealed())) {
             commands.add(enrol(facts.old()));
         }
-        if (facts.old().sealed() && facts.state().flatMap(KeyState::seal).isEmpty()) {
-            // An ordinary pause replaces that of the recovery, which has no say if the key comes back later.
+        OldKey old = facts.old();
+        boolean sealIsDue =
+                old.sealed() && facts.state().flatMap(KeyState::seal).isEmpty();
+        if (sealIsDue) {
+            if (!old.lackedStateFile()) {
+                commands.add(new Command.Raise(
+                        old.key(), at(facts.state().map(KeyState::mark).orElse(old.lowerBound())), false, true));
+            }
+            commands.add(new Command.Seal(old.key()));
+        }
+        // The recovery's pause guards the key until it is sealed. An ordinary pause then lets the key come back later.
+        if (sealIsDue
+                || (old.sealed()
+                        && facts.state()
+                                .flatMap(KeyState::pause)
+                                .filter(Pause::recovery)
+                                .isPresent())) {
             commands.add(new Command.Pause(
-                    new KeySelection.One(facts.old().key()),
-                    facts.old().pause().orElse(new Pause(OptionalLong.empty()))));
-            commands.add(new Command.Seal(facts.old().key()));
+                    new KeySelection.One(old.key()), old.pause().orElse(new Pause(OptionalLong.empty()))));
         }
         return commands;
     }
@@ -326,7 +339,7 @@ public final class RecoveryRule {
 
     private static Command enrol(OldKey old) {
 
-        return new Command.Enrol(old.key(), at(old.lowerBound()), true, !old.sealed() || old.lackedStateFile());
+        return new Command.Enrol(old.key(), at(old.lowerBound()), true, true);
     }
 
     private static Enrolment.Floor at(HeightRoundStep position) {

@@ -100,8 +100,18 @@ class RecoveryRuleTest {
         old = oldKey(true, Optional.empty(), false);
         held = List.of();
 
-        assertThat(run(CONFIRMED)).isEqualTo(new Plan.Done());
-        assertThat(state().sealed()).isTrue();
+        LedgerState empty = ledger;
+        List<Command> commands = ((Plan.Submit) plan(CONFIRMED)).commands();
+        for (int done = 1; done <= commands.size(); done++) {
+            ledger = empty;
+            commands.subList(0, done).forEach(this::apply);
+            assertThat(state().sealed() || state().pausedForRecovery())
+                    .as("guarded after %d commands", done)
+                    .isTrue();
+            assertThat(run(CONFIRMED)).isEqualTo(new Plan.Done());
+            assertThat(state().sealed()).isTrue();
+            assertThat(state().pause()).contains(new Pause(NONE));
+        }
     }
 
     @Test
