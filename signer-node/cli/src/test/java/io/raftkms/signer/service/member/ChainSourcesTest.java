@@ -114,8 +114,9 @@ class ChainSourcesTest {
         scene.edit(text -> text.replace("[[validator]]\n", "[[validator]]\nkey = '" + name + "'\n")
                 + "\n[[providers.softsign]]\nchain_ids = ['" + CHAIN + "']\npath = 'second.key'\n");
         scene.reload();
-        works("state import --old-signer-stopped --chain-id " + CHAIN + " --public-key " + first + " final.json");
-        works("state init --new-chain --chain-id " + CHAIN + " --public-key "
+        works("state import --never-used-elsewhere --old-signer-stopped --chain-id " + CHAIN + " --public-key " + first
+                + " final.json");
+        works("chain take-over --new-chain --no-wait " + CHAIN + " --public-key "
                 + second.publicKey().hex());
         scene.stop("a");
         scene.start().startNode();

@@ -16,6 +16,7 @@ import io.raftkms.signer.signing.link.LinkSettings;
 import io.raftkms.signer.signing.link.LinkSettings.LinkId;
 import io.raftkms.signer.signing.link.ValidatorLinks;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
@@ -142,7 +143,13 @@ final class ChainUpdates implements AutoCloseable {
                 .flatMap(chain -> Stream.concat(Stream.of(chain), chain.rotated().stream()))
                 .map(ChainDefinition::key));
         LoadedChains next = loaded.loader().changed(before, defined, dialled, pushed, loaded.withoutPrompt());
-        List<VerifiedKey> opened = keys.prepare(next);
+        Set<VerifiedKey> opened = new HashSet<>(keys.prepare(next));
+        // A reload opens the keys of a hidden chain, but does not test them.
+        next.byId().forEach((id, key) -> {
+            if (yielded.contains(id.chainId()) && !before.byId().containsKey(id)) {
+                opened.add(key);
+            }
+        });
         Exchanged exchanged = exchange(next);
         // The status counts a key as usable only after a test, and the enrolment may follow at once.
         opened.forEach(key -> key.selfTest(LoadedChains.SELF_TEST));
