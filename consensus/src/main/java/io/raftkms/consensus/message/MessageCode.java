@@ -139,8 +139,7 @@ public enum MessageCode {
             ExitCode.CONFIGURATION,
             "Key provider not supported",
             "The configuration uses a key provider that this program does not support. The tmkms"
-                    + " provider fortanixdsm is never supported. A cloud KMS needs a build of raftkms that"
-                    + " includes the cloud module.",
+                    + " provider fortanixdsm is never supported. A cloud KMS needs a build of raftkms that includes the cloud module.",
             "If the key is in Fortanix DSM, configure the Fortanix PKCS#11 module under [[providers.pkcs11]]. If you"
                     + " cannot use that module, keep the key in tmkms. If the key is in a cloud KMS, install a"
                     + " release build of raftkms, which includes the cloud module."),
@@ -148,9 +147,9 @@ public enum MessageCode {
             1018,
             ExitCode.CONFIGURATION,
             "state_hook not supported",
-            "raftkms does not run the state_hook command, which gives tmkms its starting height. raftkms takes the"
-                    + " height only from its replicated ledger.",
-            "Remove state_hook. To set a minimum height, run `raftkms state init --height` once."),
+            "raftkms does not run the state_hook command, which gives tmkms its starting height. raftkms takes the height only from its replicated ledger.",
+            "Remove state_hook. To set a minimum height, run `raftkms state init"
+                    + " --chain-id CHAIN_ID --height` once."),
     GROUP_INVALID(
             1019,
             ExitCode.CONFIGURATION,
@@ -198,8 +197,7 @@ public enum MessageCode {
             ExitCode.KEY,
             "Key file missing",
             "A key file named in the configuration does not exist.",
-            "Correct the path, or create the file. Use `raftkms softsign import` for a consensus key, and `raftkms"
-                    + " softsign keygen` for an identity key (the secret_key setting)."),
+            "Correct the path, or create the file. Use `raftkms softsign import` for a consensus key, and `raftkms softsign keygen` for an identity key (the secret_key setting)."),
     KEY_PERMISSIONS(
             1202,
             ExitCode.KEY,
@@ -348,16 +346,14 @@ public enum MessageCode {
                     + " because the member never overwrites the new file.",
             "Do not restart the member while the status shows this warning. If the share file is missing, make its"
                     + " directory writable, so that the member can save the share again. If the file was replaced by"
-                    + " mistake, move the new file elsewhere. If you replaced the file on purpose, run `raftkms"
-                    + " reload`."),
+                    + " mistake, move the new file elsewhere. If you replaced the file on purpose, run `raftkms reload`."),
     SHARES_TOO_FEW(
             1224,
             ExitCode.KEY,
             "Too few shares would be left",
             "The change would leave too few key shares. With fewer shares than the threshold, the key cannot sign."
                     + " With exactly as many shares as the threshold, signing stops if any holder fails.",
-            "First start the members that are down, or give another member a share with `raftkms cluster shares"
-                    + " repair NAME`. To continue without a spare share, add `--allow-no-spare`, but only if the"
+            "First start the members that are down, or give another member a share with `raftkms cluster shares repair NAME`. To continue without a spare share, add `--allow-no-spare`, but only if the"
                     + " remaining shares are enough to sign. If you then lose one share, you lose the key."),
     SHARE_LOWERING(
             1225,
@@ -450,8 +446,7 @@ public enum MessageCode {
             ExitCode.TLS,
             "Certificate request refused",
             "The request is damaged, is for a different member or cluster, or has an invalid signature.",
-            "Create a new request on the member with `raftkms cluster cert request`. Then run `raftkms cluster cert"
-                    + " renew`, and set --member to that member's name."),
+            "Create a new request on the member with `raftkms cluster cert request`. Then run `raftkms cluster cert renew`, and set --member to that member's name."),
     CA_UNUSABLE(
             1703,
             ExitCode.TLS,
@@ -621,7 +616,8 @@ public enum MessageCode {
                     + " would be a witness.",
             "To grow from one member to three, use `raftkms cluster grow`. To replace one of three members, use"
                     + " `raftkms cluster replace`. If you want only one member, create a new one-member cluster."
-                    + " Seal the keys in the old cluster with `raftkms state export --final`, then move the keys to"
+                    + " Seal the keys in the old cluster with `raftkms state export"
+                    + " --chain-id CHAIN_ID --final`, then move the keys to"
                     + " the new cluster."),
     JOINER_TOO_OLD(
             2708,
@@ -884,7 +880,9 @@ public enum MessageCode {
                     + " was changed.",
             "Check `raftkms state show`. If the key is already enrolled, you usually need to do nothing."
                     + " If another signer has used the key since the enrollment, you must raise the mark. Run"
-                    + " `raftkms state import --raise` with that signer's state file, or run `raftkms state raise`."),
+                    + " `raftkms state import"
+                    + " --chain-id CHAIN_ID --raise` with that signer's state file, or run `raftkms state raise"
+                    + " --chain-id CHAIN_ID`."),
     IMPORT_REFUSED(
             2202,
             ExitCode.REFUSED,
@@ -893,8 +891,8 @@ public enum MessageCode {
                     + " the file. The file is also refused if its sign bytes are invalid, or conflict with what this"
                     + " cluster reserved at the same position. A sealed key, a key that is not enrolled, or an"
                     + " upgrade that is not finalized can also cause this error.",
-            "Fix the cause shown in the message. To see the contents of a state file, run `raftkms state"
-                    + " import --dry-run`."),
+            "Fix the cause shown in the message. To see the contents of a state file, run `raftkms state import"
+                    + " --chain-id CHAIN_ID --dry-run`."),
     IMPORT_HEIGHT_ZERO(
             2203,
             ExitCode.REFUSED,
@@ -903,9 +901,9 @@ public enum MessageCode {
                     + " state file can stay at height 0 while the node uses a remote signer. tmkms also creates a"
                     + " file at height 0 if it starts without a state file.",
             "Find the state file of the signer that used the key last. Use `raftkms state init"
-                    + " --new-chain` only if the key has never signed on this chain. If the file is lost, stop"
+                    + " --chain-id CHAIN_ID --new-chain` only if the key has never signed on this chain. If the file is lost, stop"
                     + " every signer that uses the key and wait for three new blocks. Then run `raftkms state init"
-                    + " --height H`, where H is the latest block height."),
+                    + " --chain-id CHAIN_ID --height H`, where H is the latest block height."),
     IMPORT_FOREIGN(
             2209,
             ExitCode.REFUSED,
@@ -914,7 +912,8 @@ public enum MessageCode {
                     + " State files of all validators have the same name, so they are easy to mix up. Nothing was"
                     + " changed.",
             "Find the latest state file for this key and chain. If the file is lost, stop every signer"
-                    + " that uses the key and wait for three new blocks. Then run `raftkms state init --height H`,"
+                    + " that uses the key and wait for three new blocks. Then run `raftkms state init"
+                    + " --chain-id CHAIN_ID --height H`,"
                     + " where H is the latest block height."),
     STATE_FILE_DAMAGED(
             2205,
@@ -923,7 +922,8 @@ public enum MessageCode {
             "The file is not a CometBFT, tmkms or Horcrux state file, or its contents are inconsistent.",
             "Stop the old signer, and copy its state file again. Do not edit the file or use an older"
                     + " copy. If no intact file exists, stop every signer that uses the key and wait for three new"
-                    + " blocks. Then run `raftkms state init --height H`, where H is the latest block height."),
+                    + " blocks. Then run `raftkms state init"
+                    + " --chain-id CHAIN_ID --height H`, where H is the latest block height."),
     NOT_CONFIRMED(
             2206,
             ExitCode.REFUSED,
@@ -1011,7 +1011,8 @@ public enum MessageCode {
             "Recovery file refused",
             "The file was modified, or was not written by `raftkms cluster recover`.",
             "Copy recovery.json again from the output directory of `raftkms cluster recover`. Do not edit the file."
-                    + " If the marks in the file are too low, finish the recovery, then run `raftkms state raise`"
+                    + " If the marks in the file are too low, finish the recovery, then run `raftkms state raise"
+                    + " --chain-id CHAIN_ID`"
                     + " before you resume the keys."),
     RECOVERY_OTHER_CLUSTER(
             2559,
@@ -1027,7 +1028,8 @@ public enum MessageCode {
             "A key is already enrolled in this cluster with values that differ from the recovery file."
                     + " Nothing was changed.",
             "If this cluster already signs with the key, no action is needed. If the key was enrolled with a mark"
-                    + " that is too low, run `raftkms state raise`. Never create a second cluster while this cluster"
+                    + " that is too low, run `raftkms state raise"
+                    + " --chain-id CHAIN_ID`. Never create a second cluster while this cluster"
                     + " can still run."),
     RECOVERY_MARGIN_SMALL(
             2561,
@@ -1045,8 +1047,8 @@ public enum MessageCode {
             "Keys may have been sealed after the bundle was exported",
             "You are recovering only from bundles. A bundle cannot show whether a key was later"
                     + " moved to another signer. A key that was moved must stay sealed in the new cluster.",
-            "Check which keys you have moved out of the cluster since you exported the newest bundle. Both `raftkms"
-                    + " state export --final` and `raftkms cluster grow` move keys out. For each moved key, add"
+            "Check which keys you have moved out of the cluster since you exported the newest bundle. Both `raftkms state export"
+                    + " --chain-id CHAIN_ID --final` and `raftkms cluster grow` move keys out. For each moved key, add"
                     + " `--sealed-since CHAIN-ID`. If no key was moved, add `--sealed-since none`. If you are not"
                     + " sure, add --chain-id, --rpc and --watch-blocks to check whether the key is still signing on"
                     + " that chain."),
@@ -1138,8 +1140,7 @@ public enum MessageCode {
             "Key rotation refused",
             "The requested step of the key rotation is not possible. While a rotation is pending,"
                     + " commands such as `raftkms chain remove` also fail with this code.",
-            "Follow the instructions in the message. Send a rotation transaction only after `raftkms"
-                    + " chain rotate` has printed it."),
+            "Follow the instructions in the message. Send a rotation transaction only after `raftkms chain rotate` has printed it."),
     ROTATION_NOT_READY(
             2531,
             ExitCode.REFUSED,
@@ -1171,7 +1172,7 @@ public enum MessageCode {
             "Guessed vote cannot be freed",
             "A member exited after it reserved a vote in advance (a guess). Canceling the guess needs proof that the"
                     + " vote was never signed. Only the member that made the guess can prove this.",
-            "Follow the instructions in the message. If `raftkms state free` cannot cancel the"
+            "Follow the instructions in the message. If `raftkms state free" + " --chain-id CHAIN_ID` cannot cancel the"
                     + " guess, the validator misses this one vote and signs the next vote."),
     CONFIRMATION_REFUSED(
             2513,
@@ -1188,7 +1189,8 @@ public enum MessageCode {
             "To confirm the mark, the leader must see two new blocks on the chain. The leader has"
                     + " not seen them yet. It keeps watching the chain for as long as it is the leader.",
             "If the RPC node is failing or out of sync, pass a different node with --rpc. If the chain"
-                    + " is halted and waiting for this validator, run `raftkms state raise` with --chain-waits."),
+                    + " is halted and waiting for this validator, run `raftkms state raise"
+                    + " --chain-id CHAIN_ID` with --chain-waits."),
     TAKE_OVER_REFUSED(
             2545,
             ExitCode.REFUSED,
@@ -1239,9 +1241,10 @@ public enum MessageCode {
             "Cannot hand over an unconfirmed mark",
             "The high-water mark may be too low, for example because this member was restored from a backup. If you"
                     + " moved the key now, the new signer would trust this mark and could double-sign.",
-            "Wait until `raftkms cluster status` shows the chain as signing, or run `raftkms state"
-                    + " confirm` with --rpc. Then run the command again. If the chain is halted, you can run"
-                    + " `raftkms state export` with --accept-unconfirmed. Use that option only if you are sure"
+            "Wait until `raftkms cluster status` shows the chain as signing, or run `raftkms state confirm"
+                    + " --chain-id CHAIN_ID` with --rpc. Then run the command again. If the chain is halted, you can run"
+                    + " `raftkms state export"
+                    + " --chain-id CHAIN_ID` with --accept-unconfirmed. Use that option only if you are sure"
                     + " that the key has signed nothing above the mark."),
     MARK_BELOW_SIGNATURE(
             2516,

@@ -5,7 +5,6 @@ import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.CommandException.Failure;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.message.Remedy;
-import io.raftkms.signer.cli.console.Text;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.config.ConfigurationFile;
 import io.raftkms.signer.config.ConfigurationReading;
@@ -88,7 +87,8 @@ public final class MemberConnection implements AutoCloseable {
             throw new CommandException(
                     first.code(),
                     first.detail(),
-                    "the member's process may be stuck. Run `raftkms cluster status` on another member. If the"
+                    "the member's process may be stuck. Run `" + Remedy.named("cluster status")
+                            + "` on another member. If the"
                             + " status shows no answer from this member, restart this member.");
         }
     }
@@ -142,39 +142,21 @@ public final class MemberConnection implements AutoCloseable {
      * Runs a command that the leader carries out. The member passes it on to the leader if that is another one. A
      * command that meets a handover of leadership is repeated for up to ten seconds.
      *
-     * @param lineFor the command line for another member's configuration file
+     * @param command the running command, for the advice to run it on the leader
      * @throws CommandException {@code NOT_THE_LEADER} with the command line to run on the leader, if the leader takes
      *     this command only over its own socket
      */
-    public <Q, T> T onLeader(AdminRoute<Q, T> route, Q request, UnaryOperator<String> lineFor) {
-        return onLeader(route, request, LEADER_WAIT, lineFor);
-    }
-
-    /**
-     * As the other method, for commands that may take longer.
-     *
-     * @param limit how long the command itself may take
-     */
-    public <Q, T> T onLeader(AdminRoute<Q, T> route, Q request, Duration limit, UnaryOperator<String> lineFor) {
-        return repeatOnLeader(route, request, limit, there(lineFor));
-    }
-
-    /** @param command the running command, for the advice to run it on the leader */
     public <Q, T> T onLeader(AdminRoute<Q, T> route, Q request, Remedy command) {
         return onLeader(route, request, LEADER_WAIT, command);
     }
 
     /** @param limit how long the command itself may take */
     public <Q, T> T onLeader(AdminRoute<Q, T> route, Q request, Duration limit, Remedy command) {
-        return repeatOnLeader(route, request, limit, there(command));
-    }
-
-    private <Q, T> T repeatOnLeader(AdminRoute<Q, T> route, Q request, Duration limit, Function<Path, Advice> lineFor) {
         long deadline = System.nanoTime() + LEADER_WAIT.toNanos();
         while (true) {
             String leader = awaitLeader(this::onlyMembers).leader();
             try {
-                return askLeader(route, request, limit, lineFor);
+                return askLeader(route, request, limit, command);
             } catch (CommandException failed) {
                 if (System.nanoTime() - deadline > 0 || !metHandover(failed, leader)) {
                     throw failed;
@@ -192,7 +174,7 @@ public final class MemberConnection implements AutoCloseable {
                         && !leader.equals(onlyMembers().leader()));
     }
 
-    private <Q, T> T askLeader(AdminRoute<Q, T> route, Q request, Duration limit, Function<Path, Advice> lineFor) {
+    private <Q, T> T askLeader(AdminRoute<Q, T> route, Q request, Duration limit, Remedy command) {
         try {
             return answered(() -> client.call(route, request, limit.plus(MARGIN)));
         } catch (CommandException failed) {
@@ -202,7 +184,7 @@ public final class MemberConnection implements AutoCloseable {
             }
             return siblingConfiguration(configuration, first.detail())
                     .flatMap(file -> onSocketOf(file, route, request, limit))
-                    .orElseThrow(() -> notTheLeader(first.detail(), lineFor));
+                    .orElseThrow(() -> notTheLeader(first.detail(), command));
         }
     }
 
@@ -227,22 +209,13 @@ public final class MemberConnection implements AutoCloseable {
      * Fails if this member does not lead, for a command that the leader takes only over its own socket. Called before
      * the operator is asked anything, and before the command waits for something that would then be refused.
      *
-     * @param lineFor the command line for another member's configuration file
+     * @param command the running command, for the advice to run it on the leader
      * @throws CommandException {@code NOT_THE_LEADER} with the command line to run on the leader
      */
-    public void requireLeader(UnaryOperator<String> lineFor) {
-        requireOwnLeadership(there(lineFor));
-    }
-
-    /** @param command the running command, for the advice to run it on the leader */
     public void requireLeader(Remedy command) {
-        requireOwnLeadership(there(command));
-    }
-
-    private void requireOwnLeadership(Function<Path, Advice> lineFor) {
         MembersReport report = awaitLeader(this::onlyMembers);
         if (!report.leader().equals(report.self())) {
-            throw notTheLeader(report.leader(), lineFor);
+            throw notTheLeader(report.leader(), command);
         }
     }
 
@@ -250,25 +223,17 @@ public final class MemberConnection implements AutoCloseable {
     public CommandException explained(CommandException refused, Remedy command) {
         Failure first = refused.failures().get(0);
         return first.code() == MessageCode.NOT_THE_LEADER
-                ? notTheLeader(first.detail(), there(command))
+                ? notTheLeader(first.detail(), command)
                 : withRealPath(refused, configuration.file());
     }
 
-    private static Function<Path, Advice> there(Remedy command) {
-        return file -> Advice.of(command.onLeader().at(file));
-    }
-
-    private static Function<Path, Advice> there(UnaryOperator<String> lineFor) {
-        return file -> Advice.of(lineFor.apply(Text.shellWord(file)));
-    }
-
-    private CommandException notTheLeader(String leader, Function<Path, Advice> lineFor) {
+    private CommandException notTheLeader(String leader, Remedy command) {
         Path file = siblingConfiguration(configuration, leader)
                 .orElseGet(() -> configuration.file().getFileName());
         return new CommandException(
                 MessageCode.NOT_THE_LEADER,
                 "member " + leader + " is the leader, but the command was run with " + configuration.file(),
-                Advice.of("run on " + leader + ": ", lineFor.apply(file)));
+                Advice.of("run on " + leader + ": ", command.onLeader().at(file)));
     }
 
     /** The configuration file of another member, if its home is where {@code cluster init} put it: next to this one. */

@@ -119,16 +119,19 @@ public final class TmkmsStateFiles {
                 ? "raftkms does not use state_file in [[chain]]"
                 : "[[chain]] has no state_file, so tmkms keeps its state in " + state.file();
         String end = state.named() ? "then remove state_file from [[chain]]" : "then move the file away";
-        return Optional.of(begin + where(state, found) + "\n    raftkms state import -c "
-                + Text.shellWord(read.configuration().file()) + " --chain-id " + state.chainId() + " "
-                + file(state, found) + "\n" + end);
+        return Optional.of(begin + where(state, found) + "\n    "
+                + Remedy.run("state import")
+                        .at(read.configuration().file())
+                        .chain(state.chainId())
+                        .with(file(state, found))
+                + "\n" + end);
     }
 
     private static String file(TmkmsState state, List<FoundStateFile> found) {
         if (state.file().isAbsolute()) {
-            return Text.shellWord(state.file());
+            return state.file().toString();
         }
-        return found.size() == 1 ? Text.shellWord(found.get(0).path()) : TO_BE_FOUND;
+        return found.size() == 1 ? found.get(0).path().toString() : TO_BE_FOUND;
     }
 
     private String where(TmkmsState state, List<FoundStateFile> found) {

@@ -272,7 +272,8 @@ class LedgerCommandsTest {
         assertThatThrownBy(() -> commands.importState(new ImportRequest("chain-1", null, file, false, false, false)))
                 .satisfies(failed -> assertCode(failed, MessageCode.STATE_FILE_DAMAGED));
         assertThat(List.of(MessageCode.STATE_FILE_DAMAGED, MessageCode.IMPORT_HEIGHT_ZERO))
-                .allSatisfy(code -> assertThat(code.toDo()).contains("`raftkms state init --height H`"));
+                .allSatisfy(code ->
+                        assertThat(code.toDo()).contains("`raftkms state init --chain-id CHAIN_ID --height H`"));
         assertThat(member.submitted).isEmpty();
     }
 
