@@ -11,6 +11,7 @@ import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings.Member;
 import io.raftkms.consensus.MemberSettings.Timeouts;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.names.SocketAddressText;
 import io.raftkms.signer.config.ConfigurationReading.Spot;
 import io.raftkms.signer.config.Section.Entry;
@@ -360,14 +361,15 @@ public record ClusterSettings(
                 "depends on `nonce`",
                 "Whether this member is a witness. A witness has a Raft vote but no keys or links. If you have two"
                         + " main sites, a witness at a third site can break the tie. You cannot change the role"
-                        + " after the member's home directory is created. You can omit this setting, because raftkms"
-                        + " recognizes a witness by its `nonce`, which begins with `" + MemberId.WITNESS_PREFIX
+                        + " after the member's home directory is created. You can omit this setting, because raftkms recognizes a witness by its `nonce`, which begins with `"
+                        + MemberId.WITNESS_PREFIX
                         + "`. If you set `witness`, the value must agree with the `nonce`.");
         static final Key<String> SITE = Key.unset(
                 "site",
                 ValueTypes.matching("1-32 lower-case letters, digits and hyphens", SITE_FORM),
                 "none",
-                "The member's site, usually a data center. `raftkms drill site` tests the loss of all members in one"
+                "The member's site, usually a data center. `" + Remedy.named("drill site")
+                        + "` tests the loss of all members in one"
                         + " site. To change a member's site, edit `raftkms.toml` on that member.");
 
         static final Table TABLE = new Table(
@@ -397,8 +399,8 @@ public record ClusterSettings(
                         WITNESS,
                         CONFIGURATION_CONFLICT,
                         "this member was created as " + (witness ? "a witness" : "a member with keys")
-                                + ", and its role cannot change. To get a member with the other role, use raftkms"
-                                + " cluster replace");
+                                + ", and its role cannot change. To get a member with the other role, use "
+                                + Remedy.named("cluster replace"));
             }
             if (witness && section.read(LISTENER).orElse(false)) {
                 section.problem(

@@ -1,6 +1,7 @@
 package io.raftkms.signer.config;
 
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.signer.config.ConfigurationReading.Problem;
 import io.raftkms.signer.config.ConfigurationReading.Spot;
 import io.raftkms.signer.config.Section.Reading;
@@ -166,8 +167,8 @@ public final class ConfigurationFile {
         if (toml.contains("cluster") || toml.contains("providers")) {
             return invalid(
                     MessageCode.CONFIGURATION_CONFLICT,
-                    "this is a member's configuration file; a relay needs a relay.toml, which raftkms relay init"
-                            + " creates");
+                    "this is a member's configuration file; a relay needs a relay.toml, which "
+                            + Remedy.named("relay init") + " creates");
         }
         return RelayConfiguration.read(new Section(RelayConfiguration.FILE, toml, Spot.START, reading))
                 .<ConfigurationReading>map(valid -> new ConfigurationReading.OfRelay(valid, reading.notices()))
@@ -178,8 +179,8 @@ public final class ConfigurationFile {
         if (toml.contains("relay")) {
             return invalid(
                     MessageCode.CONFIGURATION_CONFLICT,
-                    "this is a relay's configuration file. It works only with raftkms relay, reload, doctor and"
-                            + " config check. Run other commands on a member");
+                    "this is a relay's configuration file. It works only with " + Remedy.named("relay")
+                            + ", reload, doctor and" + " config check. Run other commands on a member");
         }
         Optional<Configuration> configuration =
                 Configuration.read(new Section(Configuration.TABLE, toml, Spot.START, reading));

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.raftkms.consensus.DaemonThreads;
 import io.raftkms.consensus.PlainCause;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.Sha256;
 import io.raftkms.protocol.files.ConsensusAddress;
@@ -124,7 +125,7 @@ public final class DeviceConsensusKey implements ConsensusKey {
         return "the device holds a different key under the name " + name + ": that key's address is "
                 + ConsensusAddress.of(found) + ", not " + ConsensusAddress.of(expected) + ". Put the correct key"
                 + " in the device. If the device already holds the correct key, fix the key's settings in"
-                + " raftkms.toml and run raftkms reload";
+                + " raftkms.toml and run " + Remedy.named("reload");
     }
 
     @Override

@@ -355,7 +355,7 @@ public final class ChainAddCommand extends ChangingCommand<ChainAddCommand.Resul
             notes.add("Each member dials a loopback address on its own host. If the node runs elsewhere, use a relay.");
         }
         Optional<KeyReport> enrolled = known.enrolled(wanted);
-        Optional<String> inherited =
+        Optional<Remedy> inherited =
                 enrolled.isEmpty() ? InheritedMark.command(known.home(), wanted) : Optional.empty();
         if (inherited.isPresent()) {
             return new Added(wanted, already, known.nodeLines(wanted), notes, commandLine(inherited.get()), true);

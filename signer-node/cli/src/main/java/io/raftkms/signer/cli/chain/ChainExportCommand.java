@@ -1,5 +1,6 @@
 package io.raftkms.signer.cli.chain;
 
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.signer.cli.connection.MemberCommand;
 import io.raftkms.signer.cli.connection.MemberConnection;
 import io.raftkms.signer.cli.console.Environment;
@@ -56,7 +57,7 @@ public final class ChainExportCommand extends MemberCommand<ChainExportCommand.R
 
     @Override
     protected void print(Result result, PrintWriter out) {
-        out.println("# The chains of a raftkms cluster. `raftkms chain apply` reads this file; see"
+        out.println("# The chains of a raftkms cluster. `" + Remedy.named("chain apply") + "` reads this file; see"
                 + " docs/operate/chains/keep-in-git.md.");
         if (result.chains().isEmpty()) {
             out.println("chain = []");

@@ -1,6 +1,6 @@
 package io.raftkms.signer.cli.chain;
 
-import io.raftkms.signer.cli.console.Text;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.signer.service.api.ChainDefinition;
 import io.raftkms.signer.service.origin.FirstMarks;
 import io.raftkms.signer.service.origin.HomeOrigin;
@@ -13,13 +13,13 @@ import java.util.Optional;
 final class InheritedMark {
     private InheritedMark() {}
 
-    /** Returns the command's arguments, if {@code cluster recover} or {@code cluster grow} created the home for this key. */
-    static Optional<String> command(Path home, ChainDefinition chain) {
+    /** Returns the command, if {@code cluster recover} or {@code cluster grow} created the home for this key. */
+    static Optional<Remedy> command(Path home, ChainDefinition chain) {
         try {
             return HomeOrigin.in(home)
                     .filter(origin -> origin.keys().contains(new HomeOrigin.Key(chain.id(), chain.publicKey())))
                     .flatMap(origin -> HomeOrigin.RECOVER.equals(origin.madeBy())
-                            ? Optional.of("state recover")
+                            ? Optional.of(Remedy.run("state recover"))
                             : importCommand(home, chain));
         } catch (IOException e) {
             // If the file is damaged, the member refuses the takeover and names the file.
@@ -28,10 +28,10 @@ final class InheritedMark {
     }
 
     /** A key that was sealed before the growth has no state file, and does need a takeover. */
-    private static Optional<String> importCommand(Path home, ChainDefinition chain) {
+    private static Optional<Remedy> importCommand(Path home, ChainDefinition chain) {
         return Optional.of(locate(home, FirstMarks.handedOverFile(chain.key())))
                 .filter(Files::exists)
-                .map(file -> "state import --chain-id " + Text.shellWord(chain.id()) + " " + Text.shellWord(file));
+                .map(file -> Remedy.run("state import").chain(chain.id()).with(file));
     }
 
     /** The manual copies the file into the home. The command that created the homes writes it next to them. */

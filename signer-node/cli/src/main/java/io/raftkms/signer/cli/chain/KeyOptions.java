@@ -1,5 +1,6 @@
 package io.raftkms.signer.cli.chain;
 
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.protocol.threshold.KeyShare;
 import io.raftkms.signer.cli.console.Environment;
 import io.raftkms.signer.cli.console.PublicKeyArgument;
@@ -89,7 +90,7 @@ public final class KeyOptions {
         boolean piped = file.toString().equals("-");
         require(
                 !piped || System.console() == null,
-                "--key - reads the key from a pipe, such as `gpg -d key.gpg | raftkms chain add"
+                "--key - reads the key from a pipe, such as `gpg -d key.gpg | " + Remedy.named("chain add")
                         + " …`. A key typed into a terminal would be visible");
         return piped ? GivenKey.ofStandardInput(System.in, form) : GivenKey.ofFile(environment.path(file), form);
     }

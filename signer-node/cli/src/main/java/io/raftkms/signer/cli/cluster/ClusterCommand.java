@@ -1,5 +1,6 @@
 package io.raftkms.signer.cli.cluster;
 
+import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.message.Remedy;
@@ -152,10 +153,12 @@ public final class ClusterCommand extends CommandGroup {
                     throw new CommandException(
                             MessageCode.DRAIN_REFUSED,
                             outage + need.sentence(),
-                            (need.possible() > need.required()
-                                            ? "First start or repair the other members. "
-                                            : "No other member can hold a spare share. ")
-                                    + "To accept the outage, run: " + commandLine("cluster drain --allow-outage"));
+                            Advice.of(
+                                    (need.possible() > need.required()
+                                                    ? "First start or repair the other members. "
+                                                    : "No other member can hold a spare share. ")
+                                            + "To accept the outage, run: ",
+                                    Remedy.run("cluster drain").with("--allow-outage")));
                 }
             }
             DrainReport report = super.ask(connection);

@@ -3,7 +3,6 @@ package io.raftkms.signer.cli.connection;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.signer.cli.console.Environment;
-import io.raftkms.signer.cli.console.Text;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.config.ConfigurationFile;
 import io.raftkms.signer.config.ConfigurationLocation;
@@ -82,11 +81,6 @@ public final class ConfigurationOption {
 
     public Configuration configuration() {
         return load().configuration();
-    }
-
-    /** The option for another command line, with a space before it; empty if it was not given. */
-    String argument() {
-        return given == null ? "" : " -c " + Text.shellWord(environment.path(given));
     }
 
     /** The configuration, with notices about it. */

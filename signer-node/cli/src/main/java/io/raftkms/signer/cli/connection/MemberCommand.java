@@ -1,11 +1,15 @@
 package io.raftkms.signer.cli.connection;
 
 import io.raftkms.consensus.message.ExitCode;
+import io.raftkms.consensus.message.Remedy;
+import io.raftkms.consensus.message.RemedyPlace;
 import io.raftkms.signer.cli.console.BaseCommand;
 import io.raftkms.signer.cli.console.Environment;
 import io.raftkms.signer.cli.console.ResultOption;
 import io.raftkms.signer.config.Configuration;
 import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.Optional;
 import picocli.CommandLine.Mixin;
 
 /**
@@ -36,9 +40,11 @@ public abstract class MemberCommand<T> extends BaseCommand {
         return ExitCode.OK.code();
     }
 
-    /** A command line for the same member that can be pasted: {@code raftkms}, the words, and {@code -c} if it was given. */
-    protected final String commandLine(String words) {
-        return "raftkms " + words + config.argument();
+    /** A command for the same member that can be pasted. It has {@code -c} only if this command was given it. */
+    protected final String commandLine(Remedy command) {
+        return command.on(new Remedy.Host(
+                        RemedyPlace.OTHER, Optional.empty(), config.given().map(Path::toString)))
+                .toString();
     }
 
     /** Refuses what cannot work with this configuration, before the member is asked. */

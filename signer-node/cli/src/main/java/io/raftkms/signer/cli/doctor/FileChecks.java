@@ -158,7 +158,7 @@ final class FileChecks {
                         ? Remedy.run("cluster cert request")
                                 .at(configuration.file())
                                 .toString()
-                        : "run raftkms cluster cert new-ca on the machine that holds the CA key");
+                        : "run " + Remedy.named("cluster cert new-ca") + " on the machine that holds the CA key");
     }
 
     /**

@@ -3,6 +3,7 @@ package io.raftkms.signer.cli.doctor;
 import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.MemberSettings;
 import io.raftkms.consensus.MemberSettings.Timeouts;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.tls.MemberCertificates.CertificateFacts;
 import io.raftkms.consensus.tls.MemberTls;
 import io.raftkms.signer.cli.doctor.DoctorCommand.Finding;
@@ -128,8 +129,8 @@ final class PeerChecks {
                             check,
                             text + "; connection refused on port "
                                     + (raft.open() ? member.peerPort() : member.raftPort()),
-                            "start that member on its host with systemctl start raftkms or raftkms"
-                                    + " start. All members must be running for the first start of a cluster");
+                            "start that member on its host with systemctl start raftkms or " + Remedy.named("start")
+                                    + ". All members must be running for the first start of a cluster");
         } catch (IOException e) {
             return Finding.fail(
                     check,

@@ -3,6 +3,7 @@ package io.raftkms.signer.cli.growth;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.ExitCode;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.signer.cli.connection.ConfigurationOption;
 import io.raftkms.signer.cli.connection.MemberConnection;
 import io.raftkms.signer.cli.console.BaseCommand;
@@ -123,7 +124,7 @@ public final class ClusterGrowCommand extends BaseCommand {
             throw new CommandException(
                     MessageCode.GROWTH_REFUSED,
                     configuration.file() + " configures a key share, and a share is never copied to other members",
-                    "To add members to this cluster, use `raftkms cluster add`.");
+                    "To add members to this cluster, use `" + Remedy.named("cluster add") + "`.");
         }
         GrowthHomes homes = new GrowthHomes(environment, configuration, plans, newAddresses());
         Path directory = environment.path(out);
@@ -239,7 +240,8 @@ public final class ClusterGrowCommand extends BaseCommand {
             throw new CommandException(
                     MessageCode.GROWTH_REFUSED,
                     "cluster " + old.clusterId() + " already has "
-                            + old.members().size() + " members; to add a member, use `raftkms cluster add`");
+                            + old.members().size() + " members; to add a member, use `" + Remedy.named("cluster add")
+                            + "`");
         }
         if (old.members().get(0).facts() == null) {
             throw new CommandException(MessageCode.GROWTH_REFUSED, "the member does not report its keys");
@@ -288,7 +290,7 @@ public final class ClusterGrowCommand extends BaseCommand {
                     homes().json(),
                     growth.keysElsewhere(),
                     sealed.map(HandoverKeys::keys).orElse(null),
-                    sealed.map(keys -> lines(keys, " -c " + HomeLayout.ANY_CONFIGURATION))
+                    sealed.map(keys -> lines(keys, Path.of(HomeLayout.ANY_CONFIGURATION)))
                             .orElse(null));
         }
 
@@ -316,18 +318,19 @@ public final class ClusterGrowCommand extends BaseCommand {
             out.println("  1. Stop the old member on this host, so that it releases the validator node's connection."
                     + " Never start it again: systemctl disable --now raftkms");
             MemberPlan first = homes().firstWithKeys();
-            String option = homes().configurationOption(first);
+            Path file = homes().configuration(first);
             NewClusterReport.printSteps(out, 2, List.of(homes().startStep()));
             out.println(
                     "  3. Copy " + Text.shellWord(directory.resolve("state")) + " into your working directory on the"
                             + " host of member " + first.id().name() + ". Never give it to another signer.");
             out.println("  4. Import the state on that host, within one day:");
-            lines(sealed.get(), option).forEach(line -> out.println("       " + line));
+            lines(sealed.get(), file).forEach(line -> out.println("       " + line));
             if (sealed.get().chains() != null) {
                 out.println("     The first import also defines the old cluster's chains. You must admit the"
                         + " relays again.");
             }
-            out.println("  5. Check that the cluster is READY: raftkms cluster status" + option);
+            out.println("  5. Check that the cluster is READY: "
+                    + Remedy.run("cluster status").at(file));
             out.println("  6. Shred the old member's home directory and " + Text.shellWord(directory)
                     + " on this host. Keep the new ca directory, every home directory that a new member uses, and"
                     + " every key file that a new raftkms.toml refers to.");
@@ -335,17 +338,19 @@ public final class ClusterGrowCommand extends BaseCommand {
         }
 
         /** The import commands, in the order of the keys in the ledger. */
-        private static List<String> lines(HandoverKeys all, String configurationOption) {
+        private static List<String> lines(HandoverKeys all, Path configuration) {
             List<String> chains = all.keys().stream().map(Handover.Key::chainId).toList();
             return all.keys().stream()
                     .map(key -> {
                         boolean one = Collections.frequency(chains, key.chainId()) == 1;
-                        String arguments = configurationOption + " --chain-id " + Text.shellWord(key.chainId())
-                                + (one ? "" : " --public-key " + key.publicKey());
-                        return key.file() == null
-                                ? "raftkms state init" + arguments + " --new-chain"
-                                : "raftkms state import" + arguments + " --old-signer-stopped "
-                                        + Text.shellWord(Path.of(key.file()));
+                        Remedy enrol = (key.file() == null ? Remedy.run("state init") : Remedy.run("state import"))
+                                .at(configuration)
+                                .chain(key.chainId())
+                                .withIf(!one, "--public-key", key.publicKey());
+                        return (key.file() == null
+                                        ? enrol.with("--new-chain")
+                                        : enrol.with("--old-signer-stopped", key.file()))
+                                .toString();
                     })
                     .toList();
         }

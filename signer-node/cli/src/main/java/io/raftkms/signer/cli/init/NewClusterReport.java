@@ -1,5 +1,6 @@
 package io.raftkms.signer.cli.init;
 
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.names.SocketAddressText;
 import io.raftkms.protocol.network.Network;
 import io.raftkms.signer.cli.console.Text;
@@ -78,7 +79,8 @@ public record NewClusterReport(
     void print(PrintWriter out) {
         printHomes(out);
         if (isLocal()) {
-            out.println("To run all members in the foreground: raftkms cluster run " + Text.shellWord(directory));
+            out.println("To run all members in the foreground: "
+                    + Remedy.local("cluster run").with(directory));
         } else if (HostScripts.fit(plan) && (shared.isEmpty() || keyImported)) {
             // The script starts the members, which would come before their shares and before Horcrux has stopped.
             out.println("To install and start the members on all hosts at once (PACKAGE is the raftkms .deb or"
@@ -140,7 +142,7 @@ public record NewClusterReport(
         out.println("  verify  on that host: chmod -R go= " + target + " && openssl x509 -in " + target
                 + "/tls/ca.pem -noout -fingerprint -sha256");
         out.println("          must print " + fingerprint);
-        out.println("          raftkms config check " + target + "/raftkms.toml");
+        out.println("          " + Remedy.local("config check").with(target + "/raftkms.toml"));
         out.println("  shred   on this machine, once the member is running: find " + home
                 + " -type f -exec shred -u {} + && rm -r " + home);
     }
@@ -171,8 +173,11 @@ public record NewClusterReport(
         if (!keyImported) {
             steps.add("Copy the node's priv_validator_key.json, or the key file of tmkms, to this machine. Import it:"
                     + plan.withKeys().stream()
-                            .map(member -> "\n  raftkms softsign import priv_validator_key.json "
-                                    + Text.shellWord(home(member).resolve(plan.keyPath())))
+                            .map(member -> "\n  "
+                                    + Remedy.local("softsign import")
+                                            .with(
+                                                    "priv_validator_key.json",
+                                                    home(member).resolve(plan.keyPath())))
                             .collect(Collectors.joining()));
         }
         // Members and relays dial the node even before the key is enrolled, and then refuse every vote.
@@ -187,7 +192,7 @@ public record NewClusterReport(
         steps.add(startStep());
         MemberPlan first = firstWithKeys();
         steps.add("On member " + first.id().name() + ", check that the third line of the status starts with HEALTHY:"
-                + "\n  raftkms cluster status" + configurationOption(first)
+                + "\n  " + Remedy.run("cluster status").at(configuration(first))
                 + (scripts ? "\nIf you used install.sh, omit -c and run commands with `sudo -u raftkms`." : ""));
         return steps;
     }
@@ -198,7 +203,7 @@ public record NewClusterReport(
                         ? "Start the members, each in its own terminal:"
                         : "Copy the homes as shown above, and start each member on its host:")
                 + plan.members().stream()
-                        .map(member -> "\n  raftkms start" + configurationOption(member))
+                        .map(member -> "\n  " + Remedy.run("start").at(configuration(member)))
                         .collect(Collectors.joining());
     }
 
@@ -210,7 +215,7 @@ public record NewClusterReport(
     private List<String> switchOver() {
         Network network = Network.ofNode(plan.network().network(), plan.chainId());
         MemberPlan first = firstWithKeys();
-        String options = configurationOption(first) + " --chain-id " + Text.shellWord(plan.chainId());
+        Path file = configuration(first);
         boolean relayed = plan.relay().isPresent();
         return List.of(
                 "Stop the validator node. If it uses a remote signer, stop that signer permanently.",
@@ -219,11 +224,19 @@ public record NewClusterReport(
                         + "\nIf the node used a remote signer, copy that signer's state file instead. The node's"
                         + " own file is outdated.",
                 "Import the state file on that host:"
-                        + "\n  raftkms state import" + options + " priv_validator_state.json"
+                        + "\n  "
+                        + Remedy.run("state import")
+                                .at(file)
+                                .chain(plan.chainId())
+                                .with("priv_validator_state.json")
                         + "\nIf the key has never signed on this chain, run this instead:"
-                        + "\n  raftkms state init" + options + " --new-chain",
-                "Check that the first line of the status is READY:\n  raftkms cluster status"
-                        + configurationOption(first),
+                        + "\n  "
+                        + Remedy.run("state init")
+                                .at(file)
+                                .chain(plan.chainId())
+                                .with("--new-chain"),
+                "Check that the first line of the status is READY:\n  "
+                        + Remedy.run("cluster status").at(configuration(first)),
                 KeyFileStep.of(network, plan.chainId()) + "\nIn the node's config.toml, set "
                         + network.signerSettingName() + "."
                         + (network.signerList().isPresent()
@@ -247,10 +260,10 @@ public record NewClusterReport(
         }
     }
 
-    /** Returns {@code -c} with the member's configuration, as a path on the member's own host. */
-    public String configurationOption(MemberPlan member) {
+    /** The member's configuration file, as commands on its host name it. */
+    public Path configuration(MemberPlan member) {
         Path home = SocketAddressText.isLoopback(member.host()) ? home(member) : Path.of(copiedHome(member));
-        return " -c " + Text.shellWord(home.resolve(HomeLayout.CONFIGURATION));
+        return home.resolve(HomeLayout.CONFIGURATION);
     }
 
     private boolean isLocal() {

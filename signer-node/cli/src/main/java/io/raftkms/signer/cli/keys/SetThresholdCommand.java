@@ -1,6 +1,7 @@
 package io.raftkms.signer.cli.keys;
 
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.protocol.files.FileFormatException;
 import io.raftkms.protocol.files.ShareFile;
 import io.raftkms.protocol.files.ShareLock;
@@ -94,7 +95,8 @@ final class SetThresholdCommand extends BaseCommand {
                         MessageCode.THRESHOLD_WRONG,
                         "the share in " + path + " was created by raftkms, so its threshold " + share.threshold()
                                 + " is correct",
-                        "To change the number of shares needed to sign, use `raftkms cluster shares reshare`.");
+                        "To change the number of shares needed to sign, use `" + Remedy.named("cluster shares reshare")
+                                + "`.");
             }
             return KeyShare.of(share.publicKey(), threshold, share.index(), share.generation(), value);
         } finally {

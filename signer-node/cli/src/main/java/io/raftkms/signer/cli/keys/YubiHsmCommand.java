@@ -3,6 +3,7 @@ package io.raftkms.signer.cli.keys;
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.protocol.Ed25519Verifier;
 import io.raftkms.protocol.files.Passphrase;
 import io.raftkms.signer.cli.connection.ConfigurationOption;
@@ -136,8 +137,8 @@ public final class YubiHsmCommand extends CommandGroup {
         private int configuredKey() {
             return device.settings(environment).keys().stream()
                     .findFirst()
-                    .orElseThrow(() -> usage(
-                            "the configuration lists no key; specify a key id, for example: raftkms yubihsm test 1"));
+                    .orElseThrow(() -> usage("the configuration lists no key; specify a key id, for example: "
+                            + Remedy.local("yubihsm test").with(1)));
         }
 
         private long[] signed(YubiHsm session, int id) throws KeyUnusableException {

@@ -2,6 +2,7 @@ package io.raftkms.signer.cli.keys;
 
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Placeholder;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.KeyType;
@@ -225,7 +226,7 @@ final class YubiHsmKeysCommand extends CommandGroup {
                         e.fault(),
                         "the key was created, but the backup failed: " + e.getMessage(),
                         "Fix the cause, then run: "
-                                + Remedy.local("yubihsm keys export").with("--id", key));
+                                + Remedy.local("yubihsm keys export").with("--id", key, Placeholder.FILE));
             }
             PrintWriter err = err();
             err.println("wrote a backup to " + target + ", for devices with the same wrap key " + wrapKey);

@@ -1,6 +1,7 @@
 package io.raftkms.signer.cli.keys;
 
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.protocol.files.FileFormatException;
 import io.raftkms.protocol.files.FileKind;
 import io.raftkms.protocol.files.Passphrase;
@@ -112,8 +113,15 @@ final class YubiHsmSetupCommand extends BaseCommand {
         }
         PrintWriter text = out();
         text.println("Setup is complete. Next, import the validator key:");
-        text.println("raftkms yubihsm keys import --auth-key " + adminKey + " --password-file " + places.admin()
-                + " --id " + settings.keys().stream().findFirst().orElse(1) + " priv_validator_key.json");
+        text.println(Remedy.local("yubihsm keys import")
+                .with(
+                        "--auth-key",
+                        adminKey,
+                        "--password-file",
+                        places.admin(),
+                        "--id",
+                        settings.keys().stream().findFirst().orElse(1),
+                        "priv_validator_key.json"));
         text.println("Then move " + places.admin() + " and " + places.wrapKey() + " off this host.");
         text.flush();
         return 0;

@@ -169,7 +169,7 @@ public final class StateCommand extends CommandGroup {
                     "specify where the key starts to sign. Use --new-chain if it has never signed"
                             + " on this chain. Otherwise use --height H, with a height that the key cannot"
                             + " have reached. If you have the old signer's latest state file, run this instead: "
-                            + commandLine("state import") + key.arguments() + " STATE-FILE");
+                            + commandLine(Remedy.run("state import")) + key.arguments() + " STATE-FILE");
             return super.call();
         }
 

@@ -1,6 +1,7 @@
 package io.raftkms.signer.devices.yubihsm;
 
 import com.google.protobuf.ByteString;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.KeyType;
 import io.raftkms.protocol.files.Passphrase;
@@ -119,8 +120,8 @@ public final class YubiHsm implements AutoCloseable {
         }
         if (answer.length != 1 + KeyType.ED25519.publicKeyBytes() || answer[0] != ED25519) {
             throw new KeyUnusableException("key " + key + " in " + session + " is not an Ed25519 key. This provider"
-                    + " supports only Ed25519. Correct the key id, or create a key with `raftkms"
-                    + " yubihsm keys generate`");
+                    + " supports only Ed25519. Correct the key id, or create a key with `"
+                    + Remedy.named("yubihsm keys generate") + "`");
         }
         return new ConsensusPublicKey(KeyType.ED25519, ByteString.copyFrom(answer, 1, answer.length - 1));
     }
@@ -155,8 +156,8 @@ public final class YubiHsm implements AutoCloseable {
             case OBJECT_NOT_FOUND ->
                 new KeyUnusableException(
                         session + " has no key " + key + " that authentication key " + authKey
-                                + " can see: correct the key id, or import the key with `raftkms yubihsm keys"
-                                + " import`",
+                                + " can see: correct the key id, or import the key with `"
+                                + Remedy.named("yubihsm keys import") + "`",
                         e);
             case INSUFFICIENT_PERMISSIONS ->
                 new KeyUnusableException(

@@ -3,6 +3,7 @@ package io.raftkms.signer.service.keys;
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.PlainCause;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.storage.DurableFiles;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.KeyType;
@@ -332,7 +333,8 @@ public final class PushedKeys {
                     MessageCode.KEY_PASSPHRASE_MISSING,
                     encrypted.get() + " is encrypted or has a passphrase, so this member will not store an"
                             + " unencrypted key. Set passphrase_file under [pushed_keys] in " + now.file()
-                            + " and run raftkms reload. Alternatively, give the member's systemd service the"
+                            + " and run " + Remedy.named("reload")
+                            + ". Alternatively, give the member's systemd service the"
                             + " credential " + CREDENTIAL);
         }
     }

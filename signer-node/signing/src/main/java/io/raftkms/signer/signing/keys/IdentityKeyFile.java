@@ -43,7 +43,8 @@ public final class IdentityKeyFile {
                             e.getMessage() + ". A node that uses noise:// accepts only one identity key, so all"
                                     + " members must share that key",
                             "Copy the file from another member. If no member has the file, create it on one member,"
-                                    + " and then configure the node with the line that \"raftkms config check\""
+                                    + " and then configure the node with the line that \""
+                                    + Remedy.named("config check") + "\""
                                     + " prints. To create the file, run: "
                                     + Remedy.local("softsign keygen").with(file));
                 default -> e;

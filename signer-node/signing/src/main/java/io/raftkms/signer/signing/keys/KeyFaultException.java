@@ -2,6 +2,7 @@ package io.raftkms.signer.signing.keys;
 
 import io.raftkms.consensus.message.CommandException.Failure;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.protocol.files.FileFormatException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -38,9 +39,8 @@ public final class KeyFaultException extends Exception {
             default -> MessageCode.KEY_DAMAGED;
         };
         String toDo = e.acceptingCommand()
-                .map(command -> "Run: raftkms " + command + " " + file
-                        + " NEW-FILE. Check that the printed address is your validator's address, and then use"
-                        + " NEW-FILE.")
+                .map(command -> "Run: " + Remedy.local(command).with(file, "NEW-FILE")
+                        + ". Check that the printed address is your validator's address, and then use" + " NEW-FILE.")
                 .orElse("");
         return new KeyFaultException(fault, file + ": " + e.getMessage(), toDo);
     }

@@ -1,6 +1,7 @@
 package io.raftkms.signer.signing.keys;
 
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.storage.DurableFiles;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.files.FileFormatException;
@@ -118,7 +119,8 @@ public final class ShareKeyFile {
         if (!files.read(path, FileKind.KEY_SHARE, ShareFile::parse).equals(content)) {
             throw new KeyFaultException(
                     MessageCode.FILE_NOT_WRITTEN,
-                    path + " has changed since the member read it; run raftkms reload on that member first");
+                    path + " has changed since the member read it; run " + Remedy.named("reload")
+                            + " on that member first");
         }
         int threshold = next.isEmpty() ? threshold() : next.get(0).threshold();
         ShareFile written = ShareFile.of(publicKey(), threshold, next, lock, random);
@@ -155,7 +157,8 @@ public final class ShareKeyFile {
                     MessageCode.SHARE_UNSAVED,
                     path
                             + " has changed since the member read it. If you replaced the file on purpose, run"
-                            + " raftkms reload. Otherwise move the file elsewhere, and the member will restore its"
+                            + " " + Remedy.named("reload")
+                            + ". Otherwise move the file elsewhere, and the member will restore its"
                             + " key share from memory");
         }
         return false;

@@ -1,6 +1,7 @@
 package io.raftkms.signer.signing.keys;
 
 import com.google.protobuf.ByteString;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.SignatureVerifier;
 import io.raftkms.signer.signing.PhaseTimes;
@@ -302,8 +303,8 @@ public final class VerifiedKey implements AutoCloseable {
         Report now = report();
         if (now.badSignatures() > 0) {
             return Optional.of("the key produced an invalid signature, which was not released. The key is in "
-                    + traits().place() + ". Check that the correct key is still there, then run raftkms reload on"
-                    + " this member");
+                    + traits().place() + ". Check that the correct key is still there, then run "
+                    + Remedy.named("reload") + " on this member");
         }
         return now.condition() == KeyCondition.UNUSABLE && now.lasting().compareTo(patience) >= 0
                 ? Optional.of(now.cause())
