@@ -294,12 +294,12 @@ public final class RecoveryRule {
         List<HeightRoundStep> known = new ArrayList<>(List.of(LOWEST, state.mark(), HeightRoundStep.endOf(newest)));
         chain.openVote().found().ifPresent(known::add);
         Enrolment.Floor floor = at(Collections.max(known));
-        // The cluster may have been lost between a reservation and its signature, and then the chain needs that very
-        // vote.
-        // A vote that a node already has may come from a later leader, with other bytes.
+        // The cluster may have been lost between a reservation and its signature, and the chain then needs that vote.
+        // But a later leader may have signed other bytes there, so a node must show that it has no such vote.
         boolean needsLastVote = waits
                 && state.lacksStateFile()
                 && floor.at().equals(facts.old().lowerBound())
+                && chain.openVote().trouble().isEmpty()
                 && !chain.openVote().found().equals(Optional.of(floor.at()));
         Command vouch = new Command.Raise(
                 state.key(),

@@ -231,6 +231,12 @@ class RecoveryRuleTest {
         run(new Claims(true, NONE, newest));
         assertKey(BOUND, MarkTrust.WAITING_CHAIN, false);
         assertThat(state().reservations()).isEmpty();
+
+        ledger = resumed;
+        chain.readable = false;
+        run(new Claims(true, newest, newest));
+        assertKey(BOUND, MarkTrust.WAITING_CHAIN, false);
+        assertThat(state().reservations()).isEmpty();
     }
 
     private static OldKey oldKey(boolean sealed, Optional<Pause> pause, boolean lackedStateFile) {
