@@ -126,7 +126,10 @@ record Healing(World world, Operator operator) {
             world.note("> " + remedy);
             Plan end = take(remedy);
             last = remedy.toString();
-            if (!(end instanceof Plan.Done)) {
+            // The advice says to go on if the mark already covers the file.
+            boolean covered = remedy.arguments().contains("--raise")
+                    && World.positionOf(world.file()).compareTo(world.leader.mark()) <= 0;
+            if (!(end instanceof Plan.Done) && !covered) {
                 Optional<Failure> failure = Submissions.failure(end);
                 List<Remedy> next =
                         failure.map(why -> afterFailure(why.advice())).orElse(List.of());

@@ -1,17 +1,14 @@
 package io.raftkms.chaos.simulation;
 
 import io.raftkms.consensus.rule.KeyState;
-import io.raftkms.consensus.rule.RefusalReason;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.service.plan.RecoveryRule;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 
 /** Faults of the product that are not fixed yet. A history that meets one ends there, and is counted. */
 enum KnownFault {
-    /** The status answers a refusal whose cause has gone, and a halted chain brings no newer request. */
-    OUTDATED_REFUSAL,
+
     /** The status advises a state file for a sealed key, but the newest file is not above the seal. */
     NO_FILE_ABOVE_SEAL,
     /** The chain waits for its first block, and no floor can be at height 0. */
@@ -38,12 +35,6 @@ enum KnownFault {
         boolean waits = stuck && world.chain.waitsForUs() && !key.sealed() && !key.paused();
         HeightRoundStep file = World.positionOf(world.file());
         return switch (this) {
-            case OUTDATED_REFUSAL ->
-                waits
-                        && world.refusal
-                                .map(last -> last.decision().reason())
-                                .filter(Set.of(RefusalReason.NOT_ENROLLED, RefusalReason.SEALED)::contains)
-                                .isPresent();
             case NO_FILE_ABOVE_SEAL -> stuck && key.sealed() && file.compareTo(key.mark()) <= 0;
             case WAITS_AT_FIRST_HEIGHT -> broken.contains("the height of a floor") && world.chain.height() == 0;
             case NO_RECENT_FILE ->
