@@ -1,9 +1,11 @@
 package io.raftkms.chaos.simulation;
 
+import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.CommandException.Failure;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.rule.KeyState;
+import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.service.api.KeyReport;
 import io.raftkms.signer.service.plan.NextStep;
 import io.raftkms.signer.service.plan.Plan;
@@ -17,12 +19,12 @@ import java.util.OptionalLong;
 
 /** Ends the faults, and follows the remedies of the status and of refused commands until the cluster's votes count. */
 record Healing(World world, Operator operator) {
-    static final String PROMISE = "the remedies bring the chain back";
 
     private static final int ROUNDS = 12;
     private static final int NESTED_REFUSALS = 3;
 
-    void run() {
+    /** Returns false for {@link Risk#HALT_WITHOUT_FILE}. */
+    boolean run() {
         operator.submissions.stopKilling();
         world.setHalted(false);
         if (world.rpc.mode() != ModelRpc.Mode.ABSENT) {
@@ -43,13 +45,45 @@ record Healing(World world, Operator operator) {
             if (world.answered
                     && world.chain.lastVotedHeight() > before
                     && world.leader.is(state -> state.doubt().isEmpty())) {
-                return;
+                return true;
             }
             List<Remedy> remedies = status(world.watchForStall());
             world.note(world.describe());
+            boolean wasOut = world.leader.is(KeyState::sealed);
             last = follow(remedies, NESTED_REFUSALS);
+            if (wasOut && world.leader.is(KeyState::sealed)) {
+                takeBackAsTheManualSays();
+            }
         }
-        throw new Violation(PROMISE + "; they end with: " + last.replaceAll("(?<![-0-9])[0-9]+", "N"));
+        if (world.chain.waitsForUs() && world.leader.is(this::needsFileThatNobodyHas)) {
+            world.risks.add(Risk.HALT_WITHOUT_FILE);
+            return false;
+        }
+        throw new Violation(
+                "the remedies bring the chain back; they end with: " + last.replaceAll("(?<![-0-9])[0-9]+", "N"));
+    }
+
+    /** The status names only the way with a state file above the seal. */
+    private void takeBackAsTheManualSays() {
+        world.rpc.set(ModelRpc.Mode.CURRENT);
+        if (!(operator.takeOver() instanceof Plan.Done)
+                && !world.usedElsewhere
+                && world.isAboveAllSignatures(world.leader.mark())) {
+            // The next round imports this export with --never-used-elsewhere.
+            new Exits(world, operator).remove(Optional.empty(), true);
+        }
+    }
+
+    private boolean needsFileThatNobodyHas(KeyState key) {
+        HeightRoundStep file = World.positionOf(world.file());
+        boolean unusable = file.height() == 0
+                || !world.isAboveAllSignatures(file)
+                || key.mark().height() - file.height() > Command.Raise.LATE_FILE_BELOW
+                || key.seal().filter(seal -> file.compareTo(seal.at()) <= 0).isPresent();
+        boolean recoverable = key.seal().isEmpty()
+                && world.leader.lost.filter(old -> !old.lackedStateFile()).isPresent();
+        boolean reset = key.mark().height() > world.chain.height() + 1;
+        return (key.sealed() || key.lacksStateFile()) && unusable && !recoverable && !reset;
     }
 
     /** Chooses the row of {@link NextStep} in the order of the status. */

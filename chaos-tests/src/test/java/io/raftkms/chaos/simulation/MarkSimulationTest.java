@@ -28,7 +28,7 @@ class MarkSimulationTest {
         long deadline = System.nanoTime() + duration.toNanos();
         Map<Action, Integer> done = new EnumMap<>(Action.class);
         Map<Risk, Integer> risks = new EnumMap<>(Risk.class);
-        Map<KnownFault, Integer> known = new EnumMap<>(KnownFault.class);
+
         long seed = first;
         for (; seed < first + FIXED_SEEDS || System.nanoTime() - deadline < 0; seed++) {
             Simulation.Result result = Simulation.run(fixtures, seed, Simulation.moves(seed));
@@ -39,11 +39,11 @@ class MarkSimulationTest {
                         + seed);
             }
             result.done().forEach(action -> done.merge(action, 1, Integer::sum));
-            result.known().ifPresent(fault -> known.merge(fault, 1, Integer::sum));
+
             result.risks().forEach(risk -> risks.merge(risk, 1, Integer::sum));
         }
         System.out.println((seed - first) + " histories from seed " + first + "\nwith a success: " + done
-                + "\nwith a residual risk: " + risks + "\nended by a known fault: " + known);
+                + "\nwith a residual risk: " + risks);
         assertThat(done).containsOnlyKeys(Action.values());
     }
 

@@ -46,7 +46,13 @@ final class Operator {
     }
 
     Plan takeOver() {
-        return run("take-over", Intent.takeOver(key, new Claim.ChainHeight(Optional.empty())), world.watchForStall());
+        Claim claim = new Claim.ChainHeight(Optional.empty());
+        return run(
+                "take-over",
+                world.signer == World.Signer.FILE
+                        ? Intent.takeOver(key, claim)
+                        : Intent.takeOver(key, claim, Statement.OLD_SIGNER_STOPPED),
+                world.watchForStall());
     }
 
     Plan takeOverNewChain() {

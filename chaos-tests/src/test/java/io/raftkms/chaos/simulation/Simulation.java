@@ -24,8 +24,7 @@ final class Simulation {
     record Move(Action action, long pick) {}
 
     /** @param done the actions that have succeeded */
-    record Result(
-            Optional<String> broken, Optional<KnownFault> known, List<String> log, Set<Action> done, Set<Risk> risks) {}
+    record Result(Optional<String> broken, List<String> log, Set<Action> done, Set<Risk> risks) {}
 
     private final World world;
     private final Operator operator;
@@ -64,8 +63,7 @@ final class Simulation {
                             ? e.getMessage()
                             : e + " at " + Stream.of(e.getStackTrace()).limit(5).toList());
         }
-        Optional<KnownFault> known = broken.flatMap(promise -> KnownFault.of(promise, world));
-        return new Result(broken.filter(promise -> known.isEmpty()), known, world.log, simulation.done, world.risks);
+        return new Result(broken, world.log, simulation.done, world.risks);
     }
 
     /** Leaves out every step of a failing history that the failure does not need. */
@@ -172,7 +170,7 @@ final class Simulation {
             case RECOVER -> changes(() -> operator.recover(false, false));
             case RECOVER_WITH_HEIGHT -> changes(() -> operator.recover(false, true));
             case RECOVER_WAITING_CHAIN -> changes(() -> operator.recover(true, random.nextBoolean()));
-            case HEAL -> always(new Healing(world, operator)::run);
+            case HEAL -> new Healing(world, operator).run();
         };
     }
 

@@ -4,6 +4,7 @@ import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.ledger.LedgerState;
 import io.raftkms.consensus.message.CommandException.Failure;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.signer.service.plan.Plan;
 import java.util.List;
 import java.util.Optional;
@@ -51,7 +52,20 @@ final class Submissions {
             for (boolean sameProcess : List.of(true, false)) {
                 leader.ledger = interrupted;
                 Plan again = carryOut(command, untilDone, sameProcess, MOST_ENTRIES);
-                if (!(again instanceof Plan.Done) || !leader.describe().equals(expected)) {
+                Optional<MessageCode> code = failure(again).map(Failure::code);
+                boolean lateFile = name.equals("state import")
+                        && !sameProcess
+                        && code.equals(Optional.of(MessageCode.IMPORT_REFUSED))
+                        && before.key(world.fixtures.key)
+                                .filter(KeyState::lacksStateFile)
+                                .isPresent();
+                if (lateFile) {
+                    world.risks.add(Risk.REPEATED_LATE_FILE);
+                }
+                // Without RPC, the uninterrupted takeover does not get beyond its submission either.
+                boolean unfinished = code.equals(Optional.of(MessageCode.TAKE_OVER_UNFINISHED)) && !world.rpc.answers();
+                if (!(again instanceof Plan.Done || lateFile || unfinished)
+                        || !leader.describe().equals(expected)) {
                     world.note((sameProcess ? "reply lost" : "killed") + " after entry " + cut + " of " + total + ": "
                             + describe(again) + "; expected " + expected);
                     throw new Violation("a repeated " + name + " ends like an uninterrupted one");
