@@ -103,7 +103,7 @@ final class Simulation {
         if (world.signer != rightSigner() && move.action() != Action.STOP_NODE && random.nextBoolean()) {
             world.startNode(rightSigner(), random.nextBoolean());
         }
-        world.run(random.nextInt(4));
+        world.runBriefly(random);
         if (world.leader.state().isPresent()) {
             world.leader.backups.add(world.leader.ledger);
         }

@@ -96,11 +96,15 @@ final class World {
         copyFile();
         log.add("power " + power + " %, log version " + version + ", first height " + first);
         chain.start();
+        if (random.nextBoolean()) {
+            rpc.set(ModelRpc.Mode.values()[random.nextInt(ModelRpc.Mode.values().length)]);
+        }
         if (first > 1) {
             startNode(Signer.FILE, false);
             while (chain.height() < first + 2) {
                 run(1);
             }
+            runBriefly(random);
         }
     }
 
@@ -154,6 +158,17 @@ final class World {
             leader.read(rpc, now).ifPresent(this::follow);
         }
         book.conflicts().forEach(this::judge);
+    }
+
+    /** Often stops right after a vote that no commit has yet, which is when a move is most dangerous. */
+    void runBriefly(Random random) {
+        if (random.nextInt(3) == 0) {
+            run(random.nextInt(4));
+            return;
+        }
+        for (int tick = 0; tick < 6 && highestSigned().height() == chain.height(); tick++) {
+            run(1);
+        }
     }
 
     /** Waits for a block unless one is sure to come, and returns whether none came. */
