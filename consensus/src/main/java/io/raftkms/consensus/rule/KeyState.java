@@ -113,9 +113,9 @@ public record KeyState(
         return !sealed() && pause.filter(Pause::copiedKey).isPresent();
     }
 
-    /** True from the enrollment of a recovered key until it is resumed or paused again, unless the key is sealed. */
+    /** True from the enrollment of a recovered key until it is resumed, paused again or sealed. */
     public boolean pausedForRecovery() {
-        return !sealed() && pause.filter(Pause::recovery).isPresent();
+        return seal.isEmpty() && pause.filter(Pause::recovery).isPresent();
     }
 
     /**

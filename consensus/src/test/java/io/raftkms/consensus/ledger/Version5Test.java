@@ -16,6 +16,8 @@ import io.raftkms.protocol.KeyType;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What version 5 adds: a lowering past a lifted seal, and the pause of a recovery. */
 class Version5Test {
@@ -97,6 +99,17 @@ class Version5Test {
 
         apply(RESUME);
         assertThat(state.keys()).noneMatch(KeyState::pausedForRecovery);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void keyThatLeftDuringItsRecoveryReturnsWithAnOrdinaryPause(boolean withoutFile) {
+        apply(RECOVER, new Command.Seal(KEY), new Command.Unseal(KEY, floor(6000), false, withoutFile));
+
+        assertThat(state.key(KEY).orElseThrow())
+                .returns(false, KeyState::sealed)
+                .returns(true, KeyState::paused)
+                .returns(false, KeyState::pausedForRecovery);
     }
 
     @Test

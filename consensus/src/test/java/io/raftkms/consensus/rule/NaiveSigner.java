@@ -382,7 +382,14 @@ public final class NaiveSigner {
 
     public Summary summary() {
         return new Summary(
-                mark, sealed, kept.size(), guesses.size(), trust, awaited, copied && !sealed, recovering && !sealed);
+                mark,
+                sealed,
+                kept.size(),
+                guesses.size(),
+                trust,
+                awaited,
+                copied && !sealed,
+                recovering && sealedAt < 0);
     }
 
     public long highestKnown() {
