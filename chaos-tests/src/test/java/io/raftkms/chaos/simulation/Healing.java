@@ -9,6 +9,7 @@ import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.service.api.KeyReport;
 import io.raftkms.signer.service.plan.NextStep;
 import io.raftkms.signer.service.plan.Plan;
+import io.raftkms.signer.service.plan.Statement;
 import io.raftkms.signer.signing.reason.HolderKind;
 import io.raftkms.signer.signing.reason.ReasonCode;
 import io.raftkms.signer.signing.reason.RpcSituation;
@@ -116,7 +117,7 @@ record Healing(World world, Operator operator) {
                 KeyReport.of(key),
                 situation,
                 Optional.of(world.chain.height()).filter(height -> rpc && (halted || height > 0)),
-                leader.home.recovered() && key.doubt().isPresent(),
+                leader.home.recovered() && key.lacksStateFile() && key.seal().isEmpty(),
                 false,
                 false);
         if (key.paused()) {
@@ -159,6 +160,12 @@ record Healing(World world, Operator operator) {
         for (Remedy remedy : remedies) {
             world.note("> " + remedy);
             Plan end = take(remedy);
+            if (end.equals(new Plan.Ask(Statement.CHAIN_WAITS))
+                    && world.chain.waitsForUs()
+                    && operator.raiseToLastSignature() instanceof Plan.Done) {
+                world.risks.add(Risk.POSITION_TYPED_BY_HAND);
+                end = take(remedy);
+            }
             last = remedy.toString();
             // The advice says to go on if the mark already covers the file.
             boolean covered = remedy.arguments().contains("--raise")

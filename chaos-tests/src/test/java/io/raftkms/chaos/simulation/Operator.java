@@ -90,8 +90,9 @@ final class Operator {
             stated.add(Statement.NEVER_USED_ELSEWHERE);
         }
         if (world.leader.state().isEmpty()) {
-            world.importedBlindly = !world.isAboveAllSignatures(at)
-                    && (world.rpc.mode() != ModelRpc.Mode.CURRENT || world.chain.height() == 0);
+            world.importedOldFile = !world.isAboveAllSignatures(at);
+            world.importedBlindly =
+                    world.importedOldFile && (world.rpc.mode() != ModelRpc.Mode.CURRENT || world.chain.height() == 0);
         }
         Claim claim = new Claim.FromFiles(List.of(new SignerFile("state.json", file, null)), true);
         return run(
@@ -109,6 +110,10 @@ final class Operator {
     Plan raise() {
         boolean stalled = world.watchForStall();
         return run("state raise", Intent.of(key, new Claim.HigherMark(Optional.of(endOfNewest()))), stalled);
+    }
+
+    Plan raiseToLastSignature() {
+        return run("state raise", Intent.of(key, new Claim.HigherMark(Optional.of(world.highestSigned()))), true);
     }
 
     Plan raiseForWaitingChain(Optional<Long> height) {

@@ -2,7 +2,7 @@ package io.raftkms.chaos.simulation;
 
 /** The accepted limits of the rules. A history counts these cases instead of failing. */
 enum Risk {
-    /** The first enrollment took an old file, RPC did not show the newer votes, and the mark is still unconfirmed. */
+    /** The first enrollment took an old file, the mark is unconfirmed, and RPC did not show the newer vote or proposal. */
     IMPORTED_MARK_TOO_LOW,
     /** The next signer has signed since the seal, and a repeated export warns that it is only a lower bound. */
     REPEATED_EXPORT,
@@ -10,6 +10,8 @@ enum Risk {
     OLD_FILE_AT_EXIT,
     /** The chain waits for the validator, so RPC confirms nothing, and no state file is recent enough. The key stays down. */
     HALT_WITHOUT_FILE,
+    /** The chain waits, and the advised statement is false until the operator has typed the key's last position. */
+    POSITION_TYPED_BY_HAND,
     /** A repeated import with {@code --raise} is refused because the mark is above the file. It changes nothing. */
     REPEATED_LATE_FILE
 }

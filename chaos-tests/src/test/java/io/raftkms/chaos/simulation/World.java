@@ -73,7 +73,9 @@ final class World {
     boolean usedElsewhere;
     /** Whether that signer was started by accident after a takeover. */
     boolean secondSignerRan;
-    /** Whether the key was enrolled from an old file while RPC could not show every vote. */
+    /** Whether the key was enrolled from a file that is below a signature. */
+    boolean importedOldFile;
+    /** Whether, in addition, RPC could not show every vote at that time. */
     boolean importedBlindly;
 
     private final SignatureBook book = new SignatureBook();
@@ -227,15 +229,16 @@ final class World {
         } else if (at.compareTo(highestSigned()) <= 0) {
             // Only luck decides whether the node asks for another block there.
             note("the cluster signs " + sign.message());
-            Violation.require(trustsOldFile(), "the cluster signs nothing new at or below a signature");
+            Violation.require(trustsOldFile(at), "the cluster signs nothing new at or below a signature");
             risks.add(Risk.IMPORTED_MARK_TOO_LOW);
             excused.add(at);
         }
         return new Answer.Signed(SignatureBook.CLUSTER, time, HexFormat.of().formatHex(fixtures.sign(bytes)));
     }
 
-    private boolean trustsOldFile() {
-        return importedBlindly
+    /** No RPC call shows who has signed a proposal. */
+    private boolean trustsOldFile(HeightRoundStep at) {
+        return (importedBlindly || (importedOldFile && at.step() == Step.PROPOSAL))
                 && leader.state()
                         .flatMap(KeyState::doubt)
                         .filter(doubt -> doubt.trust() == MarkTrust.NEXT_BLOCK)
