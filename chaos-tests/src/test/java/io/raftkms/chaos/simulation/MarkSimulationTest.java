@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,14 +32,12 @@ class MarkSimulationTest {
         Map<Action, Integer> done = new EnumMap<>(Action.class);
         Map<Risk, Integer> risks = new EnumMap<>(Risk.class);
 
+        Map<String, Long> firstFailures = new LinkedHashMap<>();
         long seed = first;
         for (; seed < first + FIXED_SEEDS || System.nanoTime() - deadline < 0; seed++) {
             Simulation.Result result = Simulation.run(fixtures, seed, Simulation.moves(seed));
             if (result.broken().isPresent()) {
-                throw new AssertionError("broken promise: " + result.broken().get() + "\n"
-                        + String.join("\n", Simulation.shortest(fixtures, seed).log())
-                        + "\nRepeat: mvn -pl chaos-tests -am test -Dtest=MarkSimulationTest -Dsurefire.failIfNoSpecifiedTests=false -Draftkms.simulation.seed="
-                        + seed);
+                firstFailures.putIfAbsent(result.broken().get(), seed);
             }
             result.done().forEach(action -> done.merge(action, 1, Integer::sum));
 
@@ -44,6 +45,15 @@ class MarkSimulationTest {
         }
         System.out.println((seed - first) + " histories from seed " + first + "\nwith a success: " + done
                 + "\nwith a residual risk: " + risks);
+        List<String> reports = new ArrayList<>();
+        for (long failed : firstFailures.values()) {
+            Simulation.Result shortest = Simulation.shortest(fixtures, failed);
+            reports.add(
+                    "\nBroken promise: " + shortest.broken().orElseThrow() + "\n" + String.join("\n", shortest.log())
+                            + "\nRepeat: mvn -pl chaos-tests -am test -Dtest=MarkSimulationTest -Dsurefire.failIfNoSpecifiedTests=false -Draftkms.simulation.seed="
+                            + failed);
+        }
+        assertThat(reports).isEmpty();
         assertThat(done).containsOnlyKeys(Action.values());
     }
 
