@@ -71,7 +71,7 @@ final class Settling {
     /** Before planned work on members, the operator gives each member the keys that the status says it lacks. */
     static void followWarnings(Operator operator) throws Exception {
         operator.site().startAll();
-        for (JsonNode warning : operator.site().status().path("warning_remedies")) {
+        for (JsonNode warning : operator.site().status().path("verdict").path("warning_remedies")) {
             operator.journal().note("warning: " + warning.path("warning").asText());
             Remedies.follow(operator, Optional.empty(), warning.path("remedies"));
         }
