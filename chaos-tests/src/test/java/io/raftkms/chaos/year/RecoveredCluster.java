@@ -65,7 +65,8 @@ public final class RecoveredCluster implements AutoCloseable {
     public void addNewChain(String id, Path key, int port, String rpcPort, String... options)
             throws IOException, InterruptedException {
         List<String> add = new ArrayList<>(List.of("chain", "add", id, "--yes", "--key", key.toString()));
-        add.addAll(List.of("--relay", RELAY + ":" + port, rpcPort.equals("off") ? "--no-relay-rpc" : "--relay-rpc=" + rpcPort));
+        add.addAll(List.of(
+                "--relay", RELAY + ":" + port, rpcPort.equals("off") ? "--no-relay-rpc" : "--relay-rpc=" + rpcPort));
         add.addAll(List.of(options));
         onFollower(add.toArray(String[]::new));
         onFollower("chain", "take-over", id, "--new-chain", "--no-wait");

@@ -252,7 +252,7 @@ class ThresholdHomesTest {
         scene.works(SPLIT);
         Files.delete(scene.file("c/a" + SHARE));
 
-        assertThat(scene.works(REPLACE)).contains("softsign empty-share --threshold T --public-key HEX");
+        assertThat(scene.works(REPLACE)).contains("softsign empty-share --threshold NUMBER --public-key PUBLIC_KEY");
     }
 
     @Test

@@ -157,7 +157,7 @@ class SoftsignCommandTest {
         Result again = run("export", soft.toString(), out.toString());
 
         assertThat(result.exitCode).isZero();
-        assertThat(result.out).contains(ADDRESS, "--final").doesNotContain(SEED_TEXT.substring(0, 40));
+        assertThat(result.out).contains(ADDRESS, "chain remove").doesNotContain(SEED_TEXT.substring(0, 40));
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(out)))
                 .isEqualTo("rw-------");
         try (SecretSeed seed =

@@ -364,7 +364,7 @@ class ResharingTest {
         assertThat(warnings("a"))
                 .singleElement()
                 .asString()
-                .endsWith("reshare --threshold 3 --holders a,b,c --allow-no-spare");
+                .endsWith("reshare -c FILE --threshold 3 --holders a,b,c --allow-no-spare");
 
         assertThat(operator.untilDone(ABC, on -> operator.reshare(3, ABC, on)).generation())
                 .isEqualTo(2);
