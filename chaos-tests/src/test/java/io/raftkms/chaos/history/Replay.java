@@ -159,13 +159,7 @@ final class Replay {
 
     private void signFromGenesis(Validator validator) throws Exception {
         if (!validator.inFile) {
-            operator.shell()
-                    .run(
-                            site.leader(),
-                            "chain add " + validator.id() + operator.giving(validator.key)
-                                    + operator.links().options(validator))
-                    .required();
-            operator.keys().add(validator, validator.key);
+            WaysIn.add(operator, validator);
         }
         operator.change((validator.inFile ? "state init --chain-id " : "chain take-over --no-wait ") + validator.id()
                         + " --new-chain --initial-height " + FIRST_HEIGHT)

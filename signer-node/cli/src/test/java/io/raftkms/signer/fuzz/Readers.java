@@ -43,6 +43,7 @@ final class Readers {
             entry("signer.cli.state.StateImport", "hands the bytes to StateFile"),
             entry("signer.cli.state.ExitOptions", "hands the bytes to StateFile"),
             entry("signer.cli.growth.GrowthHomes", "copies the member's own key files"),
+            entry("signer.cli.state.StateExportCommand", "hands the bytes to Bundle"),
             entry("signer.cli.state.ExportFile", "hands the bytes to StateFile"),
             entry(
                     "signer.cli.home.CarriedSettings",
