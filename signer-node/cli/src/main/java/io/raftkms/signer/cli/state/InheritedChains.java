@@ -23,6 +23,7 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -44,12 +45,8 @@ final class InheritedChains {
 
     /** If one of the files was handed to this cluster by {@code cluster grow}: defines what was handed over with it. */
     static void ofGrowth(MemberConnection connection, List<Path> files, Clock clock, Consumer<String> say) {
-        GivenStateFiles.Given file = new GivenStateFiles(files).highest();
-        HandoverKeys handedOver =
-                Handover.containing(file.path(), file.content()).orElse(null);
-        if (handedOver == null
-                || handedOver.chains() == null
-                || !connection.awaitLeader().clusterId().equals(handedOver.clusterId())) {
+        HandoverKeys handedOver = handover(connection, files).orElse(null);
+        if (handedOver == null) {
             return;
         }
         List<KeyReport> enrolled = connection.ledger().keys();
@@ -85,6 +82,23 @@ final class InheritedChains {
                         .allMatch(key -> leader.facts()
                                 .keys()
                                 .contains(new MemberFacts.Key(key.chainId(), key.publicKey(), true)))));
+    }
+
+    /** The public key of a chain that {@link #ofGrowth} has yet to define. A dry run defines nothing, so it names the key. */
+    static Optional<String> pendingKey(MemberConnection connection, List<Path> files, String chainId) {
+        return handover(connection, files).stream()
+                .flatMap(handedOver -> missing(connection, handedOver.chains()).stream())
+                .filter(chain -> chain.id().equals(chainId) && !chain.removed())
+                .map(ChainDefinition::publicKey)
+                .findFirst();
+    }
+
+    /** Empty unless the files came with definitions, and for this cluster. */
+    private static Optional<HandoverKeys> handover(MemberConnection connection, List<Path> files) {
+        GivenStateFiles.Given file = new GivenStateFiles(files).highest();
+        return Handover.containing(file.path(), file.content())
+                .filter(keys -> keys.chains() != null
+                        && connection.awaitLeader().clusterId().equals(keys.clusterId()));
     }
 
     /**

@@ -21,6 +21,7 @@ import io.raftkms.signer.service.plan.Statement;
 import io.raftkms.signer.service.rpc.RpcAddresses;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -107,12 +108,18 @@ final class StateImportCommand extends BaseCommand {
         List<Path> files = given.stream().map(environment::path).toList();
         StateImport importing = new StateImport(environment, read, key.chainId(), files, watch);
         try (MemberConnection connection = new MemberConnection(read.configuration(), err())) {
-            if (!dryRun) {
+            Optional<String> pending = Optional.empty();
+            if (dryRun) {
+                pending = InheritedChains.pendingKey(connection, files, key.chainId())
+                        .filter(hex -> key.publicKey() == null || hex.equalsIgnoreCase(key.publicKey()));
+            } else {
                 InheritedChains.ofGrowth(connection, files, environment.clock(), this::say);
             }
-            key.requireConfigured(read.configuration());
+            if (pending.isEmpty()) {
+                key.requireConfigured(read.configuration());
+            }
             PlanRequest request = PlanRequest.of(
-                            key.chainId(), key.publicKey(), importing.wanted(raise), watch.addresses())
+                            key.chainId(), pending.orElse(key.publicKey()), importing.wanted(raise), watch.addresses())
                     .statingIf(oldSignerStopped, Statement.OLD_SIGNER_STOPPED)
                     .statingIf(neverUsedElsewhere, Statement.NEVER_USED_ELSEWHERE)
                     .statingIf(watch.watches(), Statement.WATCH_BLOCKS)

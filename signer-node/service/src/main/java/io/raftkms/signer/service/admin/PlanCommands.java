@@ -88,11 +88,18 @@ public final class PlanCommands implements RouteGroup {
                         .reduce(ExtraAuthorities.NONE, ExtraAuthorities::and));
     }
 
-    /** A takeover can name a key that this member lacks, or has not opened yet. The holders then show that. */
+    /**
+     * A takeover can name a key that this member lacks, or has not opened yet. The holders then show that. So can a dry run
+     * after a growth, because only the first real import defines the chains.
+     */
     private KeyId key(PlanRequest request) {
-        return request.wanted().takeOver() && request.publicKey() != null
-                ? new KeyId(request.chainId(), ConsensusPublicKey.ofHex(request.publicKey()))
-                : ledger.configuredOrEnrolled(request.chainId(), request.publicKey());
+        if (request.publicKey() != null && (request.wanted().takeOver() || request.dryRun())) {
+            KeyId named = new KeyId(request.chainId(), ConsensusPublicKey.ofHex(request.publicKey()));
+            if (request.wanted().takeOver() || ledger.planning().isGrown(named)) {
+                return named;
+            }
+        }
+        return ledger.configuredOrEnrolled(request.chainId(), request.publicKey());
     }
 
     private Holders holders(KeyId key) {

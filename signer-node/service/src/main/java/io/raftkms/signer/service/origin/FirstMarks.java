@@ -177,6 +177,11 @@ public final class FirstMarks {
         return madeFor(key, HomeOrigin.RECOVER);
     }
 
+    /** Whether {@code cluster grow} made this home for the key. */
+    public boolean isGrown(KeyId key) {
+        return madeFor(key, HomeOrigin.GROW);
+    }
+
     private boolean madeFor(KeyId key, String by) {
         return origin.filter(home -> home.madeBy().equals(by))
                 .map(HomeOrigin::keys)
