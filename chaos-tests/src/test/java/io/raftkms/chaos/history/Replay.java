@@ -1,5 +1,6 @@
 package io.raftkms.chaos.history;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkms.chaos.chain.LiveChain;
 import io.raftkms.chaos.chain.SignatureBook;
 import io.raftkms.chaos.cluster.Member;
@@ -159,14 +160,24 @@ final class Replay {
 
     private void signFromGenesis(Validator validator) throws Exception {
         if (!validator.inFile) {
-            WaysIn.add(operator, validator);
+            prepare("chain add " + validator.id() + operator.giving(validator.key)
+                    + operator.links().options(validator));
+            operator.keys().add(validator, validator.key);
         }
-        operator.change((validator.inFile ? "state init --chain-id " : "chain take-over --no-wait ") + validator.id()
-                        + " --new-chain --initial-height " + FIRST_HEIGHT)
-                .required();
+        // A takeover waits some seconds for a block of a chain that has not begun, so only one chain gets one.
+        boolean takeOver = !validator.inFile && validator == validators.get("a");
+        prepare((takeOver ? "chain take-over --no-wait " : "state init --chain-id ") + validator.id()
+                + " --new-chain --initial-height " + FIRST_HEIGHT);
         validator.custody = Custody.INSIDE;
         validator.chain.useRemoteSigner();
         validator.chain.start();
+    }
+
+    /** Runs a command of the set-up. It gets the checks and repetitions of a step only if it fails. */
+    private void prepare(String line) throws Exception {
+        if (!operator.shell().run(operator.anyMember(), line).ok()) {
+            operator.change(line).required();
+        }
     }
 
     private void run(Step step) throws Exception {
@@ -210,13 +221,14 @@ final class Replay {
             journal.found(new Finding(
                     Check.ISOLATION, "vote lost during " + Words.of(step.operation()), quiet.chain.describe()));
         }
-        validators.values().forEach(validator -> requireCustody(step, validator));
+        JsonNode status = site.status();
+        validators.values().forEach(validator -> requireCustody(step, validator, status));
         StatusClaims.checkSigning(now);
     }
 
     /** Whatever fault a command met, its success must mean what it means without the fault. */
-    private void requireCustody(Step step, Validator validator) {
-        String state = site.enrolment(validator).path("state").asText("sealed");
+    private static void requireCustody(Step step, Validator validator, JsonNode status) {
+        String state = Site.enrolment(status, validator).path("state").asText("sealed");
         boolean agrees = switch (validator.custody) {
             case OUTSIDE, PREPARED -> state.equals("sealed");
             case PAUSED -> state.equals("paused");

@@ -201,7 +201,11 @@ final class Site implements AutoCloseable {
 
     /** The ledger's entry for the key that the operator gave; missing if the key was never enrolled. */
     JsonNode enrolment(Validator validator) {
-        return each(fromLeader("/v1/state").path("keys"))
+        return enrolment(fromLeader("/v1/state"), validator);
+    }
+
+    static JsonNode enrolment(JsonNode status, Validator validator) {
+        return each(status.path("keys"))
                 .filter(key -> key.path("chain_id").asText().equals(validator.id())
                         && key.path("public_key").asText().equals(validator.given.publicKey()))
                 .findFirst()
