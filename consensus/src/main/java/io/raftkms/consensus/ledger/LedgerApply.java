@@ -1,7 +1,6 @@
 package io.raftkms.consensus.ledger;
 
 import com.google.protobuf.ByteString;
-import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.rule.Decision;
 import io.raftkms.consensus.rule.DoubleSignRule;
 import io.raftkms.consensus.rule.Doubt;
@@ -191,8 +190,8 @@ final class LedgerApply {
         return new Answer.EnrolmentRefused(
                 "the key is already enrolled on chain " + key.key().chainId() + " as " + key.enrolment() + ", not as "
                         + enrolment + ". Its high-water mark is " + key.mark()
-                        + ". Nothing was changed. To raise the mark, run " + Remedy.named("state raise") + " or "
-                        + Remedy.named("state import --raise"),
+                        + ". Nothing was changed. To raise the mark, run raftkms state raise or raftkms state "
+                        + "import --raise",
                 key.mark());
     }
 
@@ -203,7 +202,7 @@ final class LedgerApply {
             return noMove(
                     state,
                     new Answer.Refused(
-                            "no such key is enrolled; to list the enrolled keys, run " + Remedy.named("state show"),
+                            "no such key is enrolled; to list the enrolled keys, run raftkms state show",
                             HeightRoundStep.ZERO));
         }
         List<KeyState> now = meant.stream().map(change).toList();

@@ -1,7 +1,6 @@
 package io.raftkms.consensus.ledger;
 
 import com.google.protobuf.ByteString;
-import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.rule.DoubleSignRule;
 import io.raftkms.consensus.rule.Doubt;
 import io.raftkms.consensus.rule.Enrolment;
@@ -117,7 +116,7 @@ final class MarkCommands {
                     state,
                     "the key was taken over without a state file, so it is unknown what the key signed "
                             + "at the height where the chain is halted. Import the old signer's state file with "
-                            + Remedy.named("state import --chain-waits"),
+                            + "raftkms state import --chain-waits",
                     key);
         }
         if (key.lacksStateFile() && command.lateFile()) {
@@ -209,8 +208,8 @@ final class MarkCommands {
         if (command.to().compareTo(key.mark()) >= 0) {
             return refused(
                     state,
-                    command.to() + " is not below the high-water mark " + key.mark() + "; to raise the mark, run "
-                            + Remedy.named("state raise"),
+                    command.to() + " is not below the high-water mark " + key.mark()
+                            + "; to raise the mark, run raftkms state raise",
                     key);
         }
         KeyState next =
@@ -224,7 +223,7 @@ final class MarkCommands {
         }
         if (key.pause().isEmpty() || key.pause().get().fromHeight().isPresent()) {
             return Optional.of("the high-water mark can be lowered only while the key is paused at every height; run:"
-                    + " " + Remedy.local("pause").chain(key.key().chainId()));
+                    + " raftkms pause --chain-id " + key.key().chainId());
         }
         boolean passesSeals = version >= KnownVersions.firstWithLoweringPastSeals();
         if (key.wasSealedAbove(command.to()) && !(passesSeals && command.forgetRecent())) {
@@ -232,8 +231,7 @@ final class MarkCommands {
                     + key.seal().orElseThrow().at()
                     + " and handed to another signer, so it could double-sign below that position."
                     + " If the chain was restarted, "
-                    + (passesSeals ? "" : "run " + Remedy.named("cluster finalize-upgrade") + ", then ")
-                    + "use --forget-recent");
+                    + (passesSeals ? "" : "run raftkms cluster finalize-upgrade, then ") + "use --forget-recent");
         }
         if (!command.forgetRecent() && command.to().compareTo(key.lowestMark()) < 0) {
             return Optional.of("the ledger has no complete record of signatures below "
@@ -266,8 +264,8 @@ final class MarkCommands {
         if (!key.sealed()) {
             return refused(
                     state,
-                    "the key is not sealed; its high-water mark is " + key.mark() + "; to raise the mark, run "
-                            + Remedy.named("state raise"),
+                    "the key is not sealed; its high-water mark is " + key.mark()
+                            + "; to raise the mark, run raftkms state raise",
                     key);
         }
         Optional<String> fault = faultOfBytes(origin.version(), command.key(), floor);
@@ -348,15 +346,15 @@ final class MarkCommands {
                         ? "the sign bytes in the state file use a format that requires log entries of "
                                 + "version "
                                 + KnownVersions.firstWithSignBytesOfForks()
-                                + "; run " + Remedy.named("cluster finalize-upgrade") + ", then run this command again"
+                                + "; run raftkms cluster finalize-upgrade, then run this command again"
                         : "the sign bytes in the state file do not encode a vote or proposal at " + floor.at()
                                 + " on chain " + key.chainId());
     }
 
     static String sealedText(KeyState key) {
         return "the key is sealed at " + key.mark()
-                + ": another signer may be using it. To use the key here again, run " + Remedy.named("state import")
-                + " with that signer's newest state file. The position in the file must be above the seal";
+                + ": another signer may be using it. To use the key here again, run raftkms state import with "
+                + "that signer's newest state file. The position in the file must be above the seal";
     }
 
     private static int binding(KeyState key) {
@@ -374,8 +372,8 @@ final class MarkCommands {
         return unchanged(
                 state,
                 new Answer.Refused(
-                        "the key is not enrolled on chain " + key.chainId() + "; run " + Remedy.named("cluster status")
-                                + " to see how to enroll it",
+                        "the key is not enrolled on chain " + key.chainId()
+                                + "; run raftkms cluster status to see how to enroll it",
                         HeightRoundStep.ZERO));
     }
 

@@ -1,6 +1,5 @@
 package io.raftkms.consensus.ledger;
 
-import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.protocol.KeyType;
@@ -38,7 +37,7 @@ final class TwinKeys {
         String reason = "the same private key is already enrolled on chain " + key.chainId() + " as a key of type "
                 + twin.get().key().publicKey().type().wireName() + ", with the high-water mark " + twinMark.asMark()
                 + ". Both key types produce the same signatures. To change the type, "
-                + (twin.get().sealed() ? "" : "seal the enrolled key with " + Remedy.named("state export") + ", then ")
+                + (twin.get().sealed() ? "" : "seal the enrolled key with raftkms state export, then ")
                 + "import a state file at or above that mark";
         HeightRoundStep mark = before.key(key).map(KeyState::mark).orElse(HeightRoundStep.ZERO);
         return new Transition(before, refusal.apply(reason, mark), Optional.empty());

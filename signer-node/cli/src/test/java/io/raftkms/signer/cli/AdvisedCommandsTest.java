@@ -35,9 +35,12 @@ import picocli.CommandLine.ParameterException;
 class AdvisedCommandsTest {
     private static final String SAMPLE = "1";
 
-    /** Texts for the manual, whose commands are parsed like those of the help. */
+    /** Texts for the manual, and the refusals of the ledger, which must not depend on Remedy. Their commands are parsed too. */
     private static final Set<String> PROSE = Set.of(
             "MessageCode.java",
+            "LedgerApply.java",
+            "MarkCommands.java",
+            "TwinKeys.java",
             "ConfigurationDocument.java",
             "MetricFamily.java",
             "ChainSettings.java",
