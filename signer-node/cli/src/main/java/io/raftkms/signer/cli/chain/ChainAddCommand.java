@@ -349,7 +349,7 @@ public final class ChainAddCommand extends ChangingCommand<ChainAddCommand.Resul
         notes.addAll(known.warnings(wanted));
         if (wanted.validators().isEmpty() && wanted.relays().isEmpty()) {
             notes.add("The chain has no node yet. To add a node, run this command with --validator or" + " --relay: "
-                    + Remedy.run("chain set").with(wanted.id()).at(known.file()));
+                    + commandLine(Remedy.run("chain set").with(wanted.id())));
         }
         if (!onLoopback(wanted.validators()).isEmpty() && !known.isOnOneHost()) {
             notes.add("Each member dials a loopback address on its own host. If the node runs elsewhere, use a relay.");
@@ -368,11 +368,9 @@ public final class ChainAddCommand extends ChangingCommand<ChainAddCommand.Resul
         String next = null;
         if (enrolled.isEmpty() || sealed) {
             sharedPort(chain, wanted, known).ifPresent(notes::add);
-            next = Remedy.run("chain take-over")
+            next = commandLine(Remedy.run("chain take-over")
                     .with(wanted.id())
-                    .withIf(!chain.stateFiles().isEmpty(), "--state", chain.stateFiles())
-                    .at(known.file())
-                    .toString();
+                    .withIf(!chain.stateFiles().isEmpty(), "--state", chain.stateFiles()));
         }
         return new Added(wanted, already, known.nodeLines(wanted), notes, next, false);
     }

@@ -112,7 +112,7 @@ class ChangeCommandsTest {
         assertThat(refused.exitCode()).isEqualTo(22);
         assertThat(refused.err())
                 .startsWith("RK-2705 ")
-                .contains("signing stops while a is down", "--allow-outage -c ");
+                .contains("signing stops while a is down", "cluster drain -c ", ".toml --allow-outage");
         assertThat(allowed.exitCode()).isZero();
         assertThat(allowed.err()).startsWith("WARNING: signing stops while a is down");
         assertThat(repaired.exitCode()).isZero();
