@@ -25,6 +25,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,6 +40,7 @@ import picocli.CommandLine.Model.OptionSpec;
  * here that gets as far as possible without a running member. Each value in the line is replaced by every odd value; so
  * is each option that the line leaves out.
  */
+@Tag("slow")
 class OddInputTest {
     /** HOME is a member's home, CLUSTER the directory with all homes, NEW a path that does not exist yet. */
     private static final List<String> LINES = List.of(

@@ -35,12 +35,14 @@ import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real members, a real relay and the real commands. The relay gets its chains from the cluster. */
 @Timeout(180)
+@Tag("slow")
 class AdmittedRelayTest {
     private static final String DEFINED = TestMembers.CHAIN;
 

@@ -40,6 +40,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -47,6 +48,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** What a leader observes of a chain whose block 100 has just appeared, with a block every second. */
 @Timeout(120)
+@Tag("slow")
 class ChainObservationTest {
     private static final String CHAIN = "chain-1";
     private static final Instant NOW = FakeNode.GENESIS.plusSeconds(100);

@@ -48,6 +48,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -56,6 +57,7 @@ import org.slf4j.LoggerFactory;
 
 /** A leader with the real ledger, and a node whose blocks the test makes. The key is enrolled above block 99. */
 @Timeout(60)
+@Tag("slow")
 class CommitWatchTest {
     private static final String CHAIN = "chain-1";
     private static final long FIRST = FakeNode.FIRST;

@@ -18,11 +18,13 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongPredicate;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Searches a chain of a million blocks for the last signature of a key. */
 @Timeout(60)
+@Tag("slow")
 class ChainSignaturesTest {
     private static final String CHAIN = "chain-1";
     private static final long NEWEST = 1_000_000;

@@ -24,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,6 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Resharing among members that follow the protocol. With 3 of 4, two members on each generation could not sign. */
 @Timeout(120)
+@Tag("slow")
 class ResharingTest {
     private static final List<String> NAMES = List.of("a", "b", "c", "d");
     private static final List<String> ABC = NAMES.subList(0, 3);

@@ -39,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
  *
  * <p>The seed fixes operations and faults. The order of concurrent calls can differ between runs.
  */
+@Tag("slow")
 class ShareYearsTest {
     private static final int MOST_MEMBERS = 5;
 
