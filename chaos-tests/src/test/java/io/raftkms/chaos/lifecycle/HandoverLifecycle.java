@@ -57,8 +57,11 @@ class HandoverLifecycle {
             assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(exported)))
                     .isEqualTo("rw-------");
             assertThat(bench(14, 1)).as("sealed").isEqualTo(REFUSED);
+            String written = Files.readString(exported);
+            first.onLeader("state", "export", "--chain-id", CHAIN, "--final", "--yes", "--out", exported.toString());
+            assertThat(exported).as("after a repeated export").hasContent(written);
             assertRefused(
-                    first, 11, "RK-1101 … exists and will not be overwritten", "--yes", "--out", exported.toString());
+                    first, 11, "RK-1101 … exists and will not be overwritten", "--yes", "--out", state.toString());
             assertRefused(
                     first,
                     REFUSED,
