@@ -14,8 +14,8 @@ import java.util.function.Predicate;
 
 /** {@link Check#TRUTH}: compares what the status claims with what the chains receive. */
 final class StatusClaims {
-    /** Longer than two blocks of any chain. */
-    private static final Duration RECENT = Duration.ofSeconds(3);
+    /** A vote is recent for two of its chain's blocks and this long. */
+    private static final Duration RECENT = Duration.ofSeconds(2);
 
     private StatusClaims() {}
 
@@ -31,7 +31,7 @@ final class StatusClaims {
                     .filter(validator -> validator
                             .chain
                             .lastRemoteSignature()
-                            .filter(recently::isBefore)
+                            .filter(recently.minus(validator.blockTime().multipliedBy(2))::isBefore)
                             .isEmpty())
                     .toList());
             return silent.get().isEmpty();
