@@ -70,11 +70,11 @@ final class NodeLinks implements AutoCloseable {
     /** Moves each relay to a recovered cluster, with the command that the recovery has printed. */
     void move(Operator operator, Reply recovery) throws Exception {
         for (String name : admitted) {
-            shell.run(recovery.first("relay init " + name + " .*--move") + " --out " + homes.get(name))
+            shell.run(recovery.first("relay init " + name + " .*--move.*") + " --out " + homes.get(name))
                     .required();
         }
         if (homes.containsKey(CERTIFIED)) {
-            String command = recovery.first("relay init " + admitted.get(0) + " .*--move")
+            String command = recovery.first("relay init " + admitted.get(0) + " .*--move.*")
                     .replaceFirst(admitted.get(0), CERTIFIED);
             shell.run(command + " --out " + homes.get(CERTIFIED) + " --tls " + issueCertificate(operator))
                     .required();
