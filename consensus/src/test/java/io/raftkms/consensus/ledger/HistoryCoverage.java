@@ -32,6 +32,7 @@ final class HistoryCoverage {
         JUMP_CONFIRMED_BY_COMMAND,
         LOWERED_PAST_SEAL,
         PAUSED_FOR_RECOVERY,
+        LATE_FILE_ADDED_BYTES,
         ENTRY_OLDER_THAN_LEDGER
     }
 
@@ -104,6 +105,12 @@ final class HistoryCoverage {
         } else if (command instanceof Command.Enrol enrol
                 && after.key(enrol.key()).orElseThrow().pausedForRecovery()) {
             count(Milestone.PAUSED_FOR_RECOVERY);
+        } else if (command instanceof Command.Raise raise) {
+            KeyState raised = after.key(raise.key()).orElseThrow();
+            KeyState old = before.key(raise.key()).orElseThrow();
+            if (raised.mark().equals(old.mark()) && !raised.reservations().equals(old.reservations())) {
+                count(Milestone.LATE_FILE_ADDED_BYTES);
+            }
         } else if (command instanceof Command.Reserve reserve) {
             count(new InVersion(reserve.key().publicKey().type(), entry.version()));
             addReservation(

@@ -90,6 +90,9 @@ final class RandomCommands {
         if (key.pause().isPresent() && oneIn(2)) {
             return List.of(resume);
         }
+        if (state.hasConfirmations() && oneIn(30)) {
+            return takeOverAndImport(stateOf(state, keys.get(2)));
+        }
         if (key.lacksStateFile() && oneIn(2)) {
             return List.of(raise(key));
         }
@@ -183,6 +186,16 @@ final class RandomCommands {
     private Command raise(KeyState key) {
         boolean lateFile = oneIn(key.lacksStateFile() ? 2 : 8);
         return new Command.Raise(key.key(), floor(key), !lateFile && oneIn(3), lateFile);
+    }
+
+    /** A takeover without a state file, and then the file of a signer that stopped exactly at the mark. */
+    private List<Command> takeOverAndImport(KeyState key) {
+        Reservation signed = asks.encode(key.key(), askNear(key));
+        Enrolment.Floor position = new Enrolment.Floor(signed.at(), Optional.empty());
+        Enrolment.Floor file =
+                hasTwin(key) ? position : new Enrolment.Floor(signed.at(), Optional.of(signed.signBytes()));
+        return List.of(
+                new Command.Enrol(key.key(), position, false, true), new Command.Raise(key.key(), file, false, true));
     }
 
     private Command lower(KeyState key) {

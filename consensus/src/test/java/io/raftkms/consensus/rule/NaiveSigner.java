@@ -302,6 +302,8 @@ public final class NaiveSigner {
         }
         if (floor.at() > mark) {
             moveTo(floor);
+        } else if (floor.at() == mark && floor.signed() != null && kept.isEmpty() && origin.version() >= 5) {
+            keep(floor.signed());
         }
         trust = null;
         distrust(MarkTrust.NONE, origin);
