@@ -286,15 +286,27 @@ public final class PeerClients implements AutoCloseable {
 
         private final String whom;
         private final ManagedChannel channel;
+        private final Executor executor;
         private final ScheduledExecutorService timer;
         private final ReconnectPace pace = new ReconnectPace();
 
         /** @param whom the name of the remote end, for error messages */
         PeerChannel(String whom, HostPort port, SslContext tls, Executor executor, ScheduledExecutorService timer) {
+            this(whom, NettyChannelBuilder.forTarget(HostPort.of(port.host(), port.port())), tls, executor, timer);
+        }
+
+        /** @param target has the address, and may have its own threads */
+        PeerChannel(
+                String whom,
+                NettyChannelBuilder target,
+                SslContext tls,
+                Executor executor,
+                ScheduledExecutorService timer) {
             this.whom = whom;
+            this.executor = executor;
             this.timer = timer;
-            this.channel = NettyChannelBuilder.forTarget(HostPort.of(port.host(), port.port()))
-                    .sslContext(tls)
+            this.channel = target.sslContext(tls)
+                    .flowControlWindow(PeerMethods.WINDOW_BYTES)
                     .proxyDetector(address -> null)
                     .disableRetry()
                     .idleTimeout(Long.MAX_VALUE, TimeUnit.DAYS)
@@ -308,12 +320,17 @@ public final class PeerClients implements AutoCloseable {
             keepConnected();
         }
 
-        /** Makes a unary call. Canceling the future also cancels the call on the other side. */
+        /**
+         * Makes a unary call. Canceling the future also cancels the call on the other side. The reply to a signing
+         * request completes the future on the reading thread, so the callbacks of that future must not block.
+         */
         CompletableFuture<byte[]> call(MethodDescriptor<byte[], byte[]> method, byte[] request, Duration deadline) {
             CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(deadline.toNanos(), TimeUnit.NANOSECONDS);
-            ClientCall<byte[], byte[]> call = channel.newCall(method, options);
+            boolean signing = PeerMethods.isSigning(method);
+            ClientCall<byte[], byte[]> call =
+                    channel.newCall(method, signing ? options.withExecutor(Runnable::run) : options);
             CompletableFuture<byte[]> reply = new CompletableFuture<>();
-            ClientCalls.asyncUnaryCall(call, request, new Reply(reply));
+            ClientCalls.asyncUnaryCall(call, request, new Reply(reply, signing));
             reply.whenComplete((bytes, failure) -> {
                 if (reply.isCancelled()) {
                     call.cancel("canceled by the caller", null);
@@ -369,9 +386,12 @@ public final class PeerClients implements AutoCloseable {
 
         private final class Reply implements StreamObserver<byte[]> {
             private final CompletableFuture<byte[]> future;
+            private final boolean direct;
 
-            Reply(CompletableFuture<byte[]> future) {
+            /** @param direct whether gRPC calls this object without the executor */
+            Reply(CompletableFuture<byte[]> future, boolean direct) {
                 this.future = future;
+                this.direct = direct;
             }
 
             @Override
@@ -381,6 +401,19 @@ public final class PeerClients implements AutoCloseable {
 
             @Override
             public void onError(Throwable failure) {
+                if (!direct) {
+                    fail(failure);
+                    return;
+                }
+                try {
+                    // The thread that closes a channel also fails its calls, and may hold the caller's locks.
+                    executor.execute(() -> fail(failure));
+                } catch (RejectedExecutionException closing) {
+                    fail(failure);
+                }
+            }
+
+            private void fail(Throwable failure) {
                 future.completeExceptionally(new PeerCallException(
                         "No reply from " + whom + ": " + CallFailure.of(failure),
                         failure,

@@ -9,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
 
 /** Answers the calls of other members on the peer port. The bytes are messages defined by the signer. */
 public interface PeerHandler {
-    /** Handles a signing request that a follower forwards. The future must complete within the deadline. */
+    /** Handles a signing request that a follower forwards. Must not block. The future must complete within the deadline. */
     CompletableFuture<byte[]> sign(MemberId caller, byte[] request, Duration deadline);
 
     CompletableFuture<byte[]> status(MemberId caller, byte[] request, Duration deadline);
@@ -22,7 +22,7 @@ public interface PeerHandler {
         return false;
     }
 
-    /** Handles a relay's request for a signature. The future is canceled when the relay stops waiting. */
+    /** Handles a relay's request for a signature. Must not block. The future is canceled when the relay stops waiting. */
     default CompletableFuture<byte[]> signForRelay(RelayCaller relay, byte[] request, Duration deadline) {
         return CompletableFuture.failedFuture(new UnsupportedOperationException("this member does not serve relays"));
     }

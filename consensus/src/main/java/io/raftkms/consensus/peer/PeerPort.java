@@ -57,7 +57,7 @@ public final class PeerPort implements AutoCloseable {
      * Binds the port and starts answering.
      *
      * @param hello answers hello requests of a caller
-     * @param executor runs the handlers
+     * @param executor runs the handlers, except those for signatures
      */
     public static PeerPort open(
             PortBinding port,
@@ -76,6 +76,7 @@ public final class PeerPort implements AutoCloseable {
                             silence))
                     .sslContext(tls.forPeerPort(handler::admitsRelay))
                     .maxInboundMessageSize(PeerMethods.MAX_MESSAGE_BYTES)
+                    .flowControlWindow(PeerMethods.WINDOW_BYTES)
                     .permitKeepAliveTime(KEEP_ALIVE_TOLERATED_SECONDS, TimeUnit.SECONDS)
                     .permitKeepAliveWithoutCalls(true)
                     // gRPC would switch threads three times for a call. Only the handler needs another thread.
@@ -95,7 +96,10 @@ public final class PeerPort implements AutoCloseable {
             Roster roster,
             BiFunction<MemberId, byte[], CompletableFuture<byte[]>> hello,
             Executor executor) {
-        ServerCalls.UnaryMethod<byte[], byte[]> sign = answering(CallerInterceptor.CALLER, handler::sign, executor);
+        // A signing request does not block, so it starts on the reading thread, as it does on a link.
+        Executor readingThread = Runnable::run;
+        ServerCalls.UnaryMethod<byte[], byte[]> sign =
+                answering(CallerInterceptor.CALLER, handler::sign, readingThread);
         return ServerServiceDefinition.builder(PeerMethods.SERVICE)
                 .addMethod(PeerMethods.SIGN, ServerCalls.asyncUnaryCall(onlyForSigners(roster, sign)))
                 .addMethod(
@@ -109,7 +113,8 @@ public final class PeerPort implements AutoCloseable {
                                 executor)))
                 .addMethod(
                         PeerMethods.RELAY_SIGN,
-                        ServerCalls.asyncUnaryCall(answering(CallerInterceptor.RELAY, handler::signForRelay, executor)))
+                        ServerCalls.asyncUnaryCall(
+                                answering(CallerInterceptor.RELAY, handler::signForRelay, readingThread)))
                 .addMethod(
                         PeerMethods.RELAY_STATUS,
                         ServerCalls.asyncUnaryCall(

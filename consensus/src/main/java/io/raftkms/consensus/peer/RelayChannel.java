@@ -11,6 +11,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import javax.net.ssl.SSLException;
+import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
+import org.apache.ratis.thirdparty.io.netty.channel.EventLoopGroup;
+import org.apache.ratis.util.NettyUtils;
 
 /**
  * A relay's connection to the peer port of one member. It stays open, and reconnects by itself. Calls fail with
@@ -39,14 +42,19 @@ public interface RelayChannel extends AutoCloseable {
     }
 
     /**
-     * Starts connecting.
+     * Starts connecting. The channel has its own thread for its network traffic and its deadlines. So a request wakes only
+     * one thread, and the large messages of another channel cannot delay it.
      *
-     * @param executor completes the futures of replies
+     * @param executor completes the futures of replies, except those with a signature
      * @param timer schedules reconnection attempts
      */
     static RelayChannel open(HostPort port, RelayTls tls, Executor executor, ScheduledExecutorService timer) {
-        PeerChannel channel =
-                new PeerChannel(HostPort.of(port.host(), port.port()), port, tls.forChannels(), executor, timer);
+        String address = HostPort.of(port.host(), port.port());
+        EventLoopGroup thread = NettyUtils.newEventLoopGroup("member", 1, true);
+        NettyChannelBuilder target = NettyChannelBuilder.forTarget(address)
+                .eventLoopGroup(thread)
+                .channelType(NettyUtils.getSocketChannelClass(thread));
+        PeerChannel channel = new PeerChannel(address, target, tls.forChannels(), executor, timer);
         return new RelayChannel() {
             @Override
             public CompletableFuture<byte[]> sign(byte[] request, Duration deadline) {
@@ -61,6 +69,7 @@ public interface RelayChannel extends AutoCloseable {
             @Override
             public void close() {
                 channel.end();
+                thread.shutdownGracefully();
             }
         };
     }

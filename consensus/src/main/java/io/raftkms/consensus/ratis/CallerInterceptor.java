@@ -6,8 +6,11 @@ import io.raftkms.consensus.tls.RelayIdentity;
 import io.raftkms.consensus.tls.RelayIdentity.RelayCaller;
 import java.net.InetSocketAddress;
 import java.security.cert.X509Certificate;
+import java.util.Collections;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.WeakHashMap;
 import java.util.function.Predicate;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
@@ -39,6 +42,25 @@ public final class CallerInterceptor implements ServerInterceptor {
 
     private final Roster roster;
     private final Predicate<X509Certificate> revoked;
+    /** Parsing a certificate for each call would delay every signature. An entry ends with the TLS session. */
+    private final Map<X509Certificate, Subject> subjects = Collections.synchronizedMap(new WeakHashMap<>());
+
+    /** The member or relay that a certificate names. */
+    private record Subject(Optional<MemberId> member, Optional<RelayIdentity> relay) {
+        static final Subject NOBODY = new Subject(Optional.empty(), Optional.empty());
+
+        /**
+         * The peer port accepts self-signed certificates from relays. Such a certificate never identifies a member,
+         * regardless of its subject.
+         */
+        static Subject of(X509Certificate certificate) {
+            return new Subject(
+                    RelayIdentity.isSelfSigned(certificate)
+                            ? Optional.empty()
+                            : CertificateSubject.of(certificate).member(),
+                    RelayIdentity.of(certificate));
+        }
+    }
 
     /**
      * @param revoked tests whether a certificate is revoked; such a certificate is refused even if it names a
@@ -53,17 +75,16 @@ public final class CallerInterceptor implements ServerInterceptor {
     public <Q, R> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
         Optional<X509Certificate> certificate = certificateOf(call);
-        // The peer port accepts self-signed certificates from relays. Such a certificate never identifies a member,
-        // regardless of its subject.
-        Optional<MemberId> caller = certificate
-                .filter(one -> !RelayIdentity.isSelfSigned(one))
-                .flatMap(one -> CertificateSubject.of(one).member());
+        Subject subject = certificate
+                .map(shown -> subjects.computeIfAbsent(shown, Subject::of))
+                .orElse(Subject.NOBODY);
+        Optional<MemberId> caller = subject.member();
         if (certificate.filter(revoked).isPresent()) {
             call.close(refusal(caller.orElse(null)), new Metadata());
             return new ServerCall.Listener<>() {};
         }
         if (PeerMethods.isOfRelays(call.getMethodDescriptor())) {
-            Optional<RelayIdentity> relay = certificate.flatMap(RelayIdentity::of);
+            Optional<RelayIdentity> relay = subject.relay();
             if (relay.isEmpty()) {
                 call.close(
                         Status.PERMISSION_DENIED.withDescription("only relays may call this method"), new Metadata());

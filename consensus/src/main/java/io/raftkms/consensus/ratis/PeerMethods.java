@@ -4,6 +4,7 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import org.apache.ratis.thirdparty.io.grpc.KnownLength;
 import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
 
 /**
@@ -19,6 +20,12 @@ public final class PeerMethods {
 
     /** The longest message on the peer port in either direction. A longer one makes the call fail. */
     public static final int MAX_MESSAGE_BYTES = MAX_REQUEST_BYTES + ENVELOPE_BYTES;
+
+    /**
+     * The HTTP/2 window of a connection, which holds the longest message. Without a fixed window, gRPC measures the
+     * bandwidth with pings after messages, and each ping wakes both ends.
+     */
+    public static final int WINDOW_BYTES = 2 * 1024 * 1024;
 
     public static final String SERVICE = "raftkms.Peer";
     public static final MethodDescriptor<byte[], byte[]> SIGN = method("Sign");
@@ -43,6 +50,11 @@ public final class PeerMethods {
         return name.equals(RELAY_SIGN.getFullMethodName()) || name.equals(RELAY_STATUS.getFullMethodName());
     }
 
+    /** Whether a validator node waits for the reply to a call of this method. */
+    public static boolean isSigning(MethodDescriptor<?, ?> method) {
+        return method == SIGN || method == RELAY_SIGN;
+    }
+
     private static MethodDescriptor<byte[], byte[]> method(String name) {
         return MethodDescriptor.<byte[], byte[]>newBuilder()
                 .setType(MethodDescriptor.MethodType.UNARY)
@@ -63,7 +75,8 @@ public final class PeerMethods {
         @Override
         public byte[] parse(InputStream stream) {
             try {
-                return stream.readAllBytes();
+                // Without a length, the JDK allocates a large buffer for each message.
+                return stream instanceof KnownLength ? stream.readNBytes(stream.available()) : stream.readAllBytes();
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }

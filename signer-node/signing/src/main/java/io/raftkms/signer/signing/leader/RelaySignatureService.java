@@ -171,8 +171,11 @@ public final class RelaySignatureService implements SignatureService {
                     .filter(one -> !failedNanos.containsKey(one) || now - failedNanos.get(one) >= AGAIN.toNanos())
                     // Prefer a member that has not been called yet to a member that has failed.
                     .min(Comparator.comparing(failedNanos::containsKey));
-            askNextAfter(Collections.min(List.of(member.isPresent() ? patience : AGAIN, left)));
-            member.ifPresent(one -> ask(one, left, now));
+            if (member.isPresent()) {
+                ask(member.get(), left, now);
+            } else {
+                askNextAfter(Collections.min(List.of(AGAIN, left)));
+            }
         }
 
         private void askNextAfter(Duration pause) {
@@ -189,6 +192,8 @@ public final class RelaySignatureService implements SignatureService {
             }
             CompletableFuture<byte[]> call = member.sign(bytes, left);
             calls.put(member, call);
+            // Only after the call, because waking the timer's thread would delay it.
+            askNextAfter(Collections.min(List.of(patience, left)));
             call.whenComplete((reply, failure) -> answered(member, resultOf(reply, failure), askedNanos));
         }
 
