@@ -145,6 +145,19 @@ final class SignerEndpoint implements Closeable {
         }
     }
 
+    /** Sends any bytes, and reads nothing. */
+    void send(byte[] bytes) throws IOException {
+        turn.lock();
+        try {
+            connected().send(bytes);
+        } catch (IOException broken) {
+            drop();
+            throw broken;
+        } finally {
+            turn.unlock();
+        }
+    }
+
     /** Sends any bytes; returns whether the signer closes the connection within the time. */
     boolean endsAfter(byte[] bytes, Duration time) throws IOException {
         turn.lock();

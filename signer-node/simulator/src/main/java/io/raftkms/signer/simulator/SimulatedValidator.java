@@ -324,6 +324,11 @@ public final class SimulatedValidator implements AutoCloseable {
         return decode(request, endpoint.exchange(message(request)));
     }
 
+    /** Sends any bytes unchanged, and does not read a reply. */
+    public void send(byte[] bytes) throws IOException {
+        endpoint.send(bytes);
+    }
+
     /** Sends any bytes unchanged; returns whether the signer closes the connection within the time. */
     public boolean endsAfter(byte[] bytes, Duration time) throws IOException {
         return endpoint.endsAfter(bytes, time);

@@ -77,6 +77,7 @@ class ReasonAdviceTest {
                     MEMBERS_UNREACHABLE,
                     BAD_PEER_MESSAGE,
                     NOT_AWAITED,
+                    OVER_BUDGET,
                     NODE_NOT_LISTENING,
                     NODE_UNREACHABLE,
                     NODE_CLOSED,

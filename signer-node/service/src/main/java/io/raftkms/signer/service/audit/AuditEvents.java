@@ -41,12 +41,18 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 
-/** Turns what happens on a member into lines of the chain. Only the thread that writes them builds their text. */
+/**
+ * Turns what happens on a member into lines of the chain. Only the thread that writes them builds their text. An event
+ * may wait for long, so it keeps only what its line needs, and never a node's request.
+ */
 final class AuditEvents {
     private static final int MAX_TEXT = 2000;
 
     /** Raw bytes up to this size are recorded in full, such as a checkpoint. Longer ones are known by their hash. */
     private static final int MAX_RAW_BYTES = 256;
+
+    /** The limit for a name or hash that a node or relay has chosen. No valid one comes close. */
+    private static final int MAX_NAME = 256;
 
     private AuditEvents() {}
 
@@ -148,7 +154,8 @@ final class AuditEvents {
 
     /** The leader answered from its applied state, without a new log entry. */
     static AuditEvent answeredLocally(
-            KeyId key, String validator, Reservation asked, Decision decision, LedgerState ledger) {
+            KeyId key, String link, Reservation asked, Decision decision, LedgerState ledger) {
+        String validator = cut(link, MAX_NAME);
         Optional<Reservation> reserved = reserved(ledger, key, asked);
         return (chain, alarm) -> {
             ObjectNode fields = fields();
@@ -171,15 +178,18 @@ final class AuditEvents {
      * @param refusal the reason; empty if they were signed
      */
     static AuditEvent decidedRawBytes(
-            KeyId key, String validator, PrivvalRequest.SignRawBytes asked, Optional<Reason> refusal) {
+            KeyId key, String link, PrivvalRequest.SignRawBytes request, Optional<Reason> refusal) {
+        String validator = cut(link, MAX_NAME);
+        Consumer<ObjectNode> asked = asked(request);
+        Optional<String> rawBytes = Optional.of(request.rawBytes())
+                .filter(raw -> raw.size() <= MAX_RAW_BYTES)
+                .map(AuditEvents::hex);
         return (chain, alarm) -> {
             ObjectNode fields = fields();
             key(fields, key);
             fields.put("validator", text(validator));
-            asked(fields, asked);
-            if (asked.rawBytes().size() <= MAX_RAW_BYTES) {
-                fields.put("raw_bytes", hex(asked.rawBytes()));
-            }
+            asked.accept(fields);
+            rawBytes.ifPresent(hex -> fields.put("raw_bytes", hex));
             fields.put("decision", refusal.isPresent() ? "refuse" : "sign");
             refusal.ifPresent(reason -> fields.put("reason", text(reason.sentence()))
                     .put("code", reason.code().word()));
@@ -214,12 +224,15 @@ final class AuditEvents {
 
     /** A link has a verified signature for its node. */
     static AuditEvent released(KeyId key, LinkId link, PrivvalRequest request, Signed signature, Duration took) {
+        Consumer<ObjectNode> asker = link(link);
+        Consumer<ObjectNode> asked = asked(request);
+        boolean dated = !(request instanceof PrivvalRequest.SignRawBytes);
         return (chain, alarm) -> {
             ObjectNode fields = fields();
             key(fields, key);
-            link(fields, link);
-            asked(fields, request);
-            if (!(request instanceof PrivvalRequest.SignRawBytes)) {
+            asker.accept(fields);
+            asked.accept(fields);
+            if (dated) {
                 fields.put("signed_time", signature.timestamp().toString());
             }
             fields.put("signature", hex(signature.signature()));
@@ -234,10 +247,13 @@ final class AuditEvents {
     /** A request ended without a signature. */
     static AuditEvent unsigned(
             LinkId link, PrivvalRequest request, RequestOutcome outcome, Optional<Reason> why, Duration took) {
+        String chainId = link.chainId();
+        Consumer<ObjectNode> asker = link(link);
+        Consumer<ObjectNode> asked = asked(request);
         return (chain, alarm) -> {
-            ObjectNode fields = fields().put("chain", text(link.chainId()));
-            link(fields, link);
-            asked(fields, request);
+            ObjectNode fields = fields().put("chain", text(chainId));
+            asker.accept(fields);
+            asked.accept(fields);
             fields.put("outcome", outcome.name().toLowerCase(Locale.ROOT))
                     .put("detail", text(why.map(Reason::sentence).orElse("")));
             why.ifPresent(reason -> fields.put("code", reason.code().word()));
@@ -377,7 +393,11 @@ final class AuditEvents {
 
     /** Cuts text that comes from outside, which may be long. */
     private static String text(String text) {
-        return text.length() <= MAX_TEXT ? text : text.substring(0, MAX_TEXT) + "...";
+        return cut(text, MAX_TEXT);
+    }
+
+    private static String cut(String text, int limit) {
+        return text.length() <= limit ? text : text.substring(0, limit) + "...";
     }
 
     private static void key(ObjectNode to, KeyId key) {
@@ -389,14 +409,22 @@ final class AuditEvents {
     }
 
     /** The link that asked. Copies of a relay have the same name, so the line also says which one it was. */
-    private static void link(ObjectNode to, LinkId link) {
-        to.put("validator", text(link.validator()));
-        link.relay().ifPresent(copy -> {
-            to.put("relay_address", copy.address()).put("relay_node", text(copy.node()));
-            if (!copy.instance().isEmpty()) {
-                to.put("relay_instance", text(copy.instance()));
-            }
-        });
+    private static Consumer<ObjectNode> link(LinkId link) {
+        String validator = cut(link.validator(), MAX_NAME);
+        Consumer<ObjectNode> named = to -> to.put("validator", validator);
+        return link.relay()
+                .map(copy -> {
+                    String address = copy.address();
+                    String node = cut(copy.node(), MAX_NAME);
+                    String instance = cut(copy.instance(), MAX_NAME);
+                    return named.andThen(to -> {
+                        to.put("relay_address", address).put("relay_node", node);
+                        if (!instance.isEmpty()) {
+                            to.put("relay_instance", instance);
+                        }
+                    });
+                })
+                .orElse(named);
     }
 
     private static void position(ObjectNode to, HeightRoundStep at) {
@@ -423,34 +451,47 @@ final class AuditEvents {
 
     /** The hash in upper case, as explorers show it; nil if there is none. */
     private static String block(BlockId block) {
-        return block.hash().isEmpty()
-                ? "nil"
-                : HexFormat.of().withUpperCase().formatHex(block.hash().toByteArray());
+        return block(block.hash().toByteArray());
     }
 
-    /** The fields of a request, even of one that no rule would accept. */
-    private static void asked(ObjectNode to, PrivvalRequest request) {
+    private static String block(byte[] hash) {
+        return hash.length == 0 ? "nil" : HexFormat.of().withUpperCase().formatHex(hash);
+    }
+
+    /** Takes the fields out of a request, even out of one that no rule would accept. */
+    private static Consumer<ObjectNode> asked(PrivvalRequest request) {
         if (request instanceof PrivvalRequest.SignVote asked) {
             Vote vote = asked.vote();
-            to.put("height", vote.height()).put("round", vote.round());
             int type = vote.messageType();
             Step step = type == Step.PREVOTE.messageType() ? Step.PREVOTE : Step.PRECOMMIT;
-            to.put("step", type == step.messageType() ? step.toString() : "type " + type)
-                    .put("block", text(block(vote.blockId())));
-        } else if (request instanceof PrivvalRequest.SignProposal asked) {
-            Proposal proposal = asked.proposal();
-            to.put("height", proposal.height())
-                    .put("round", proposal.round())
-                    .put("step", Step.PROPOSAL.toString())
-                    .put("block", text(block(proposal.blockId())));
-        } else if (request instanceof PrivvalRequest.SignRawBytes raw) {
-            byte[] bytes = raw.rawBytes().toByteArray();
-            to.put("request", "rawbytes")
-                    .put("unique_id", text(raw.uniqueId()))
-                    .put("bytes", bytes.length)
-                    .put("sha256", Sha256.hex(bytes, bytes.length));
-        } else {
-            to.put("request", request.getClass().getSimpleName().toLowerCase(Locale.ROOT));
+            return asked(
+                    vote.height(),
+                    vote.round(),
+                    type == step.messageType() ? step.toString() : "type " + type,
+                    vote.blockId());
         }
+        if (request instanceof PrivvalRequest.SignProposal asked) {
+            Proposal proposal = asked.proposal();
+            return asked(proposal.height(), proposal.round(), Step.PROPOSAL.toString(), proposal.blockId());
+        }
+        if (request instanceof PrivvalRequest.SignRawBytes raw) {
+            String uniqueId = cut(raw.uniqueId(), MAX_NAME);
+            int size = raw.rawBytes().size();
+            String sha256 = Sha256.hex(raw.rawBytes().toByteArray());
+            return to -> to.put("request", "rawbytes")
+                    .put("unique_id", uniqueId)
+                    .put("bytes", size)
+                    .put("sha256", sha256);
+        }
+        String kind = request.getClass().getSimpleName().toLowerCase(Locale.ROOT);
+        return to -> to.put("request", kind);
+    }
+
+    private static Consumer<ObjectNode> asked(long height, int round, String step, BlockId block) {
+        byte[] hash = block.hash()
+                .substring(0, Math.min(block.hash().size(), MAX_NAME))
+                .toByteArray();
+        return to ->
+                to.put("height", height).put("round", round).put("step", step).put("block", cut(block(hash), MAX_NAME));
     }
 }

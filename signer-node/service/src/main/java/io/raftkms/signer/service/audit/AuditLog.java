@@ -1,9 +1,11 @@
 package io.raftkms.signer.service.audit;
 
+import com.google.protobuf.ByteString;
 import io.raftkms.consensus.AppliedObserver;
 import io.raftkms.consensus.AppliedObserver.AppliedEntry;
 import io.raftkms.consensus.DaemonThreads;
 import io.raftkms.consensus.MemberId;
+import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.ledger.LedgerState;
 import io.raftkms.consensus.rule.Decision;
 import io.raftkms.consensus.rule.KeyId;
@@ -13,6 +15,7 @@ import io.raftkms.protocol.privval.PrivvalRequest;
 import io.raftkms.signer.config.AuditSettings;
 import io.raftkms.signer.service.audit.AuditEvents.AuditEvent;
 import io.raftkms.signer.service.audit.AuditWriter.AuditTail;
+import io.raftkms.signer.signing.budget.SharedCapacity;
 import io.raftkms.signer.signing.leader.DecisionListener;
 import io.raftkms.signer.signing.leader.SignatureResult.Signed;
 import io.raftkms.signer.signing.link.LinkEvents;
@@ -23,7 +26,8 @@ import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
@@ -33,10 +37,19 @@ import org.slf4j.LoggerFactory;
  * The audit of a running member. Every call returns at once: it puts an event into a bounded queue. One thread takes
  * the events from the queue, writes them to the chain, and calls fsync each second. When the queue is full or the disk
  * fails, events are lost. That raises an alarm, and a gap record states their number as soon as writing works again.
+ * The chains share the queue by the rule of {@link SharedCapacity}, so a flood on one chain costs only its own events.
  */
 public final class AuditLog implements AppliedObserver, DecisionListener, LinkEvents, AutoCloseable {
-    /** Enough for a burst of a thousand votes with all their records. */
-    static final int QUEUE = 8192;
+    /**
+     * The places in the queue. One chain gets half of them, enough for a burst of a thousand votes with all their
+     * records. An event takes one place, and more if its signatures are long.
+     */
+    static final int QUEUE = 16_384;
+
+    private static final int BYTES_PER_PLACE = 512;
+
+    /** Stands for the chain of an event that has none. No chain has this id. */
+    private static final String NO_CHAIN = "";
 
     private static final Duration CLOSE = Duration.ofSeconds(3);
     private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
@@ -52,7 +65,8 @@ public final class AuditLog implements AppliedObserver, DecisionListener, LinkEv
     private final AuditOwner owner;
     private final Clock clock;
     private final long known;
-    private final ArrayBlockingQueue<AuditEvent> queue;
+    private final BlockingQueue<Queued> queue = new LinkedBlockingQueue<>();
+    private final SharedCapacity places;
     private final AtomicLong dropped = new AtomicLong();
     private final AuditAlarms alarms = new AuditAlarms();
     private final Thread thread = DaemonThreads.named("audit").newThread(this::run);
@@ -76,13 +90,15 @@ public final class AuditLog implements AppliedObserver, DecisionListener, LinkEv
      */
     public record AuditOwner(String clusterId, String member, String version) {}
 
+    private record Queued(String chainId, int places, AuditEvent event) {}
+
     /** @param known entries up to this index are already in the chain */
     AuditLog(AuditSettings settings, AuditOwner owner, Clock clock, long known, int capacity) {
         this.settings = settings;
         this.owner = owner;
         this.clock = clock;
         this.known = known;
-        this.queue = new ArrayBlockingQueue<>(capacity);
+        this.places = new SharedCapacity(capacity);
     }
 
     /** Collects events but writes nothing yet: another process may still own the directory. */
@@ -109,7 +125,17 @@ public final class AuditLog implements AppliedObserver, DecisionListener, LinkEv
     }
 
     private void record(AuditEvent event) {
-        if (!queue.offer(event)) {
+        record(NO_CHAIN, event);
+    }
+
+    private void record(String chainId, AuditEvent event) {
+        record(new Queued(chainId, 1, event));
+    }
+
+    private void record(Queued event) {
+        if (places.take(event.chainId(), event.places())) {
+            queue.add(event);
+        } else {
             alarms.overflow(dropped.getAndIncrement() == 0);
         }
     }
@@ -117,7 +143,11 @@ public final class AuditLog implements AppliedObserver, DecisionListener, LinkEv
     @Override
     public void applied(AppliedEntry entry) {
         if (entry.index() > known) {
-            record(AuditEvents.applied(entry));
+            record(
+                    entry.entry().command() instanceof Command.OnKey on
+                            ? on.key().chainId()
+                            : NO_CHAIN,
+                    AuditEvents.applied(entry));
         }
     }
 
@@ -135,13 +165,13 @@ public final class AuditLog implements AppliedObserver, DecisionListener, LinkEv
 
     @Override
     public void answered(KeyId key, String validator, Reservation asked, Decision decision, LedgerState ledger) {
-        record(AuditEvents.answeredLocally(key, validator, asked, decision, ledger));
+        record(key.chainId(), AuditEvents.answeredLocally(key, validator, asked, decision, ledger));
     }
 
     @Override
     public void decidedRawBytes(
             KeyId key, String validator, PrivvalRequest.SignRawBytes asked, Optional<Reason> refusal) {
-        record(AuditEvents.decidedRawBytes(key, validator, asked, refusal));
+        record(key.chainId(), AuditEvents.decidedRawBytes(key, validator, asked, refusal));
     }
 
     /**
@@ -166,7 +196,11 @@ public final class AuditLog implements AppliedObserver, DecisionListener, LinkEv
 
     @Override
     public void signed(LinkId link, KeyId key, PrivvalRequest request, Signed signature, Duration took) {
-        record(AuditEvents.released(key, link, request, signature, took));
+        int bytes = signature.signature().size()
+                + signature.extensionSignature().map(ByteString::size).orElse(0)
+                + signature.secondExtensionSignature().map(ByteString::size).orElse(0);
+        record(new Queued(
+                key.chainId(), 1 + bytes / BYTES_PER_PLACE, AuditEvents.released(key, link, request, signature, took)));
     }
 
     /** Signatures are recorded by {@link #signed}, with their bytes; public keys and pongs decide nothing. */
@@ -174,7 +208,8 @@ public final class AuditLog implements AppliedObserver, DecisionListener, LinkEv
     public void answered(
             LinkId link, PrivvalRequest request, RequestOutcome outcome, Optional<Reason> why, Duration took) {
         switch (outcome) {
-            case REFUSED, SILENT, DROPPED -> record(AuditEvents.unsigned(link, request, outcome, why, took));
+            case REFUSED, SILENT, DROPPED ->
+                record(link.chainId(), AuditEvents.unsigned(link, request, outcome, why, took));
             case SIGNED, PUBLIC_KEY, PONG -> {}
         }
     }
@@ -229,14 +264,18 @@ public final class AuditLog implements AppliedObserver, DecisionListener, LinkEv
 
     /** The next event; null if none comes before the next tick. */
     private AuditEvent next() throws InterruptedException {
-        AuditEvent event = queue.poll();
+        Queued event = queue.poll();
         if (event == null && !ending) {
             event = queue.poll(Math.max(0, SECOND - (System.nanoTime() - tickAt)), TimeUnit.NANOSECONDS);
             if (event != null) {
                 TimeUnit.MILLISECONDS.sleep(LINGER_MILLIS);
             }
         }
-        return event;
+        if (event == null) {
+            return null;
+        }
+        places.release(event.chainId(), event.places());
+        return event.event();
     }
 
     /** Called once a second until it succeeds. */

@@ -15,10 +15,13 @@ import io.raftkms.consensus.ledger.Transition;
 import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.Reservation;
+import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.Sha256;
+import io.raftkms.protocol.privval.PrivvalRequest;
 import io.raftkms.protocol.signbytes.BlockId;
 import io.raftkms.protocol.signbytes.CanonicalMessage.CanonicalVote;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.protocol.signbytes.SignBytes.Vote;
 import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.signer.RecordedKey;
 import io.raftkms.signer.config.AuditSettings;
@@ -26,11 +29,16 @@ import io.raftkms.signer.service.audit.AuditEvents.Conflict;
 import io.raftkms.signer.service.audit.AuditLine.AuditFile;
 import io.raftkms.signer.service.audit.AuditLog.AuditOwner;
 import io.raftkms.signer.service.audit.AuditVerification.AuditVerdict;
+import io.raftkms.signer.signing.leader.SignatureResult.Signed;
+import io.raftkms.signer.signing.link.LinkSettings.LinkId;
+import io.raftkms.signer.signing.link.RequestOutcome;
 import java.io.IOException;
+import java.lang.ref.WeakReference;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
@@ -39,6 +47,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -337,7 +346,7 @@ class AuditChainTest {
 
     @Test
     void fullQueueLosesEventsWithAnAlarmAndAGapAndNeverWaits() throws Exception {
-        AuditLog log = new AuditLog(settings, OWNER, CLOCK, -1, 4);
+        AuditLog log = new AuditLog(settings, OWNER, CLOCK, -1, 8);
         decisions(20).forEach(log::applied);
         log.begin();
         log.close();
@@ -357,7 +366,7 @@ class AuditChainTest {
     void directoryThatCannotBeMadeIsAnAlarmAndNothingElse() throws Exception {
         settings = new AuditSettings(
                 true, home.resolve("gone/audit"), home.resolve("anchor"), 1 << 20, 10, Optional.empty());
-        AuditLog log = new AuditLog(settings, OWNER, CLOCK, -1, 4);
+        AuditLog log = new AuditLog(settings, OWNER, CLOCK, -1, 8);
         log.begin();
         decisions(20).forEach(log::applied);
         log.close();
@@ -368,7 +377,7 @@ class AuditChainTest {
 
     @Test
     void fullQueueIsAnAlarmWhileNothingIsWritten() {
-        AuditLog hanging = new AuditLog(settings, OWNER, CLOCK, -1, 4);
+        AuditLog hanging = new AuditLog(settings, OWNER, CLOCK, -1, 8);
 
         decisions(20).forEach(hanging::applied);
 
@@ -400,7 +409,7 @@ class AuditChainTest {
                 return this;
             }
         };
-        AuditLog log = new AuditLog(settings, OWNER, failing, -1, 8);
+        AuditLog log = new AuditLog(settings, OWNER, failing, -1, 16);
         decisions(3).forEach(log::applied);
         log.begin();
         log.close();
@@ -408,5 +417,48 @@ class AuditChainTest {
         assertThat(log.alarms().failures()).isEqualTo(1);
         assertThat(kinds()).containsExactly("opened", "gap", "applied", "applied", "applied", "closed");
         assertThat(verify(log.head()).intact()).isTrue();
+    }
+
+    @Test
+    void floodOfOneChainLeavesRoomForTheEventsOfOthers() {
+        AuditLog hanging = new AuditLog(settings, OWNER, CLOCK, -1, 8);
+        for (int request = 0; request < 20; request++) {
+            refuse(hanging, "sick", new PrivvalRequest.PubKey("wrong"));
+        }
+        refuse(hanging, "healthy", new PrivvalRequest.PubKey("wrong"));
+
+        assertThat(hanging.waiting()).isEqualTo(5);
+        assertThat(hanging.alarms().lost()).isEqualTo(16);
+    }
+
+    @Test
+    void waitingEventsKeepNothingLargeOfTheirRequests() {
+        AuditLog hanging = new AuditLog(settings, OWNER, CLOCK, -1, 32);
+        List<WeakReference<Object>> large = queueLargeRequests(hanging);
+
+        Awaitility.await().until(() -> {
+            System.gc();
+            return large.stream().allMatch(reference -> reference.get() == null);
+        });
+        assertThat(hanging.waiting()).isEqualTo(5);
+    }
+
+    private static List<WeakReference<Object>> queueLargeRequests(AuditLog log) {
+        ByteString bytes = ByteString.copyFrom(new byte[1 << 20]);
+        String text = "x".repeat(1 << 20);
+        KeyId key = new KeyId("sick", ConsensusPublicKey.ofHex("11".repeat(32)));
+        Signed signed = new Signed(ByteString.EMPTY, Instant.EPOCH, Optional.empty());
+        PrivvalRequest.SignRawBytes raw = new PrivvalRequest.SignRawBytes(text, bytes, text);
+        Vote vote = new Vote(2, 1, 0, new BlockId(bytes, 1, bytes), Instant.EPOCH, bytes);
+        for (PrivvalRequest request : List.of(raw, new PrivvalRequest.SignVote(text, vote, false))) {
+            refuse(log, "sick", request);
+            log.signed(new LinkId("sick", text), key, request, signed, Duration.ZERO);
+        }
+        log.decidedRawBytes(key, text, raw, Optional.empty());
+        return List.of(new WeakReference<>(bytes), new WeakReference<>(text));
+    }
+
+    private static void refuse(AuditLog log, String chain, PrivvalRequest request) {
+        log.answered(new LinkId(chain, "node"), request, RequestOutcome.REFUSED, Optional.empty(), Duration.ZERO);
     }
 }

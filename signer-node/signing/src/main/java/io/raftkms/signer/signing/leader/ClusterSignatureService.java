@@ -57,6 +57,7 @@ public final class ClusterSignatureService implements SignatureService {
     private final AtomicBoolean checkScheduled = new AtomicBoolean();
     private final AtomicBoolean patientCheckScheduled = new AtomicBoolean();
     private final ReceivedSignatures received = new ReceivedSignatures();
+    private final RequestBudget budget = new RequestBudget();
 
     /**
      * How long a request is held while there is no answer.
@@ -110,7 +111,11 @@ public final class ClusterSignatureService implements SignatureService {
     @Override
     public CompletableFuture<SignatureResult> sign(
             String validator, long connection, ConsensusPublicKey key, PrivvalRequest request, long receivedNanos) {
-        HeldRequest one = new HeldRequest(LeaderRequest.of(key, validator, connection, request), receivedNanos);
+        LeaderRequest asked = LeaderRequest.of(key, validator, connection, request);
+        return budget.run(asked, () -> hold(new HeldRequest(asked, receivedNanos)));
+    }
+
+    private CompletableFuture<SignatureResult> hold(HeldRequest one) {
         held.add(one);
         one.result.whenComplete((result, failure) -> held.remove(one));
         one.check();
@@ -138,6 +143,7 @@ public final class ClusterSignatureService implements SignatureService {
         private boolean inFlight;
         private Optional<MemberId> askedLeader = Optional.empty();
         private long askedTerm = -1;
+        private long askedNanos;
         private Reason lastReason = ReasonCode.NOT_COMMITTED.because("the leader has not answered");
 
         HeldRequest(LeaderRequest request, long receivedNanos) {
@@ -175,7 +181,10 @@ public final class ClusterSignatureService implements SignatureService {
             }
             // A call to an unreachable host would block until the hold time expires, so a new leader is called in
             // parallel.
-            if (inFlight && leadership.leader().equals(askedLeader) && leadership.term() == askedTerm) {
+            long now = limits.nanoTime().getAsLong();
+            boolean wait = inFlight
+                    || now - askedNanos < RequestBudget.resendPause(request).toNanos();
+            if (wait && leadership.leader().equals(askedLeader) && leadership.term() == askedTerm) {
                 return Optional.empty();
             }
             boolean here = leadership.role() == RaftRole.LEADER;
@@ -185,6 +194,7 @@ public final class ClusterSignatureService implements SignatureService {
             }
             askedLeader = leadership.leader();
             askedTerm = leadership.term();
+            askedNanos = now;
             inFlight = true;
             int number = ++attempts;
             MemberId leader = leadership.leader().get();

@@ -94,6 +94,7 @@ public final class LeaderSigning {
     private final SigningConditions conditions;
     private final Guesses guesses;
     private final ScheduledExecutorService later;
+    private final RequestBudget budget = new RequestBudget();
 
     /**
      * @param nanoTime a monotonic clock
@@ -144,6 +145,10 @@ public final class LeaderSigning {
      */
     CompletableFuture<SignatureResult> sign(MemberId by, LeaderRequest request, Duration remaining) {
         origins.asked(by);
+        return budget.run(request, () -> answer(request, remaining));
+    }
+
+    private CompletableFuture<SignatureResult> answer(LeaderRequest request, Duration remaining) {
         if (request instanceof RawBytesRequest raw) {
             return signRawBytes(raw, remaining);
         }

@@ -7,11 +7,15 @@ import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.protocol.signbytes.SignBytes.Proposal;
 import io.raftkms.protocol.signbytes.SignBytes.Vote;
 import io.raftkms.protocol.signbytes.Step;
+import io.raftkms.signer.signing.budget.RateLimit;
 import io.raftkms.signer.signing.link.LinkSettings.LinkId;
 import io.raftkms.signer.signing.reason.Reason;
 import java.time.Duration;
 import java.util.HexFormat;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.spi.LoggingEventBuilder;
@@ -24,19 +28,46 @@ import org.slf4j.spi.LoggingEventBuilder;
  * A line about a request without a signature ends with the reason and its code: {@code : SENTENCE [CODE]}.
  * Steps are numbered as everywhere in raftkms, and as in CometBFT: 1 proposal, 2 prevote, 3 precommit. tmkms counts
  * from 0.
+ *
+ * <p>Each chain has a limit of lines. Without it, one node could fill the disk, or make journald drop the lines of all
+ * chains.
  */
 public final class DecisionLog implements LinkEvents {
     /** tmkms shows the same number of digits of a block hash. */
     private static final int BLOCK_PREFIX_BYTES = 5;
 
+    /** By default, journald takes 333 lines a second from a service. A chain with ten blocks a second writes 30. */
+    static final int LINES_PER_SECOND = 50;
+
+    static final int BURST_LINES = 2_000;
+
     private final Logger log;
+    private final LongSupplier nanoTime;
+    private final Map<String, ChainLines> chains = new ConcurrentHashMap<>();
 
     public DecisionLog() {
-        this(LoggerFactory.getLogger(DecisionLog.class));
+        this(LoggerFactory.getLogger(DecisionLog.class), System::nanoTime);
     }
 
-    DecisionLog(Logger log) {
+    DecisionLog(Logger log, LongSupplier nanoTime) {
         this.log = log;
+        this.nanoTime = nanoTime;
+    }
+
+    private final class ChainLines {
+        private final RateLimit limit = new RateLimit(LINES_PER_SECOND, BURST_LINES, nanoTime.getAsLong());
+        private long leftOut;
+
+        /** Returns a note for the next line; empty if that line is over the limit. */
+        synchronized Optional<String> next() {
+            if (!limit.tryTake(nanoTime.getAsLong())) {
+                leftOut++;
+                return Optional.empty();
+            }
+            String note = leftOut == 0 ? "" : ", " + leftOut + " earlier lines of this chain were left out";
+            leftOut = 0;
+            return Optional.of(note);
+        }
     }
 
     @Override
@@ -57,11 +88,23 @@ public final class DecisionLog implements LinkEvents {
         if (verb == null) {
             return;
         }
+        Optional<String> note = chains.computeIfAbsent(link.chainId(), chain -> new ChainLines())
+                .next();
+        if (note.isEmpty()) {
+            return;
+        }
         if (why.isEmpty()) {
-            log.info("[{}] {} {} ({} ms)", link, verb, describe(request), took.toMillis());
+            log.info("[{}] {} {} ({} ms{})", link, verb, describe(request), took.toMillis(), note.get());
         } else {
             withCode(log.atInfo(), why.get())
-                    .log("[{}] {} {} ({} ms): {}", link, verb, describe(request), took.toMillis(), why.get());
+                    .log(
+                            "[{}] {} {} ({} ms{}): {}",
+                            link,
+                            verb,
+                            describe(request),
+                            took.toMillis(),
+                            note.get(),
+                            why.get());
         }
     }
 

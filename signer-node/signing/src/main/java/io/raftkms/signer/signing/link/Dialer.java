@@ -92,16 +92,18 @@ public final class Dialer {
     /**
      * Connects; called on the event loop, and completes on it.
      *
+     * @param pace becomes the first handler of the new connection
      * @param requests becomes the last handler of the new connection
      * @return the connected channel, or a failure with the reason
      */
-    CompletableFuture<Channel> dial(EventLoop loop, RequestHandler requests) {
+    CompletableFuture<Channel> dial(EventLoop loop, ReadPace pace, RequestHandler requests) {
         Bootstrap bootstrap = new Bootstrap()
                 .group(loop)
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, limit(1))
                 .handler(new ChannelInitializer<Channel>() {
                     @Override
                     protected void initChannel(Channel channel) {
+                        channel.pipeline().addLast(pace);
                         if (settings.address() instanceof ValidatorAddress.Tcp tcp) {
                             channel.pipeline().addLast(new EncryptWhenConnected(tcp));
                         }

@@ -1,7 +1,9 @@
 package io.raftkms.signer.signing.link;
 
 import io.raftkms.protocol.network.Network;
+import io.raftkms.protocol.privval.PrintableText;
 import io.raftkms.protocol.privval.PrivvalRequest;
+import io.raftkms.protocol.privval.RequestLimits;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.signing.link.LinkReasons.RequestKind;
 import io.raftkms.signer.signing.link.LinkSettings.LinkId;
@@ -146,6 +148,7 @@ public record LastAnswers(
         RequestKind kind = RequestKind.of(request);
         Optional<String> otherChain = link.isForAnotherChain(request)
                 ? Optional.of(((PrivvalRequest.OfChain) request).chainId())
+                        .map(id -> id.length() > RequestLimits.MAX_CHAIN_ID_CHARS ? PrintableText.quote(id) : id)
                 : Optional.empty();
         Failure failure = new Failure(now, refused, why, kind, 1, DecisionLog.position(request), otherChain);
         if (kind == RequestKind.RAW_BYTES) {

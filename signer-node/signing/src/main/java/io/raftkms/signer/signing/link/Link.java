@@ -77,6 +77,7 @@ final class Link implements ConnectionOwner {
     private final Clock clock;
     private final RandomGenerator jitter;
     private final LinkReport report;
+    private final ReadPace pace = new ReadPace(System::nanoTime);
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
     private volatile LinkStatus status;
@@ -160,7 +161,7 @@ final class Link implements ConnectionOwner {
         enter(LinkState.DIALING, Optional.empty());
         dialing = true;
         RequestHandler requests = new RequestHandler(settings, member, this);
-        dialer.dial(loop, requests).whenComplete((channel, failure) -> {
+        dialer.dial(loop, pace, requests).whenComplete((channel, failure) -> {
             if (loop.inEventLoop()) {
                 dialed(channel, failure);
             } else {
@@ -251,6 +252,9 @@ final class Link implements ConnectionOwner {
             RequestOutcome outcome,
             Optional<Reason> why,
             Duration took) {
+        if (outcome == RequestOutcome.REFUSED) {
+            pace.refused();
+        }
         answers = answers.withAnswer(settings.id(), request, outcome, why, took, clock.instant());
         if (answers.signed().isPresent() || answers.last().isPresent()) {
             unsignedBefore = Optional.empty();

@@ -40,6 +40,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -204,6 +205,8 @@ final class RequestHandler extends SimpleChannelInboundHandler<PrivvalRequest> {
     ChannelDuplexHandler codec() {
         return new ChannelDuplexHandler() {
             private final DelimitedReader reader = new DelimitedReader(RequestLimits.MAX_MESSAGE_BYTES);
+            /** Ends a message that drips in, which the read timeout would not. Null between messages. */
+            private Future<?> unfinished;
 
             @Override
             public void channelRead(ChannelHandlerContext ctx, Object message) throws Exception {
@@ -213,8 +216,10 @@ final class RequestHandler extends SimpleChannelInboundHandler<PrivvalRequest> {
                 try {
                     Optional<byte[]> body = reader.read(input);
                     if (body.isEmpty()) {
+                        awaitRest(ctx);
                         return;
                     }
+                    stopWaiting();
                     if (input.hasRemaining()) {
                         // The node cannot have seen the answer to the first request.
                         throw new ViolationException(SECOND_REQUEST, null);
@@ -228,6 +233,28 @@ final class RequestHandler extends SimpleChannelInboundHandler<PrivvalRequest> {
                 }
                 took(SigningPhase.DECODE, began);
                 ctx.fireChannelRead(request);
+            }
+
+            private void awaitRest(ChannelHandlerContext ctx) {
+                if (unfinished == null && reader.isWithinMessage()) {
+                    Duration limit = member.timings().read();
+                    Runnable end = () -> ctx.fireExceptionCaught(new ViolationException(
+                            "a request was still incomplete after " + limit.toSeconds() + " s", null));
+                    unfinished = ctx.executor().schedule(end, limit.toNanos(), TimeUnit.NANOSECONDS);
+                }
+            }
+
+            private void stopWaiting() {
+                if (unfinished != null) {
+                    unfinished.cancel(false);
+                    unfinished = null;
+                }
+            }
+
+            @Override
+            public void channelInactive(ChannelHandlerContext ctx) {
+                stopWaiting();
+                ctx.fireChannelInactive();
             }
 
             @Override
@@ -269,6 +296,11 @@ final class RequestHandler extends SimpleChannelInboundHandler<PrivvalRequest> {
         }
         if (outstanding != null) {
             reset(CloseReason.VIOLATION, ReasonCode.PROTOCOL_VIOLATION.because(SECOND_REQUEST));
+            return;
+        }
+        if (!ctx.channel().isWritable()) {
+            // Answers beyond the socket's buffer would pile up in the heap.
+            reset(CloseReason.VIOLATION, ReasonCode.PROTOCOL_VIOLATION.because("the node does not read the answers"));
             return;
         }
         if (departure != null) {

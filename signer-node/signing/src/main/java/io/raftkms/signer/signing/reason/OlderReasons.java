@@ -54,6 +54,7 @@ public final class OlderReasons {
             row("this member has no (usable|such) key", ReasonCode.KEY_UNUSABLE),
             row("the key gave no signature", ReasonCode.KEY_FAILED),
             row("no time was left", ReasonCode.TOO_LATE),
+            row("the waiting requests of chain", ReasonCode.OVER_BUDGET),
             row("the record of guesses", ReasonCode.DISK_FAILED),
             row("(the )?request .*is not valid|undecodable|the leader's signature", ReasonCode.BAD_PEER_MESSAGE),
             row("connection refused|the node's socket does not exist", ReasonCode.NODE_NOT_LISTENING),

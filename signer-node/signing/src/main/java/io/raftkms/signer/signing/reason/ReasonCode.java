@@ -188,6 +188,10 @@ public enum ReasonCode {
             s -> Advice.of(
                     "test the disk and the network by running this command on the leader: ",
                     Remedy.run("doctor").asOptional().onLeader())),
+    OVER_BUDGET(
+            "too many requests of the chain are waiting",
+            "the waiting requests of chain %s have used up its part of the memory",
+            s -> Advice.of("check whether the node reconnects in a loop, or sends very large vote extensions")),
     DISK_FAILED(
             "the leader cannot write to its disk",
             "the record of guesses could not be written: %s",

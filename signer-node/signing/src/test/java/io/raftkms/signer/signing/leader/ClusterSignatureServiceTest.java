@@ -66,6 +66,56 @@ class ClusterSignatureServiceTest {
     }
 
     @Test
+    void abandonedLargeRequestsFillOnlyTheirBudgetAndOnlyForTheHoldTime() {
+        member.cluster.follow(FakeMember.B, 1);
+        PrivvalRequest large = request(precommit(5, ByteString.copyFrom(new byte[1 << 20])));
+        for (int held = 0; held < 3; held++) {
+            assertThat(member.ask(large)).isNotDone();
+        }
+
+        assertThat(member.ask(large))
+                .isCompletedWithValue(new SignatureResult.Unanswered(ReasonCode.OVER_BUDGET.because(Requests.CHAIN)));
+        assertThat(member.ask(new PrivvalRequest.SignVote("other", prevote(5), false)))
+                .isNotDone();
+        assertThat(member.cluster.calls).hasSize(4);
+        member.pass(SigningMember.HOLD);
+        assertThat(member.ask(large)).isNotDone();
+    }
+
+    @Test
+    void leaderLimitsTheRequestsThatWaitForItsLog() {
+        member.cluster.lead(1);
+        PrivvalRequest large = request(precommit(5, ByteString.copyFrom(new byte[1 << 20])));
+        for (int round = 0; round < 3; round++) {
+            assertThat(member.ask(large)).isNotDone();
+        }
+        member.pass(SigningMember.HOLD);
+
+        assertThat(member.ask(large)).isNotDone();
+        assertThat(member.cluster.submitted).hasSize(3);
+        member.cluster.submitted.get(0).lose("no commit");
+        member.pass(Duration.ofMillis(300));
+        assertThat(member.cluster.submitted).hasSize(4);
+    }
+
+    @Test
+    void largeRequestIsSentAgainMoreSlowly() {
+        member.cluster.follow(FakeMember.B, 1);
+        CompletableFuture<SignatureResult> result =
+                member.ask(request(precommit(5, ByteString.copyFrom(new byte[1 << 20]))));
+        member.cluster
+                .lastCall()
+                .reply()
+                .complete(ForwardCodec.encode(new SignatureResult.Unanswered(ReasonCode.TOO_LATE.because())));
+
+        member.pass(Duration.ofMillis(200));
+        assertThat(member.cluster.calls).hasSize(1);
+        member.pass(Duration.ofMillis(100));
+        member.cluster.lastCall().reply().complete(leader.replyTo(member.cluster.lastCall()));
+        assertThat(signed(result).extensionSignature()).isPresent();
+    }
+
+    @Test
     void unknownOutcomeIsSubmittedAgainWithTheSameBytes() {
         member.cluster.lead(1);
         CompletableFuture<SignatureResult> result = member.ask(VOTE);

@@ -14,6 +14,7 @@ import io.raftkms.signer.signing.reason.ReasonCode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 class DecisionLogTest {
@@ -21,7 +22,8 @@ class DecisionLogTest {
     private static final Duration TOOK = Duration.ofMillis(3);
 
     private final ListAppender<ILoggingEvent> lines = new ListAppender<>();
-    private final DecisionLog log = new DecisionLog(logger());
+    private final AtomicLong now = new AtomicLong();
+    private final DecisionLog log = new DecisionLog(logger(), now::get);
 
     private Logger logger() {
         Logger logger = new LoggerContext().getLogger("decisions");
@@ -53,6 +55,21 @@ class DecisionLogTest {
                                 + ReasonCode.CONFLICT.because().sentence() + " [conflict]",
                         "[chain@validator] left unanswered prevote:ABABABABAB at h/r/s 12/0/2 (3 ms): no quorum"
                                 + " [not_committed]");
+    }
+
+    @Test
+    void floodOfOneChainCostsOnlyItsOwnLines() {
+        PrivvalRequest vote = Requests.request(Requests.prevote(12));
+        for (int line = 0; line < DecisionLog.BURST_LINES + 77; line++) {
+            log.answered(LINK, vote, RequestOutcome.SIGNED, Optional.empty(), TOOK);
+        }
+        log.answered(new LinkId("other", "validator"), vote, RequestOutcome.SIGNED, Optional.empty(), TOOK);
+        now.addAndGet(Duration.ofSeconds(1).toNanos());
+        log.answered(LINK, vote, RequestOutcome.SIGNED, Optional.empty(), TOOK);
+
+        assertThat(texts()).hasSize(DecisionLog.BURST_LINES + 2);
+        assertThat(texts().get(DecisionLog.BURST_LINES)).startsWith("[other@");
+        assertThat(texts().get(DecisionLog.BURST_LINES + 1)).contains(" 77 ");
     }
 
     @Test

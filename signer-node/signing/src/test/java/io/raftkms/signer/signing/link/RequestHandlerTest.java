@@ -3,6 +3,7 @@ package io.raftkms.signer.signing.link;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
@@ -12,9 +13,11 @@ import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.network.Network;
 import io.raftkms.protocol.privval.Answered;
+import io.raftkms.protocol.privval.Delimited;
 import io.raftkms.protocol.privval.PrivvalReply;
 import io.raftkms.protocol.privval.PrivvalRequest;
 import io.raftkms.protocol.privval.ReplyCodec;
+import io.raftkms.protocol.privval.RequestCodec;
 import io.raftkms.protocol.secretconnection.NodeId;
 import io.raftkms.protocol.signbytes.BlockId;
 import io.raftkms.protocol.signbytes.SignBytes.Vote;
@@ -87,6 +90,45 @@ class RequestHandlerTest {
         assertThat(channel.pipeline().get(ReadTimeoutHandler.class)).isNull();
         assertThat(channel.isOpen()).isTrue();
         assertThat(owner.states).containsExactly(LinkState.PARKED);
+    }
+
+    @Test
+    void nodeThatDoesNotReadItsAnswersIsReset() {
+        channel.writeInbound(new PrivvalRequest.Ping());
+        channel.unsafe().outboundBuffer().setUserDefinedWritability(1, false);
+        channel.writeInbound(new PrivvalRequest.Ping());
+
+        assertThat(channel.outboundMessages()).hasSize(1);
+        assertThat(channel.isOpen()).isFalse();
+    }
+
+    @Test
+    void requestThatDripsInEndsTheConnectionAfterTenSeconds() {
+        channel.freezeTime();
+        channel.pipeline().addFirst(handler.codec());
+        for (int second = 0; second < 10; second++) {
+            assertThat(channel.isOpen()).isTrue();
+            channel.writeInbound(Unpooled.wrappedBuffer(new byte[] {100}));
+            channel.advanceTimeBy(1, TimeUnit.SECONDS);
+            channel.runScheduledPendingTasks();
+        }
+
+        assertThat(channel.isOpen()).isFalse();
+    }
+
+    @Test
+    void requestThatArrivesInPiecesLeavesNoTimeLimitBehind() {
+        channel.freezeTime();
+        channel.pipeline().addFirst(handler.codec());
+        for (int ping = 0; ping < 4; ping++) {
+            for (byte piece : Delimited.frame(RequestCodec.encode(new PrivvalRequest.Ping()))) {
+                channel.writeInbound(Unpooled.wrappedBuffer(new byte[] {piece}));
+            }
+            channel.advanceTimeBy(5, TimeUnit.SECONDS);
+            channel.runScheduledPendingTasks();
+        }
+
+        assertThat(channel.isOpen()).isTrue();
     }
 
     @Test

@@ -1,0 +1,62 @@
+package io.raftkms.signer.signing.leader;
+
+import com.google.protobuf.ByteString;
+import io.raftkms.protocol.privval.PrivvalRequest;
+import io.raftkms.signer.signing.budget.SharedCapacity;
+import io.raftkms.signer.signing.reason.ReasonCode;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/**
+ * Limits the memory of requests that wait for an answer. A connection has only one request at a time, but a request
+ * outlives its connection by up to the hold time, so a node that reconnects can pile requests up. A request over its
+ * chain's budget is left unanswered, and the node asks again. Thread-safe.
+ */
+final class RequestBudget {
+    /**
+     * Lets one chain hold three of the largest requests. A request takes about four times its size in the heap, in
+     * its different encodings.
+     */
+    static final int BYTES = 8 << 20;
+
+    /** Covers the objects and calls of any request, and limits one chain to 256 requests. */
+    static final int OVERHEAD_BYTES = 16 << 10;
+
+    /** With {@link #OVERHEAD_BYTES}, this is the rate at which a link reads. */
+    private static final Duration PER_OVERHEAD = Duration.ofMillis(4);
+
+    private final SharedCapacity capacity = new SharedCapacity(BYTES);
+
+    /** Starts the work if the request's chain has room, and keeps that room until the work has a result. */
+    CompletableFuture<SignatureResult> run(LeaderRequest request, Supplier<CompletableFuture<SignatureResult>> work) {
+        String chain = request.key().chainId();
+        int bytes = OVERHEAD_BYTES + payloadBytes(request);
+        if (!capacity.take(chain, bytes)) {
+            return Release.unanswered(ReasonCode.OVER_BUDGET.because(chain));
+        }
+        CompletableFuture<SignatureResult> result;
+        try {
+            result = work.get();
+        } catch (RuntimeException defect) {
+            capacity.release(chain, bytes);
+            throw defect;
+        }
+        return result.whenComplete((answer, failure) -> capacity.release(chain, bytes));
+    }
+
+    /** The time to wait before the request is sent again: 256 ms for the largest, and zero for an ordinary vote. */
+    static Duration resendPause(LeaderRequest request) {
+        return PER_OVERHEAD.multipliedBy(payloadBytes(request) / OVERHEAD_BYTES);
+    }
+
+    private static int payloadBytes(LeaderRequest request) {
+        if (request.request() instanceof PrivvalRequest.SignVote sign) {
+            return sign.vote().extension().size()
+                    + sign.vote().secondExtension().map(ByteString::size).orElse(0);
+        }
+        return request.request() instanceof PrivvalRequest.SignRawBytes raw
+                ? raw.rawBytes().size() + raw.uniqueId().length()
+                : 0;
+    }
+}
