@@ -74,6 +74,11 @@ public final class KnownVersions {
         return 5;
     }
 
+    /** The first version in which the host name of a defined RPC address can have an underscore. */
+    public static int firstWithUnderscoresInRpc() {
+        return 5;
+    }
+
     /** True if this build can read entries of this version and decides them like every other member. */
     public static boolean includes(int version) {
         return version >= 1 && version <= newest();

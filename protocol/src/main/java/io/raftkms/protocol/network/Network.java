@@ -114,6 +114,15 @@ public interface Network {
         return stock;
     }
 
+    /** Converts the text of a vote in {@code /consensus_state} to upstream's format. Needs no setting. */
+    static String toStockVote(String vote) {
+        String stock = vote;
+        for (Network network : all()) {
+            stock = network.stockVote(stock);
+        }
+        return stock;
+    }
+
     private static Optional<Network> first(Predicate<Network> wanted) {
         for (Network network : all()) {
             if (wanted.test(network)) {
@@ -333,10 +342,16 @@ public interface Network {
     /**
      * Converts an RPC response from this network's structure to upstream's, and returns any other response unchanged.
      * Never throws. The result can still differ from upstream in three ways: an address may be bech32, a commit entry
-     * may have its own {@code block_id}, and {@code height_vote_set} is null if the node does not report votes.
+     * may have its own {@code block_id}, and {@code height_vote_set} is null if the node does not report votes. The
+     * response has only the fields that {@code AnswerFilter} lists.
      */
     default JsonNode stockAnswer(JsonNode answer) {
         return answer;
+    }
+
+    /** Converts a vote in {@code /consensus_state} to upstream's format, and returns any other text unchanged. */
+    default String stockVote(String vote) {
+        return vote;
     }
 
     /** The node's side of the conversation, for simulations. */

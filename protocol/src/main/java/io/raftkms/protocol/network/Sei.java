@@ -1,7 +1,6 @@
 package io.raftkms.protocol.network;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
@@ -63,23 +62,15 @@ record Sei() implements Network {
         if (answer.has("code") && answer.has("message")) {
             return envelope.set("error", answer);
         }
-        JsonNode stock = Stream.of("node_info", "signed_header", "validators", "round_state")
+        return Stream.of("node_info", "signed_header", "validators", "round_state")
                         .anyMatch(answer::has)
                 ? envelope.set("result", answer)
                 : answer;
-        for (JsonNode round : stock.path("result").path("round_state").path("height_vote_set")) {
-            shorten(round.path("prevotes"));
-            shorten(round.path("precommits"));
-        }
-        return stock;
     }
 
-    private static void shorten(JsonNode votes) {
-        if (votes instanceof ArrayNode texts) {
-            for (int i = 0; i < texts.size(); i++) {
-                texts.set(i, VOTE.matcher(texts.get(i).asText()).replaceFirst("Vote{$1"));
-            }
-        }
+    @Override
+    public String stockVote(String vote) {
+        return vote.startsWith("Vote{index=") ? VOTE.matcher(vote).replaceFirst("Vote{$1") : vote;
     }
 
     @Override

@@ -90,7 +90,7 @@ public record ChainSettings(
                     + " first. Use the same value on all members.");
     static final Key<List<URI>> RPC = Key.unset(
             "rpc",
-            ValueTypes.oneOrList(HttpAddress.TYPE, 8),
+            ValueTypes.oneOrList(HttpAddress.OF_NODE, 8),
             "commits are not read",
             "RPC address of a node of the chain, or a list of up to 8 addresses. The leader reads each new commit of"
                     + " the chain through RPC. The leader reports if your votes are missing, if the chain halts, or"

@@ -12,6 +12,7 @@ import io.raftkms.signer.config.Section.Key;
 import io.raftkms.signer.config.Section.Place;
 import io.raftkms.signer.config.Section.Table;
 import io.raftkms.signer.config.ValueTypes.ValueType.Narrowing;
+import io.raftkms.signer.io.HttpHost;
 import java.math.BigInteger;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -24,6 +25,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.tomlj.TomlArray;
@@ -386,24 +388,37 @@ final class ValueTypes {
                 .then("`http://host:port` or `https://host:port`", HttpAddress::parse, URI::toString)
                 .reporting(Placeholder::reportInName);
 
-        private static final int HIGHEST_PORT = 65_535;
+        /** Of a node's RPC, whose host name may have an underscore. */
+        static final ValueType<URI> OF_NODE = ValueTypes.secret(1000)
+                .then("`http://host:port` or `https://host:port`", HttpAddress::parseOfNode, URI::toString)
+                .reporting(Placeholder::reportInName);
 
         private HttpAddress() {}
 
-        /** The message does not repeat the text, which may contain a password. */
         private static Optional<URI> parse(String text, Place place) {
+            return parse(text, place, address -> address.getHost() != null);
+        }
+
+        private static Optional<URI> parseOfNode(String text, Place place) {
+            return parse(text, place, address -> true);
+        }
+
+        /** The message does not repeat the text, which may contain a password. */
+        private static Optional<URI> parse(String text, Place place, Predicate<URI> usable) {
+            String hint = "";
             try {
                 URI address = new URI(text);
-                if (isHttp(address) && isPlain(address)) {
+                if (HttpHost.of(address).isPresent() && usable.test(address) && isPlain(address)) {
                     return Optional.of(reached(address));
                 }
+                hint = HttpHost.hint(address);
             } catch (URISyntaxException e) {
                 // Reported like any other text that is no such address.
             }
             return place.refuse(
                     CONFIGURATION_BAD_VALUE,
                     "must be an http or https address without a user name or query, such as"
-                            + " \"http://127.0.0.1:26657\""
+                            + " \"http://127.0.0.1:26657\"" + hint
                             + (text.chars().anyMatch(Character::isWhitespace) ? "; it contains a space" : "")
                             + ValueTypes.pasted(text));
         }
@@ -425,13 +440,6 @@ final class ValueTypes {
             section.read(key)
                     .filter(server -> !isSafe(server))
                     .ifPresent(server -> section.problem(key, CONFIGURATION_BAD_VALUE, "needs https: " + otherwise));
-        }
-
-        private static boolean isHttp(URI address) {
-            return ("http".equals(address.getScheme()) || "https".equals(address.getScheme()))
-                    && address.getHost() != null
-                    && address.getPort() != 0
-                    && address.getPort() <= HIGHEST_PORT;
         }
 
         private static boolean isPlain(URI address) {

@@ -51,11 +51,11 @@ public final class BoundedCall {
      * Sends a request without waiting for the answer. The result fails with a {@link TimeoutException} after the time
      * limit; the call is cancelled then.
      *
-     * @param bytes a longer body fails the call
+     * @param body has to limit the size
      */
-    public static CompletableFuture<HttpResponse<byte[]>> sendAsync(
-            HttpClient http, HttpRequest request, long bytes, Duration limit) {
-        CompletableFuture<HttpResponse<byte[]>> response = http.sendAsync(request, BoundedBody.of(bytes));
+    public static <T> CompletableFuture<HttpResponse<T>> sendAsync(
+            HttpClient http, HttpRequest request, HttpResponse.BodyHandler<T> body, Duration limit) {
+        CompletableFuture<HttpResponse<T>> response = http.sendAsync(request, body);
         // On a copy, because a future that has timed out can no longer cancel its call.
         return response.copy()
                 .orTimeout(Math.max(0, limit.toNanos()), TimeUnit.NANOSECONDS)

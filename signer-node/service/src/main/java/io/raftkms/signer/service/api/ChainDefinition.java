@@ -10,6 +10,7 @@ import io.raftkms.signer.config.AddressPrefix;
 import io.raftkms.signer.config.NetworkSetting;
 import io.raftkms.signer.config.ValidatorSettings;
 import io.raftkms.signer.io.ExtraAuthorities;
+import io.raftkms.signer.io.HttpHost;
 import io.raftkms.signer.signing.link.ValidatorAddress;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -242,7 +243,7 @@ public record ChainDefinition(
         String plain = text.replaceFirst("/$", "").toLowerCase(Locale.ROOT);
         try {
             URI address = new URI(plain);
-            require(address.getHost() != null && address.getPort() <= 65_535 && address.getPort() != 0, form);
+            require(HttpHost.of(address).isPresent(), form + HttpHost.hint(address));
         } catch (URISyntaxException e) {
             throw new IllegalArgumentException(form);
         }

@@ -1,6 +1,5 @@
 package io.raftkms.signer.service.chain;
 
-import io.raftkms.consensus.ledger.LedgerState;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
@@ -14,13 +13,16 @@ import io.raftkms.signer.service.plan.VoteFinding;
 import io.raftkms.signer.service.rpc.ChainRpc;
 import io.raftkms.signer.service.rpc.ChainSignatures;
 import io.raftkms.signer.service.rpc.Commit;
+import io.raftkms.signer.service.rpc.CommitSequence;
 import io.raftkms.signer.service.rpc.ConsensusState;
 import io.raftkms.signer.service.rpc.NodeStatus;
 import io.raftkms.signer.service.rpc.ValidatorSet;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -42,11 +44,18 @@ import org.slf4j.LoggerFactory;
  */
 final class ChainCommits {
     /** So that a check ends soon, and the status is up to date. */
-    static final int AT_ONCE = 10;
+    static final int AT_ONCE = 30;
     /** Older commits are skipped after an interruption. */
     static final int MOST_BEHIND = 100;
     /** A node that restarts fails a few times; nobody needs to know. */
     static final int TOLD_FAILURES = 4;
+
+    /** A check begins no further commit after this time, so that a slow node does not make the status old. */
+    private static final long COMPARE_NANOS = Duration.ofSeconds(5).toNanos();
+    /** A pruning node drops its oldest blocks while they are read, so reading resumes this far above them. */
+    private static final int PRUNING_MARGIN = 5;
+    /** One for each second that a check lasts. */
+    private static final int MOST_NOTED = 64;
 
     /** One failed call does not make everything unknown that was seen a moment ago. */
     private static final int BLIND_FAILURES = 2;
@@ -71,6 +80,9 @@ final class ChainCommits {
     private final Map<KeyId, WatchedKey> keys = new TreeMap<>();
     private final Map<KeyId, CopiedKeyAlarm> alarms = new TreeMap<>();
     private final Map<KeyId, OlderBlocks> searches = new TreeMap<>();
+    /** This chain's keys in the ledger at several times, oldest first. Guarded by itself. */
+    private final Deque<List<KeyState>> noted = new ArrayDeque<>();
+
     private HaltWatch halt;
     private ChainValidators validators;
     private long next = NOT_BEGUN;
@@ -159,7 +171,7 @@ final class ChainCommits {
      * @param leads whether this member is the leader
      */
     void check(boolean leads) throws InterruptedException {
-        remember(ledger.applied());
+        remember();
         // A prepared chain is read only if an operator has asked for RPC.
         boolean reads = leads && !(settings.isOptional() && keys.isEmpty());
         if (!reads) {
@@ -185,10 +197,32 @@ final class ChainCommits {
         validators = new ChainValidators(node, nanoTime);
     }
 
-    private void remember(LedgerState state) {
-        List<KeyState> enrolled = state.keys().stream()
-                .filter(key -> key.key().chainId().equals(chainId) && !key.sealed())
-                .toList();
+    /**
+     * Takes note of what the cluster has signed, also while a check waits for a node. The ledger keeps only some ten heights,
+     * which are three seconds on a fast chain. Any thread may call this.
+     */
+    void noteLedger() {
+        synchronized (noted) {
+            if (noted.size() == MOST_NOTED) {
+                noted.removeFirst();
+            }
+            noted.addLast(ledger.applied().keys().stream()
+                    .filter(key -> key.key().chainId().equals(chainId) && !key.sealed())
+                    .toList());
+        }
+    }
+
+    private void remember() {
+        List<List<KeyState>> states;
+        synchronized (noted) {
+            noteLedger();
+            states = List.copyOf(noted);
+            noted.clear();
+        }
+        states.forEach(this::remember);
+    }
+
+    private void remember(List<KeyState> enrolled) {
         List<KeyId> ids = enrolled.stream().map(KeyState::key).toList();
         keys.keySet().retainAll(ids);
         alarms.keySet().retainAll(ids);
@@ -214,8 +248,9 @@ final class ChainCommits {
             skipped = true;
         } else if (skipped && next >= newest - AT_ONCE) {
             // Only after the comparison: a search raises the mark, and then the commits below it raise no alarm.
-            compareUpTo(newest);
-            beginRow(next);
+            if (compareUpTo(newest)) {
+                beginRow(next);
+            }
         }
         // The node may be pruned, or the chain may have begun above height 1.
         next = Math.max(next, Math.min(status.earliest(), newest));
@@ -243,17 +278,29 @@ final class ChainCommits {
         searches.clear();
     }
 
-    private void compareUpTo(long newest) throws IOException, InterruptedException {
+    /** Returns false if the time has run out. */
+    private boolean compareUpTo(long newest) throws IOException, InterruptedException {
         // The commit of the newest block may still grow.
         long end = Math.min(newest, next + AT_ONCE);
-        while (next < end) {
-            Commit commit = node.commit(next);
+        long began = nanoTime.getAsLong();
+        CommitSequence commits = new CommitSequence(node, next, end);
+        while (next < end && nanoTime.getAsLong() - began < COMPARE_NANOS) {
+            Commit commit;
+            try {
+                commit = commits.next();
+            } catch (IOException e) {
+                long earliest = node.earliestAbove(next).orElseThrow(() -> e);
+                next = Math.max(earliest, Math.min(newest, earliest + PRUNING_MARGIN));
+                skipped = true;
+                return true;
+            }
             if (!commit.isFinal()) {
-                return;
+                return true;
             }
             compare(next, commit);
             next++;
         }
+        return next >= end;
     }
 
     private void search(WatchedKey key, OlderBlocks older) throws IOException, InterruptedException {
@@ -264,7 +311,8 @@ final class ChainCommits {
         ChainSignatures.Search search = key.signatures().search(node, key.mark(), limit, nanoTime);
         if (key.judge(search) != VoteFinding.NOTHING) {
             // Another member may have signed it as a leader that this one does not know of yet.
-            remember(ledger.complete());
+            ledger.complete();
+            remember();
             act(key, key.judge(search), search.highest().orElseThrow().height());
         }
         Optional<String> trouble = search.trouble()
@@ -310,7 +358,7 @@ final class ChainCommits {
 
     private void compare(long height, Commit commit) throws IOException, InterruptedException {
         // Its votes were signed before it was read, so the ledger is read after it.
-        remember(ledger.applied());
+        remember();
         Map<WatchedKey, CommitResult> results = new LinkedHashMap<>();
         for (WatchedKey key : List.copyOf(keys.values())) {
             Comparison comparison = certain(key, height, commit);
@@ -338,7 +386,8 @@ final class ChainCommits {
         if (first.finding() == VoteFinding.NOTHING) {
             return first;
         }
-        remember(ledger.complete());
+        ledger.complete();
+        remember();
         return keys.containsKey(key.key()) ? key.compare(height, commit) : new Comparison(CommitResult.UNKNOWN);
     }
 

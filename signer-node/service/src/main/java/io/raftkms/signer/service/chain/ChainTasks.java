@@ -67,7 +67,11 @@ final class ChainTasks {
         }
     }
 
-    /** The same on the caller's thread, for tasks that call no node. */
+    boolean isRunning(String chainId) {
+        return running.contains(chainId);
+    }
+
+    /** As {@link #start} on the caller's thread, for tasks that call no node. */
     void runHere(Map<String, Task> byChain) {
         byChain.forEach((chainId, task) -> start(chainId, task, Runnable::run));
     }

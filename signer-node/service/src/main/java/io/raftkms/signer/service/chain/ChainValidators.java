@@ -11,10 +11,13 @@ import java.util.function.LongSupplier;
 
 /**
  * Follows the validator set of one chain with few calls. On a busy chain some voting power changes in every block. So a
- * changed set is read at once only if a commit lacks one of our keys or has a new one, and otherwise once a minute.
+ * changed set is read at once only if a commit has a new key of ours, or lacks one of our keys and does not fit the known
+ * set. If it lacks one and fits, the set is read every few seconds, and otherwise once a minute.
  */
 final class ChainValidators {
     private static final long FRESH_NANOS = Duration.ofMinutes(1).toNanos();
+    /** Reading the set for every missed vote would take longer than a fast chain needs for a block. */
+    private static final long FRESH_IF_ABSENT_NANOS = Duration.ofSeconds(5).toNanos();
 
     private final ChainRpc rpc;
     private final LongSupplier nanoTime;
@@ -72,10 +75,16 @@ final class ChainValidators {
     }
 
     private boolean stillHolds(ValidatorSet known, Commit commit, Collection<String> own) {
-        boolean same = !hash.isEmpty() && hash.equals(commit.validatorsHash());
-        return same
-                || (nanoTime.getAsLong() - readNanos < FRESH_NANOS
-                        && commit.signers().containsAll(own)
-                        && own.stream().allMatch(known::contains));
+        if (!hash.isEmpty() && hash.equals(commit.validatorsHash())) {
+            return true;
+        }
+        long age = nanoTime.getAsLong() - readNanos;
+        if (commit.signers().containsAll(own)) {
+            return age < FRESH_NANOS && own.stream().allMatch(known::contains);
+        }
+        // A validator that leaves the set makes it smaller, or makes room for a new signer.
+        return age < FRESH_IF_ABSENT_NANOS
+                && commit.validatorCount() == known.powers().size()
+                && known.powers().keySet().containsAll(commit.signers());
     }
 }

@@ -93,6 +93,9 @@ public final class CommitWatch {
         for (RpcSources chain : watched) {
             try {
                 ChainCommits commits = commits(chain);
+                if (tasks.isRunning(chain.chainId())) {
+                    commits.noteLedger();
+                }
                 checks.put(chain.chainId(), () -> commits.check(leads));
                 unwatched.remove(chain.chainId());
             } catch (RuntimeException e) {

@@ -101,8 +101,12 @@ public final class ProposalWatch {
                 failedInARow = 0;
                 retry.reset();
             } else if (events.isEmpty() && retry.isOver()) {
-                events = Optional.of(new ProposalEvents(
-                        chain, rpc.addresses().get(current), rpc.authorities(), proposal -> proposed(chain, proposal)));
+                events = Optional.of(ProposalEvents.subscribe(
+                        chain,
+                        rpc.addresses().get(current),
+                        rpc.authorities(),
+                        proposal -> proposed(chain, proposal),
+                        System::nanoTime));
             }
         }
 

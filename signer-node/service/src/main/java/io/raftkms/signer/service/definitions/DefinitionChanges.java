@@ -9,10 +9,12 @@ import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.rule.KnownVersions;
+import io.raftkms.signer.io.HttpHost;
 import io.raftkms.signer.service.calls.PeerCalls.AppendReply;
 import io.raftkms.signer.service.definitions.DefinitionFollower.Problem;
 import io.raftkms.signer.service.definitions.DefinitionStatement.Content;
 import io.raftkms.signer.service.export.StatementSigner;
+import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -58,11 +60,15 @@ final class DefinitionChanges {
         if (!member.group().isVoterWithKeys(member.self())) {
             throw new CommandException(MessageCode.WITNESS_REFUSED, "only a voter with keys can change a definition");
         }
-        if (member.ledger().version() < KnownVersions.firstWithDefinitions()) {
+        requireVersion(KnownVersions.firstWithDefinitions(), "definitions");
+    }
+
+    /** @param what in the plural */
+    private void requireVersion(int version, String what) {
+        if (member.ledger().version() < version) {
             throw new CommandException(
                     MessageCode.DEFINITION_REFUSED,
-                    "the log has version " + member.ledger().version() + ", but definitions need version "
-                            + KnownVersions.firstWithDefinitions(),
+                    "the log has version " + member.ledger().version() + ", but " + what + " need version " + version,
                     Advice.of(
                             "When all members run this version of raftkms, run: ",
                             Remedy.run("cluster finalize-upgrade")));
@@ -111,6 +117,9 @@ final class DefinitionChanges {
         Optional<SignedDefinition> present = follower.accepted().find(name);
         Optional<Content> before = present.map(one -> one.statement().content());
         Content next = change.next().apply(before);
+        if (next.chain() != null && next.chain().rpc().stream().map(URI::create).anyMatch(HttpHost::hasUnderscore)) {
+            requireVersion(KnownVersions.firstWithUnderscoresInRpc(), "rpc host names with an underscore");
+        }
         SignedDefinition wanted = before.equals(Optional.of(next))
                 ? writer.signAgain(present.orElseThrow(), signer)
                 : writer.sign(present, next, signer);

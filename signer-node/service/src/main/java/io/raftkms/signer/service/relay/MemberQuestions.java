@@ -2,6 +2,7 @@ package io.raftkms.signer.service.relay;
 
 import io.raftkms.consensus.names.SocketAddressText;
 import io.raftkms.consensus.peer.RelayChannel;
+import io.raftkms.signer.service.rpc.AnswerMemory;
 import io.raftkms.signer.service.rpc.RelayMessages;
 import io.raftkms.signer.service.rpc.RelayMessages.Asked;
 import java.io.IOException;
@@ -38,6 +39,9 @@ final class MemberQuestions implements AutoCloseable {
     private final ScheduledExecutorService timer;
     private final LongSupplier random;
     private final Map<SocketAddressText, Mailbox> mailboxes = new HashMap<>();
+    /** For answers that a member has not taken yet. */
+    private final AnswerMemory unsent = new AnswerMemory();
+
     private boolean closed;
 
     /**
@@ -121,11 +125,14 @@ final class MemberQuestions implements AutoCloseable {
 
         /** An answer that is lost is a question that times out on the member. */
         private void answer(Asked asked) {
+            AnswerMemory.Lease room = unsent.lease(asked.chainId());
             CompletableFuture<byte[]> unused = nodes.answer(asked, timer)
-                    .handle((reply, failure) -> failure == null
+                    .handle((reply, failure) -> failure == null && room.resize(reply.body().length)
                             ? RelayMessages.answer(number, asked.id(), reply)
-                            : RelayMessages.failure(number, asked.id(), why(failure)))
-                    .thenCompose(answer -> channel.status(answer, ANSWER));
+                            : RelayMessages.failure(
+                                    number, asked.id(), failure == null ? AnswerMemory.Lease.FULL : why(failure)))
+                    .thenCompose(answer -> channel.status(answer, ANSWER))
+                    .whenComplete((nothing, lost) -> room.close());
         }
 
         private String why(Throwable failure) {

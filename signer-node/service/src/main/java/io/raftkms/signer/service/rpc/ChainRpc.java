@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
@@ -124,6 +125,21 @@ public final class ChainRpc {
         return fromAny(node -> node.commit(chainId, height));
     }
 
+    /**
+     * Finds out whether the read of a commit has failed because the node has pruned the block meanwhile.
+     *
+     * @return the oldest block that the node has now; empty if it still has this block, or does not answer
+     */
+    public OptionalLong earliestAbove(long height) throws InterruptedException {
+        try {
+            NodeStatus now = status();
+            boolean pruned = height < now.earliest() && now.earliest() <= now.height();
+            return pruned ? OptionalLong.of(now.earliest()) : OptionalLong.empty();
+        } catch (IOException unknown) {
+            return OptionalLong.empty();
+        }
+    }
+
     /** The validators of the newest block. */
     public ValidatorSet validators() throws IOException, InterruptedException {
         long newest = current().height();
@@ -175,6 +191,11 @@ public final class ChainRpc {
     @Override
     public String toString() {
         return addresses.stream().map(address -> address.node.toString()).collect(Collectors.joining(", "));
+    }
+
+    /** The node that gave the last answer that was used. */
+    NodeRpc preferred() {
+        return preferred.node;
     }
 
     private interface Read<T> {

@@ -126,6 +126,7 @@ public final class ChainSignatures {
         private Optional<HeightRoundStep> highest = Optional.empty();
         private boolean onlyClaimed;
         private long newest;
+        private long earliest;
         private int read;
 
         SearchRun(ChainRpc node, HeightRoundStep mark, LongSupplier nanoTime, long deadline) {
@@ -179,7 +180,11 @@ public final class ChainSignatures {
             if (read == MOST_READ || nanoTime.getAsLong() - deadline > 0) {
                 throw new IOException("node " + node + ": only " + read + " commits could be read in time");
             }
-            Commit commit = commit(height);
+            Optional<Commit> kept = commit(height);
+            if (kept.isEmpty()) {
+                return false;
+            }
+            Commit commit = kept.get();
             Optional<HeightRoundStep> found = above(mark, commit);
             read++;
             if (found.isPresent() && (highest.isEmpty() || found.get().compareTo(highest.get()) > 0)) {
@@ -189,17 +194,29 @@ public final class ChainSignatures {
             return found.isPresent();
         }
 
-        /** Behind a load balancer, the next call reaches another node, which may have the block. */
-        private Commit commit(long height) throws IOException, InterruptedException {
-            for (int attempt = 1; ; attempt++) {
+        /**
+         * Behind a load balancer, the next call reaches another node, which may have the block.
+         *
+         * @return empty if the node has pruned the block since the search began
+         */
+        private Optional<Commit> commit(long height) throws IOException, InterruptedException {
+            for (int attempt = 1; height >= earliest; attempt++) {
                 try {
-                    return node.commit(height);
+                    return Optional.of(node.commit(height));
                 } catch (IOException e) {
-                    if (attempt == ATTEMPTS || nanoTime.getAsLong() - deadline > 0) {
+                    if (nanoTime.getAsLong() - deadline > 0) {
                         throw e;
+                    }
+                    if (attempt == ATTEMPTS) {
+                        // A node that has none of the blocks in question proves nothing.
+                        earliest = node.earliestAbove(height).stream()
+                                .filter(oldest -> oldest <= newest)
+                                .findFirst()
+                                .orElseThrow(() -> e);
                     }
                 }
             }
+            return Optional.empty();
         }
     }
 }

@@ -34,13 +34,13 @@ public final class LoopbackRpc {
     }
 
     private static CompletableFuture<RpcReply> get(URI node, RpcQuestion question) {
-        return NodeRpc.get(Client.HTTP, node, question, RelayMessages.MAX_BODY, CALL);
+        return NodeHttp.get(Client.HTTP, node, question, CALL);
     }
 
     private static Optional<String> whyNotOf(String chainId, RpcReply status) {
         String noNode = "the port does not serve a node's RPC";
         try {
-            String network = NodeAnswer.parse(status.status(), status.body()).network();
+            String network = NodeAnswer.read("the node", status, NodeAnswer::network);
             return network.equals(chainId)
                     ? Optional.empty()
                     : Optional.of(network.isEmpty() ? noNode : "the port belongs to a node of a different chain");

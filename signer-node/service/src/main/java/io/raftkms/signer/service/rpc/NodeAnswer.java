@@ -9,6 +9,7 @@ import io.raftkms.protocol.signbytes.GoTime;
 import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.signer.io.Json;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -37,18 +38,45 @@ record NodeAnswer(JsonNode result) {
     private static final int MAX_REASON_CHARS = 300;
 
     private static final Pattern POSITION = Pattern.compile("([0-9]{1,18})/([0-9]{1,9})/([0-9]{1,3})");
-    /** The beginning of {@code Vote.String()}, which is the same from v0.34 to v1: index, address, height and round. */
-    private static final Pattern VOTE = Pattern.compile("Vote\\{[0-9]+:([0-9A-Fa-f]{12}) [0-9]+/([0-9]{1,9})/");
-    /** Stands for a vote that the node does not have, not for a vote for nil. */
-    private static final String NO_VOTE = "nil-Vote";
+    private static final Pattern UNPRINTABLE = Pattern.compile("[^0-9A-Za-z]");
+    /** Longer than any address or hash. */
+    private static final int MAX_NAME_CHARS = 100;
+
+    /** Takes from an answer what is needed, so that the answer itself is not held. */
+    interface Reading<T> {
+        T of(NodeAnswer answer) throws IOException;
+    }
 
     /**
-     * Parses a response. CometBFT sends errors with a reason in the body, with status 500; older versions use status
-     * 200.
+     * Reads a response. It is filtered first, since a relay may have passed it on as the node sent it.
      *
-     * @throws IOException with a message that continues the words "was answered with"
+     * @param source what was asked, for messages
      */
+    static <T> T read(String source, RpcReply reply, Reading<T> reading) throws IOException {
+        AnswerFilter filter = new AnswerFilter();
+        boolean large = reply.body().length > LargeAnswers.BYTES;
+        byte[] kept = LargeAnswers.inTurnIf(large, () -> {
+            filter.feed(ByteBuffer.wrap(reply.body()));
+            return filter.finish();
+        });
+        return LargeAnswers.inTurnIf(large || filter.values() > LargeAnswers.VALUES, () -> {
+            NodeAnswer answer;
+            try {
+                answer = unwrap(reply.status(), kept);
+            } catch (IOException e) {
+                throw new IOException(source + " returned " + e.getMessage(), e);
+            }
+            return reading.of(answer);
+        });
+    }
+
+    /** A whole response that is known to be small. */
     static NodeAnswer parse(int status, byte[] body) throws IOException {
+        return read("the node", new RpcReply(status, body), answer -> answer);
+    }
+
+    /** CometBFT sends errors with a reason in the body, with status 500; older versions use status 200. */
+    private static NodeAnswer unwrap(int status, byte[] body) throws IOException {
         JsonNode answer;
         try {
             answer = Network.toStockAnswer(Json.LENIENT.readTree(body));
@@ -103,28 +131,22 @@ record NodeAnswer(JsonNode result) {
         requireChain(chainId, header.path("chain_id").asText());
         Instant time = time(header, "time");
         Map<String, Optional<Precommit>> precommits = new HashMap<>();
+        Optional<BlockId> block = Precommit.readableBlockId(commit);
         for (JsonNode one : commit.path("signatures")) {
             if (one.path("block_id_flag").asInt() != ABSENT) {
-                precommits.put(address(one.path("validator_address")), Precommit.parse(height, time, commit, one));
+                precommits.put(
+                        address(one.path("validator_address")), Precommit.parse(height, time, commit, block, one));
             }
         }
         return new Commit(
                 height,
                 commit.path("round").asInt(),
-                committedBlock(commit),
+                block.orElse(BlockId.NIL),
                 time,
                 precommits,
                 result.path("canonical").asBoolean(false),
                 commit.path("signatures").size(),
-                header.path("validators_hash").asText());
-    }
-
-    private static BlockId committedBlock(JsonNode commit) {
-        try {
-            return Precommit.blockId(commit.path("block_id"));
-        } catch (IllegalArgumentException malformed) {
-            return BlockId.NIL;
-        }
+                shortened(header.path("validators_hash").asText()));
     }
 
     /**
@@ -136,7 +158,11 @@ record NodeAnswer(JsonNode result) {
         for (JsonNode one : result.path("validators")) {
             powers.put(address(one.path("address")), height(one, "voting_power"));
         }
-        return height(result, "total");
+        long total = height(result, "total");
+        if (Math.max(total, powers.size()) > AnswerFilter.MOST_VALIDATORS) {
+            throw new IOException("the answer has more than " + AnswerFilter.MOST_VALIDATORS + " validators");
+        }
+        return total;
     }
 
     /** The height of an answer to {@code /validators}. */
@@ -153,8 +179,8 @@ record NodeAnswer(JsonNode result) {
         }
         List<ConsensusState.Vote> votes = new ArrayList<>();
         for (JsonNode round : rounds) {
-            votes(round.path("prevotes"), Step.PREVOTE, votes);
-            votes(round.path("precommits"), Step.PRECOMMIT, votes);
+            votes(round.path(LastVotes.PREVOTES), Step.PREVOTE, votes);
+            votes(round.path(LastVotes.PRECOMMITS), Step.PRECOMMIT, votes);
         }
         return new ConsensusState(
                 Long.parseLong(position.group(1)),
@@ -168,11 +194,11 @@ record NodeAnswer(JsonNode result) {
     /** A vote in an unknown format fails the answer: to skip it would hide a signature. */
     private static void votes(JsonNode texts, Step step, List<ConsensusState.Vote> votes) throws IOException {
         for (JsonNode text : texts) {
-            Matcher vote = VOTE.matcher(text.asText());
+            Matcher vote = LastVotes.VOTE.matcher(text.asText());
             if (vote.lookingAt()) {
                 votes.add(new ConsensusState.Vote(
                         vote.group(1).toUpperCase(Locale.ROOT), Integer.parseInt(vote.group(2)), step));
-            } else if (!text.asText().equals(NO_VOTE)) {
+            } else if (!text.asText().equals(LastVotes.NO_VOTE)) {
                 throw new IOException(
                         "the answer has a vote in an unknown format: " + PrintableText.quote(text.asText()));
             }
@@ -190,14 +216,18 @@ record NodeAnswer(JsonNode result) {
 
     /** Upper-case hex, from hex or bech32. */
     private static String address(JsonNode written) {
-        String text = written.asText();
+        String text = shortened(written.asText());
         String hex = text.chars().allMatch(HexFormat::isHexDigit)
                 ? text
                 : Bech32.decode(text)
                         .flatMap(Bech32::bytes)
                         .map(bytes -> HexFormat.of().formatHex(bytes.toByteArray()))
-                        .orElse(text);
+                        .orElseGet(() -> UNPRINTABLE.matcher(text).replaceAll("?"));
         return hex.toUpperCase(Locale.ROOT);
+    }
+
+    private static String shortened(String text) {
+        return text.substring(0, Math.min(text.length(), MAX_NAME_CHARS));
     }
 
     private static Instant time(JsonNode parent, String field) throws IOException {

@@ -1,25 +1,23 @@
 package io.raftkms.signer.service.rpc;
 
-import io.raftkms.signer.io.BoundedCall;
-import io.raftkms.signer.io.ClientTls;
 import io.raftkms.signer.io.ExtraAuthorities;
+import io.raftkms.signer.io.HttpHost;
 import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 
 /**
- * Calls CometBFT's RPC at one address, directly or through a relay; {@link ChainRpc} chooses among several. The limits on time and size cover a whole
- * call, from the connection to the last byte of the answer. Redirects are not followed. Any unexpected answer leads to an
+ * Calls CometBFT's RPC at one address, directly or through a relay; {@link ChainRpc} chooses among several. The time limit covers a whole
+ * call, from the connection to the last byte of the answer. {@link AnswerFilter} limits the size. Redirects are not followed. Any unexpected answer leads to an
  * {@link IOException} with the reason that the node gave.
  *
  * <p>Behind a load balancer, each call may reach another node, even one of another chain. So every answer is checked by
@@ -34,18 +32,23 @@ import java.util.function.Function;
  * </table>
  */
 public final class NodeRpc {
-    /** A commit of ten thousand validators has about three MiB. */
-    static final int MAX_ANSWER = 8 * 1024 * 1024;
-
     /** The usual time limit for one call. */
     public static final Duration CALL = Duration.ofSeconds(10);
 
-    private static final int HIGHEST_PORT = 65_535;
+    /** With the awaited one, enough for ten commits a second through a relay, which makes two calls of 0.25 s for each. */
+    static final int MOST_EARLY = 5;
+
+    /** All pages of a validator set have the time of so many calls. */
+    private static final int CALLS_FOR_A_SET = 3;
     /** The chain goes on between two calls, and the nodes behind one address differ a little. */
     private static final int NEAR_BLOCKS = 20;
 
     private final String name;
     private final Function<RpcQuestion, CompletableFuture<RpcReply>> way;
+    private final Duration limit;
+    private final Semaphore early = new Semaphore(MOST_EARLY);
+    /** Whether the last commit came, and was small enough to hold several of its kind. */
+    private volatile boolean readsEarly;
 
     /**
      * @param base as {@code http://127.0.0.1:26657}
@@ -65,18 +68,18 @@ public final class NodeRpc {
 
     /** As {@link #NodeRpc(URI, Duration)}, for a node whose certificate may be from one of these CAs. */
     public NodeRpc(URI base, ExtraAuthorities authorities, Duration limit) {
-        boolean known = "http".equals(base.getScheme()) || "https".equals(base.getScheme());
-        boolean reachable = base.getPort() != 0 && base.getPort() <= HIGHEST_PORT;
-        if (!known || base.getHost() == null || !reachable) {
-            throw new IllegalArgumentException("an RPC address must be http://HOST:PORT, not " + base);
-        }
-        this.name = name(base);
-        this.way = question -> get(SharedClient.trusting(authorities), base, question, MAX_ANSWER, limit);
+        this.name = HttpHost.of(base)
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "an RPC address must be http://HOST:PORT, not " + base + HttpHost.hint(base)))
+                .toString();
+        this.limit = limit;
+        this.way = question -> NodeHttp.get(NodeHttp.trusting(authorities), base, question, limit);
     }
 
     /** The node of a chain behind a relay. */
     public NodeRpc(RelayPort node, String chainId, RelayedRpc relays, Duration limit) {
         this.name = node.toString();
+        this.limit = limit;
         this.way = question -> relays.ask(node, chainId, question, limit);
     }
 
@@ -96,7 +99,13 @@ public final class NodeRpc {
 
     /** Completes within the time limit; {@link #await} returns the result. */
     CompletableFuture<NodeStatus> askStatus(String chainId) {
-        return ask(RpcQuestion.STATUS, answer -> answer.status(chainId));
+        return way.apply(RpcQuestion.STATUS).thenApply(reply -> {
+            try {
+                return read(RpcQuestion.STATUS, reply, answer -> answer.status(chainId));
+            } catch (IOException e) {
+                throw new CompletionException(e);
+            }
+        });
     }
 
     /**
@@ -118,12 +127,36 @@ public final class NodeRpc {
      * @throws IOException also if the block is of another chain
      */
     public Commit commit(String chainId, long height) throws IOException, InterruptedException {
-        return await(ask(new RpcQuestion(RpcMethod.COMMIT, height, 0), answer -> answer.commit(chainId, height)));
+        readsEarly = false;
+        RpcReply reply = await(way.apply(commitAt(height)));
+        Commit commit = commit(chainId, height, reply);
+        readsEarly = reply.body().length <= LargeAnswers.BYTES;
+        return commit;
+    }
+
+    /** Begins a call for a {@link CommitSequence}; empty if this node is not to be asked early now. */
+    Optional<CompletableFuture<RpcReply>> askCommitEarly(long height) {
+        if (!readsEarly || !early.tryAcquire()) {
+            return Optional.empty();
+        }
+        return Optional.of(way.apply(commitAt(height))
+                .whenComplete((reply, failure) -> early.release())
+                .thenCompose(reply -> reply.body().length <= LargeAnswers.BYTES
+                        ? CompletableFuture.completedFuture(reply)
+                        : CompletableFuture.failedFuture(new IOException("the commit is too large to hold"))));
+    }
+
+    static Commit commit(String chainId, long height, RpcReply reply) throws IOException {
+        return read(commitAt(height), reply, answer -> answer.commit(chainId, height));
+    }
+
+    private static RpcQuestion commitAt(long height) {
+        return new RpcQuestion(RpcMethod.COMMIT, height, 0);
     }
 
     /** The validators that could sign this commit. */
     ValidatorSet validators(Commit commit) throws IOException, InterruptedException {
-        ValidatorSet set = wholeSet(commit.height(), page(commit.height(), 1));
+        ValidatorSet set = wholeSet(commit.height());
         Map<String, Long> powers = set.powers();
         if (powers.size() != commit.validatorCount() || !powers.keySet().containsAll(commit.signers())) {
             throw new IOException("the validators in the answer did not sign block " + commit.height()
@@ -134,38 +167,49 @@ public final class NodeRpc {
 
     /** See {@link ChainRpc#nextValidators}. */
     ValidatorSet nextValidators() throws IOException, InterruptedException {
-        NodeAnswer first = page(0, 1);
-        return wholeSet(first.validatorsHeight(), first);
+        return wholeSet(0);
     }
 
-    private ValidatorSet wholeSet(long height, NodeAnswer firstPage) throws IOException, InterruptedException {
+    /** @param asked 0 for the next block */
+    private ValidatorSet wholeSet(long asked) throws IOException, InterruptedException {
+        long deadline = System.nanoTime() + limit.toNanos() * CALLS_FOR_A_SET;
         Map<String, Long> powers = new HashMap<>();
-        long total = firstPage.validators(powers);
-        for (int page = 2; powers.size() < total && page <= RpcQuestion.MOST_PAGES; page++) {
-            total = page(height, page).validators(powers);
+        Page last = page(asked, 1, powers);
+        long height = last.height();
+        for (int page = 2; powers.size() < last.total() && last.grew() && page <= RpcQuestion.MOST_PAGES; page++) {
+            if (System.nanoTime() - deadline > 0) {
+                throw new IOException("only " + powers.size() + " validators could be read in time");
+            }
+            last = page(height, page, powers);
         }
         ValidatorSet set = new ValidatorSet(height, powers);
-        if (set.totalPower() <= 0 || powers.size() < total) {
+        if (set.totalPower() <= 0 || powers.size() < last.total()) {
             throw new IOException("the answer does not contain the complete validator set");
         }
         return set;
     }
 
-    private NodeAnswer page(long height, int page) throws IOException, InterruptedException {
-        return await(ask(new RpcQuestion(RpcMethod.VALIDATORS, height, page), answer -> answer));
+    /** @param grew whether the page has a validator that no earlier page had */
+    private record Page(long height, long total, boolean grew) {}
+
+    private Page page(long height, int page, Map<String, Long> powers) throws IOException, InterruptedException {
+        int before = powers.size();
+        return ask(new RpcQuestion(RpcMethod.VALIDATORS, height, page), answer -> {
+            long total = answer.validators(powers);
+            return new Page(height == 0 ? answer.validatorsHeight() : height, total, powers.size() > before);
+        });
     }
 
     /** @param newest the validators of the chain's newest block */
     ConsensusState consensusState(ValidatorSet newest) throws IOException, InterruptedException {
-        ConsensusState state = await(ask(RpcQuestion.CONSENSUS_STATE, NodeAnswer::consensusState));
+        ConsensusState state = ask(RpcQuestion.CONSENSUS_STATE, NodeAnswer::consensusState);
         if (state.height() < newest.height() || state.height() > newest.height() + NEAR_BLOCKS) {
             throw new IOException("the consensus state is at height " + state.height() + ", but the newest block is "
                     + newest.height());
         }
         if (state.showsVotes()
                 && !newest.contains(state.proposer())
-                && newest.powers().keySet().stream()
-                        .allMatch(one -> state.votesOf(one).isEmpty())) {
+                && !state.hasVoteOfAny(newest.powers().keySet())) {
             throw new IOException("the consensus state lists none of the chain's validators");
         }
         return state;
@@ -177,43 +221,13 @@ public final class NodeRpc {
         return name;
     }
 
-    static String name(URI base) {
-        return base.getPort() < 0 ? base.getHost() : base.getHost() + ":" + base.getPort();
+    /** Parses on the caller's thread, which belongs to one chain. */
+    private <T> T ask(RpcQuestion question, NodeAnswer.Reading<T> reading) throws IOException, InterruptedException {
+        return read(question, await(way.apply(question)), reading);
     }
 
-    private interface Reading<T> {
-        T of(NodeAnswer answer) throws IOException;
-    }
-
-    private <T> CompletableFuture<T> ask(RpcQuestion question, Reading<T> reading) {
-        return way.apply(question).thenApply(reply -> {
-            try {
-                return reading.of(answer(question, reply));
-            } catch (IOException e) {
-                throw new CompletionException(e);
-            }
-        });
-    }
-
-    /** One call over HTTP. Fails with an {@link IOException} whose message has nothing of the answer. */
-    static CompletableFuture<RpcReply> get(HttpClient http, URI base, RpcQuestion question, int bytes, Duration limit) {
-        String root = base.toString().replaceAll("/+$", "");
-        HttpRequest request =
-                HttpRequest.newBuilder(URI.create(root + question.path())).build();
-        return BoundedCall.sendAsync(http, request, bytes, limit).handle((response, failure) -> {
-            if (failure != null) {
-                throw new CompletionException(new IOException(RpcFailure.reason(failure, limit), failure));
-            }
-            return new RpcReply(response.statusCode(), response.body());
-        });
-    }
-
-    private static NodeAnswer answer(RpcQuestion question, RpcReply reply) throws IOException {
-        try {
-            return NodeAnswer.parse(reply.status(), reply.body());
-        } catch (IOException e) {
-            throw new IOException(question.path() + " returned " + e.getMessage(), e);
-        }
+    private static <T> T read(RpcQuestion question, RpcReply reply, NodeAnswer.Reading<T> reading) throws IOException {
+        return NodeAnswer.read(question.path(), reply, reading);
     }
 
     static <T> T await(CompletableFuture<T> call) throws IOException, InterruptedException {
@@ -224,26 +238,6 @@ public final class NodeRpc {
                 throw failure;
             }
             throw new IllegalStateException("cannot read a node's answer", e.getCause());
-        }
-    }
-
-    /** One client for all chains with the same CAs, created at the first call: each client has a thread, and cannot be closed. */
-    static final class SharedClient {
-        static final Duration CONNECT = Duration.ofSeconds(5);
-
-        private static final Map<ExtraAuthorities, HttpClient> CLIENTS = new ConcurrentHashMap<>();
-
-        private SharedClient() {}
-
-        /** A proxy in front of the node may speak HTTP/2 alone. */
-        static HttpClient trusting(ExtraAuthorities authorities) {
-            return CLIENTS.computeIfAbsent(
-                    authorities,
-                    extra -> BoundedCall.client()
-                            .sslContext(ClientTls.context(extra))
-                            .version(HttpClient.Version.HTTP_2)
-                            .connectTimeout(CONNECT)
-                            .build());
         }
     }
 }

@@ -48,28 +48,40 @@ public record Precommit(
     /**
      * Reads one entry of {@code signatures}; empty if something that was signed is missing or malformed.
      *
-     * @param commit the whole commit, which contains round and block
+     * @param commit the whole commit, which contains the round
+     * @param committed its block, if that is readable; all precommits share it
      */
-    static Optional<Precommit> parse(long height, Instant blockTime, JsonNode commit, JsonNode one) {
+    static Optional<Precommit> parse(
+            long height, Instant blockTime, JsonNode commit, Optional<BlockId> committed, JsonNode one) {
         try {
             int flag = one.path("block_id_flag").asInt();
             int stockFlag = Network.stockCommitFlag(flag);
-            JsonNode named = one.has("block_id") ? one : commit;
-            BlockId block = stockFlag == FOR_THE_BLOCK ? blockId(named.path("block_id")) : BlockId.NIL;
+            Optional<BlockId> block = stockFlag != FOR_THE_BLOCK
+                    ? Optional.of(BlockId.NIL)
+                    : one.has("block_id") ? readableBlockId(one) : committed;
             Instant timestamp = Instant.parse(one.path("timestamp").asText());
             byte[] signature = Base64.getDecoder().decode(one.path("signature").asText(""));
-            if (!GoTime.isEncodable(timestamp)) {
+            if (block.isEmpty() || !GoTime.isEncodable(timestamp)) {
                 return Optional.empty();
             }
             return Optional.of(new Precommit(
                     height,
                     commit.path("round").asLong(),
-                    block,
+                    block.get(),
                     Optional.of(timestamp).filter(time -> !time.equals(GoTime.ZERO)),
                     blockTime,
                     ByteString.copyFrom(signature),
                     stockFlag != flag));
         } catch (IllegalArgumentException | DateTimeException malformed) {
+            return Optional.empty();
+        }
+    }
+
+    /** The field {@code block_id}; empty if it is malformed. */
+    static Optional<BlockId> readableBlockId(JsonNode parent) {
+        try {
+            return Optional.of(blockId(parent.path("block_id")));
+        } catch (IllegalArgumentException malformed) {
             return Optional.empty();
         }
     }

@@ -1,19 +1,18 @@
 package io.raftkms.signer.service.rpc;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.raftkms.consensus.DaemonThreads;
 import io.raftkms.protocol.signbytes.BlockId;
 import io.raftkms.signer.io.ExtraAuthorities;
-import io.raftkms.signer.service.rpc.NodeRpc.SharedClient;
+import io.raftkms.signer.io.HttpHost;
 import java.io.IOException;
 import java.net.URI;
-import java.net.http.WebSocket;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A subscription to {@code CompleteProposal} of CometBFT's event stream: a node has received the whole proposed block, and
@@ -24,49 +23,65 @@ public final class ProposalEvents implements AutoCloseable {
     /** The node sends a ping at least every half minute. */
     private static final long SILENT_NANOS = Duration.ofSeconds(90).toNanos();
 
+    /** From the start of the connection to the node's answer to the subscription. */
+    private static final long SUBSCRIBE_NANOS = Duration.ofSeconds(30).toNanos();
+
+    /** In each {@link #WINDOW}. The fastest chains propose a few blocks a second. */
+    static final int MOST_FRAMES = 1000;
+
+    private static final Duration WINDOW = Duration.ofSeconds(10);
     private static final int OK = 200;
-    private static final int MOST_CHARACTERS = 16 * 1024;
     private static final String STATUS = "{\"jsonrpc\":\"2.0\",\"id\":0,\"method\":\"status\",\"params\":{}}";
     private static final String SUBSCRIBE = "{\"jsonrpc\":\"2.0\",\"id\":1,\"method\":\"subscribe\","
             + "\"params\":{\"query\":\"tm.event='CompleteProposal'\"}}";
 
+    private static final Logger LOG = LoggerFactory.getLogger(ProposalEvents.class);
+
     private final String chainId;
     private final URI base;
     private final Consumer<Proposed> listener;
-    private volatile Optional<WebSocket> open = Optional.empty();
+    private final LongSupplier nanoTime;
+    private final NodeSocket socket = new NodeSocket();
     private volatile Optional<String> ended = Optional.empty();
     private volatile boolean subscribed;
-    private volatile long heardNanos = System.nanoTime();
+    private volatile long heardNanos;
 
     /** A proposal that a node has received completely. */
     public record Proposed(long height, int round, BlockId blockId) {}
+
+    private ProposalEvents(String chainId, URI base, Consumer<Proposed> listener, LongSupplier nanoTime) {
+        this.chainId = chainId;
+        this.base = base;
+        this.listener = listener;
+        this.nanoTime = nanoTime;
+        this.heardNanos = nanoTime.getAsLong();
+    }
 
     /**
      * Connects, without waiting for it.
      *
      * @param base as for {@link NodeRpc}
-     * @param listener is called on the client's threads; must return at once
+     * @param listener is called on the subscription's own thread
+     * @param nanoTime a monotonic clock
      */
-    public ProposalEvents(String chainId, URI base, ExtraAuthorities authorities, Consumer<Proposed> listener) {
-        this.chainId = chainId;
-        this.base = base;
-        this.listener = listener;
-        URI address = URI.create(base.toString().replaceFirst("^http", "ws").replaceAll("/+$", "") + "/websocket");
-        SharedClient.trusting(authorities)
-                .newWebSocketBuilder()
-                .connectTimeout(SharedClient.CONNECT)
-                .buildAsync(address, new Messages())
-                .whenComplete((socket, failure) -> {
-                    if (failure != null) {
-                        end(RpcFailure.reason(failure, SharedClient.CONNECT));
-                    }
-                });
+    public static ProposalEvents subscribe(
+            String chainId,
+            URI base,
+            ExtraAuthorities authorities,
+            Consumer<Proposed> listener,
+            LongSupplier nanoTime) {
+        ProposalEvents events = new ProposalEvents(chainId, base, listener, nanoTime);
+        DaemonThreads.start("proposals-" + chainId, () -> events.run(authorities));
+        return events;
     }
 
-    /** Why the subscription has ended, as {@code node HOST:PORT: reason}; empty while it works, or may still begin to work. */
+    /**
+     * Why the subscription has ended, as {@code node HOST:PORT: reason}; empty while it works, or may still begin to work.
+     * Call this regularly: it also ends a subscription that is overdue.
+     */
     public Optional<String> ended() {
-        if (ended.isEmpty() && System.nanoTime() - heardNanos > SILENT_NANOS) {
-            end("the websocket is silent");
+        if (ended.isEmpty() && nanoTime.getAsLong() - heardNanos > (subscribed ? SILENT_NANOS : SUBSCRIBE_NANOS)) {
+            end(subscribed ? "the websocket is silent" : "the node did not accept the subscription in time");
         }
         return ended;
     }
@@ -82,90 +97,69 @@ public final class ProposalEvents implements AutoCloseable {
     }
 
     private synchronized void end(String reason) {
-        ended = ended.or(() -> Optional.of("node " + NodeRpc.name(base) + ": " + reason));
-        open.ifPresent(WebSocket::abort);
+        String name = HttpHost.of(base).map(HttpHost::toString).orElse("?");
+        ended = ended.or(() -> Optional.of("node " + name + ": " + reason));
+        socket.close();
     }
 
-    private final class Messages implements WebSocket.Listener {
-        private final StringBuilder message = new StringBuilder();
-        /** Present until the node has named its chain. */
-        private Optional<CompletableFuture<WebSocket>> statusSent = Optional.empty();
-
-        @Override
-        public void onOpen(WebSocket socket) {
-            open = Optional.of(socket);
-            if (ended.isPresent()) {
-                socket.abort();
-                return;
-            }
-            statusSent = Optional.of(socket.sendText(STATUS, true));
-            socket.request(1);
+    private void run(ExtraAuthorities authorities) {
+        try {
+            socket.open(base, authorities);
+            socket.send(STATUS);
+            listen();
+        } catch (IOException e) {
+            boolean lost = subscribed && !(e instanceof UnusableAnswerException);
+            end(lost ? "the websocket connection was lost" : RpcFailure.reason(e, NodeHttp.CONNECT));
+        } catch (RuntimeException defect) {
+            // An exception that ends a thread would stop the member, and with it all other chains.
+            LOG.error("chain {}: reading proposals failed", chainId, defect);
+            end("internal error; the log has the details");
         }
+    }
 
-        @Override
-        public CompletionStage<?> onText(WebSocket socket, CharSequence data, boolean last) {
-            heardNanos = System.nanoTime();
-            message.append(data);
-            if (message.length() > MOST_CHARACTERS) {
-                end("a message has more than " + MOST_CHARACTERS + " characters");
-                return null;
+    private void listen() throws IOException {
+        boolean namedChain = false;
+        long windowNanos = nanoTime.getAsLong();
+        int frames = 0;
+        while (ended.isEmpty()) {
+            Optional<byte[]> message = socket.read();
+            long now = nanoTime.getAsLong();
+            if (now - windowNanos > WINDOW.toNanos()) {
+                windowNanos = now;
+                frames = 0;
             }
-            if (last) {
-                read(message.toString().getBytes(StandardCharsets.UTF_8));
-                message.setLength(0);
+            if (++frames > MOST_FRAMES) {
+                end("the websocket sent more than " + MOST_FRAMES + " messages in " + WINDOW.toSeconds() + " s");
+            } else if (message.isPresent() && take(message.get(), namedChain) && !namedChain) {
+                namedChain = true;
+                socket.send(SUBSCRIBE);
             }
-            socket.request(1);
-            return null;
-        }
-
-        @Override
-        public CompletionStage<?> onPing(WebSocket socket, ByteBuffer message) {
-            heardNanos = System.nanoTime();
-            socket.request(1);
-            return null;
-        }
-
-        @Override
-        public CompletionStage<?> onClose(WebSocket socket, int status, String reason) {
-            end("the node closed the websocket");
-            return null;
-        }
-
-        @Override
-        public void onError(WebSocket socket, Throwable failure) {
-            end("the websocket connection was lost");
-        }
-
-        private void read(byte[] text) {
-            if (ended.isPresent()) {
-                return;
+            if (subscribed) {
+                heardNanos = now;
             }
-            try {
-                NodeAnswer answer = answer(text);
-                if (statusSent.isPresent()) {
-                    answer.status(chainId);
-                    // A websocket takes one message at a time. If sending fails, the connection ends, which is
-                    // reported.
-                    CompletableFuture<WebSocket> unused =
-                            statusSent.get().thenCompose(socket -> socket.sendText(SUBSCRIBE, true));
-                    statusSent = Optional.empty();
-                } else {
-                    subscribed = true;
-                    proposed(answer).ifPresent(listener);
-                }
-            } catch (IOException e) {
-                end(e.getMessage());
+        }
+    }
+
+    /** Returns false if the message has ended the subscription. */
+    private boolean take(byte[] message, boolean namedChain) {
+        try {
+            NodeAnswer answer = answer(message);
+            if (namedChain) {
+                subscribed = true;
+                proposed(answer).ifPresent(listener);
+            } else {
+                answer.status(chainId);
             }
+            return true;
+        } catch (IOException e) {
+            end(e.getMessage());
+            return false;
         }
     }
 
     /** @throws IOException if it is an error, or not a message of a node */
     static NodeAnswer answer(byte[] message) throws IOException {
-        try {
-            return NodeAnswer.parse(OK, message);
-        } catch (IOException e) {
-            throw new IOException("the websocket returned " + e.getMessage(), e);
-        }
+        return NodeAnswer.read("the websocket", new RpcReply(OK, message), answer -> answer);
     }
 
     /** Empty for the answer to the subscription, which has no such fields, and for a malformed proposal. */

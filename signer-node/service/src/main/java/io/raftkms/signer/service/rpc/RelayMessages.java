@@ -33,8 +33,7 @@ public final class RelayMessages {
     /** A member holds a fetch for this long if it has no question. */
     public static final Duration HOLD = Duration.ofSeconds(5);
 
-    /** Fits into a message of the peer port. A commit of a thousand Ed25519 validators has a third of it. */
-    static final int MAX_BODY = 1024 * 1024;
+    static final int MAX_BODY = AnswerFilter.MAX_KEPT;
 
     static final int MOST_QUESTIONS = 512;
 

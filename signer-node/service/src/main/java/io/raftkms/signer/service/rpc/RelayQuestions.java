@@ -13,8 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
@@ -35,7 +34,6 @@ public final class RelayQuestions implements RelayedRpc {
     private static final Duration GONE = RelayMessages.HOLD.multipliedBy(2);
 
     private static final byte[] NOTHING = new byte[0];
-    private static final int THREADS = 2;
 
     private final LongSupplier nanoTime;
     private final Executor parsing;
@@ -53,16 +51,8 @@ public final class RelayQuestions implements RelayedRpc {
     /** @param nanoTime a monotonic clock */
     public RelayQuestions(LongSupplier nanoTime) {
         this.nanoTime = nanoTime;
-        // The threads end by themselves, so there is nothing to close.
-        ThreadPoolExecutor threads = new ThreadPoolExecutor(
-                THREADS,
-                THREADS,
-                1,
-                TimeUnit.MINUTES,
-                new LinkedBlockingQueue<>(),
-                DaemonThreads.named("relay-answers"));
-        threads.allowCoreThreadTimeOut(true);
-        this.parsing = threads;
+        // At most one for each open question, so that no chain waits for another. They end by themselves.
+        this.parsing = Executors.newCachedThreadPool(DaemonThreads.named("relay-answers"));
     }
 
     @Override

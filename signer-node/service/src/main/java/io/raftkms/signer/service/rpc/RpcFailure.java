@@ -1,13 +1,13 @@
 package io.raftkms.signer.service.rpc;
 
 import io.raftkms.signer.io.NoTrustStoreException;
-import io.raftkms.signer.io.TooLongException;
 import java.net.ConnectException;
+import java.net.NoRouteToHostException;
 import java.net.ProtocolException;
+import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpTimeoutException;
-import java.net.http.WebSocketHandshakeException;
 import java.nio.channels.UnresolvedAddressException;
 import java.security.cert.CertificateException;
 import java.time.Duration;
@@ -29,24 +29,20 @@ final class RpcFailure {
                 .limit(MOST_CAUSES)
                 .toList();
         for (Throwable cause : causes) {
-            if (cause instanceof WebSocketHandshakeException refused) {
-                return "/websocket returned HTTP status "
-                        + refused.getResponse().statusCode();
-            }
-            if (cause instanceof TooLongException || cause instanceof NoTrustStoreException) {
+            if (cause instanceof UnusableAnswerException || cause instanceof NoTrustStoreException) {
                 return cause.getMessage();
             }
         }
         if (has(causes, UnresolvedAddressException.class) || has(causes, UnknownHostException.class)) {
             return "the host name is unknown";
         }
-        if (has(causes, HttpConnectTimeoutException.class)) {
+        if (has(causes, HttpConnectTimeoutException.class) || has(causes, SocketTimeoutException.class)) {
             return "the host does not answer";
         }
         if (has(causes, TimeoutException.class) || has(causes, HttpTimeoutException.class)) {
             return "no complete answer within " + limit.toMillis() + " ms";
         }
-        if (has(causes, ConnectException.class)) {
+        if (has(causes, ConnectException.class) || has(causes, NoRouteToHostException.class)) {
             return "the connection was refused, or the host is unreachable";
         }
         if (has(causes, CertificateException.class)) {

@@ -1,7 +1,8 @@
 package io.raftkms.signer.service.rpc;
 
 /**
- * What a node has answered to an {@link RpcQuestion}; nothing in it has been checked.
+ * What a node has answered to an {@link RpcQuestion}; nothing in it has been checked. The body is what the {@link
+ * AnswerFilter} kept or, from an older relay, all that the node sent.
  *
  * @param status of HTTP
  */

@@ -38,10 +38,13 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -452,6 +455,99 @@ class CommitWatchTest {
         }
 
         assertThat(mark()).isEqualTo(HeightRoundStep.endOf(FIRST + 1));
+    }
+
+    @Test
+    void severalCommitsAreRequestedAtOnce() {
+        lookAt(FIRST);
+        signUntil(FIRST + 6);
+        CountDownLatch asked = new CountDownLatch(6);
+        node.beforeCommit(block -> {
+            asked.countDown();
+            await().until(() -> asked.getCount() == 0);
+        });
+
+        lookAt(FIRST + 6);
+
+        assertThat(metrics.text()).contains(total("in_time", 6));
+    }
+
+    @Test
+    void commitWhoseEarlyCallFailsIsStillCompared() {
+        lookAt(FIRST);
+        signUntil(FIRST + 6);
+        AtomicBoolean refused = new AtomicBoolean();
+        node.beforeCommit(block -> {
+            if (block == FIRST + 2 && !refused.getAndSet(true)) {
+                throw new IllegalStateException("closes the connection");
+            }
+        });
+
+        lookAt(FIRST + 6);
+
+        assertThat(metrics.text()).contains(total("in_time", 6));
+    }
+
+    @Test
+    void votesThatAreSignedWhileACheckWaitsAreKnownLater() {
+        CommitWatch parallel = new CommitWatch(member, ChainReaders.of(this::chains), metrics, nanos::get);
+        await().until(() -> {
+            parallel.check();
+            return !parallel.observations().isEmpty();
+        });
+        node.hang();
+        int before = node.asked.size();
+        await().until(() -> {
+            parallel.check();
+            return node.asked.size() > before;
+        });
+        for (long height = FIRST; height < FIRST + 60; height++) {
+            include(reserve(precommit(height, 0)));
+            parallel.check();
+        }
+
+        node.isAt(FIRST + 60);
+        node.recover();
+
+        await().untilAsserted(() -> {
+            parallel.check();
+            assertThat(metrics.text()).contains(total("in_time", 60));
+        });
+    }
+
+    @Test
+    void missedVotesDoNotMakeEveryCommitReadTheValidators() {
+        for (long height = FIRST; height < FIRST + 20; height++) {
+            node.validatorsFrom(height, Map.of(address, 1L, FakeNode.OTHER, height));
+        }
+        lookAt(FIRST);
+
+        lookAt(FIRST + 20);
+
+        assertThat(metrics.text()).contains(total("missing", 20));
+        assertThat(node.asked).containsOnlyOnce("/validators");
+    }
+
+    @Test
+    void nodeThatPrunesEachBlockJustBeforeItIsReadIsStillWatched() {
+        member.commitAtOnce();
+        AtomicLong earliest = new AtomicLong(FIRST + 10);
+        node.keepsFrom(earliest.get());
+        node.beforeCommit(block -> {
+            if (block == earliest.get()) {
+                node.keepsFrom(earliest.incrementAndGet());
+            }
+        });
+        lookAt(FIRST + 50);
+        assertThat(watch.warnings()).as("the search has ended").isEmpty();
+
+        earliest.set(FIRST + 60);
+        node.keepsFrom(earliest.get());
+        includeVoteOfACopy(FIRST + 85);
+        lookAt(FIRST + 90);
+        lookAt(FIRST + 90);
+
+        assertThat(mark()).isEqualTo(HeightRoundStep.endOf(FIRST + 85));
     }
 
     @Test

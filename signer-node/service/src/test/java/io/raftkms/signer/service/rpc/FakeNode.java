@@ -29,6 +29,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongConsumer;
 import java.util.function.LongFunction;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
@@ -79,6 +80,7 @@ public final class FakeNode implements AutoCloseable {
     private volatile boolean failing;
     private volatile boolean aggregates;
     private volatile long step = 1;
+    private volatile LongConsumer beforeCommit = block -> {};
 
     /**
      * @param address address of the validator whose signatures are searched for, upper-case hex
@@ -220,6 +222,11 @@ public final class FakeNode implements AutoCloseable {
         earliest = block;
     }
 
+    /** Runs with the height of each commit that is asked for, before the answer is made. */
+    public void beforeCommit(LongConsumer action) {
+        beforeCommit = action;
+    }
+
     /** Sets the next answer to this path, for one request. */
     public void answersOnce(String path, int status, String body) {
         odd.add(new Odd(path, status, body));
@@ -281,6 +288,7 @@ public final class FakeNode implements AutoCloseable {
     private String commit(HttpExchange exchange) {
         long block = parameter(exchange, "height");
         read.add(block);
+        beforeCommit.accept(block);
         if (block < earliest) {
             return error("height " + block + " is not available, lowest height is " + earliest);
         }

@@ -11,6 +11,7 @@ import com.google.protobuf.ByteString;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.KeyType;
+import io.raftkms.protocol.network.Network;
 import io.raftkms.protocol.signbytes.BlockId;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.protocol.signbytes.Step;
@@ -18,8 +19,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -147,8 +150,30 @@ class ForkAnswersTest {
                             chainId(fork), node.uri().getPort(), new RpcQuestion(RpcMethod.COMMIT, 2, 0))
                     .get();
 
-            assertThat(JSON.readTree(reply.body())).isEqualTo(tree(fork, "commit"));
+            assertThat(NodeAnswer.parse(reply.status(), reply.body()).commit(chainId(fork), 2))
+                    .isEqualTo(unfiltered(fork, "commit").commit(chainId(fork), 2));
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"berachain", "celestia", "gno", "greenfield", "polygon", "sei", "v0.40"})
+    void filterDropsNothingThatIsRead(String fork) throws IOException {
+        String id = chainId(fork);
+        long height = tree(fork, "commit").findPath("header").path("height").asLong();
+        Map<String, Long> kept = new HashMap<>();
+        Map<String, Long> all = new HashMap<>();
+
+        assertThat(parse(tree(fork, "status")).status(id))
+                .isEqualTo(unfiltered(fork, "status").status(id));
+        assertThat(parse(tree(fork, "commit")).commit(id, height))
+                .isEqualTo(unfiltered(fork, "commit").commit(id, height));
+        assertThat(parse(tree(fork, "validators")).validators(kept))
+                .isEqualTo(unfiltered(fork, "validators").validators(all));
+        assertThat(kept).isNotEmpty().isEqualTo(all);
+    }
+
+    private static NodeAnswer unfiltered(String fork, String call) throws IOException {
+        return new NodeAnswer(Network.toStockAnswer(tree(fork, call)).path("result"));
     }
 
     private static Commit withoutOwnSignature(String fork, int flag) throws IOException {

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
+import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.protocol.signbytes.Step;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -15,6 +17,8 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(60)
 class LoopbackRpcTest {
@@ -58,10 +62,27 @@ class LoopbackRpcTest {
 
     @Test
     void refusesAnAnswerThatIsTooLong() {
-        node.answersOnce("/commit", 200, " ".repeat(RelayMessages.MAX_BODY + 1));
+        node.answersOnce("/commit", 200, "{\"unused\":[" + "1234567,".repeat(AnswerFilter.MAX_ANSWER / 8));
 
         assertThatThrownBy(() -> reader(node.uri().getPort()).commit(5))
-                .hasMessageContaining(RelayMessages.MAX_BODY + " bytes");
+                .hasMessageContaining(AnswerFilter.MAX_ANSWER + " bytes");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {25, 250})
+    void readsALongHaltOfManyValidatorsBothWays(int rounds) throws Exception {
+        ValidatorSet set = new ValidatorSet(FakeNode.FIRST, Map.of(LongAnswers.address(7), 1L));
+        String state = LongAnswers.halt(FakeNode.FIRST + 1, 200, rounds);
+        assertThat(state.length()).isGreaterThan(RelayMessages.MAX_BODY);
+
+        for (ChainRpc chain : List.of(reader(node.uri().getPort()), new ChainRpc("c", List.of(node.uri())))) {
+            node.answersOnce("/consensus_state", 200, state);
+
+            assertThat(chain.consensusState(set).votesOf(LongAnswers.address(7)))
+                    .containsExactly(
+                            new HeightRoundStep(FakeNode.FIRST + 1, rounds - 1, Step.PREVOTE),
+                            new HeightRoundStep(FakeNode.FIRST + 1, rounds - 1, Step.PRECOMMIT));
+        }
     }
 
     @Test

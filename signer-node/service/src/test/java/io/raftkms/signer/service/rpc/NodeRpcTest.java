@@ -12,6 +12,7 @@ import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -21,7 +22,7 @@ import org.junit.jupiter.api.Timeout;
 /** Unexpected answers of a node's RPC. */
 @Timeout(60)
 class NodeRpcTest {
-    private static final byte[] PIECE = new byte[64 * 1024];
+    private static final byte[] PIECE = "0,".repeat(32 * 1024).getBytes(StandardCharsets.US_ASCII);
 
     @Test
     void onlyHttpAddressesAreTaken() {
@@ -29,6 +30,8 @@ class NodeRpcTest {
                 "tcp://127.0.0.1:26657",
                 "file:///etc/passwd",
                 "127.0.0.1",
+                "https://my_node:26657",
+                "http://my_node:70000",
                 "http://127.0.0.1:70000",
                 "http://127.0.0.1:0")) {
             assertThatIllegalArgumentException().isThrownBy(() -> new NodeRpc(URI.create(address)));
@@ -65,8 +68,9 @@ class NodeRpcTest {
         CompletableFuture<Void> dropped = new CompletableFuture<>();
         HttpServer server = server(exchange -> {
             try (OutputStream body = exchange.getResponseBody()) {
+                body.write("{\"unused\":[".getBytes(StandardCharsets.US_ASCII));
                 while (!dropped.isDone()) {
-                    body.write(' ');
+                    body.write(PIECE, 0, 2);
                     body.flush();
                 }
             } catch (IOException closed) {
@@ -92,6 +96,7 @@ class NodeRpcTest {
         HttpServer server = server(exchange -> {
             long bytes = 0;
             try (OutputStream body = exchange.getResponseBody()) {
+                body.write("{\"unused\":[".getBytes(StandardCharsets.US_ASCII));
                 while (!sent.isDone()) {
                     body.write(PIECE);
                     bytes += PIECE.length;
@@ -105,7 +110,7 @@ class NodeRpcTest {
 
             assertThatThrownBy(() -> rpc.status("chain-1"))
                     .isInstanceOf(IOException.class)
-                    .hasMessageContaining("larger than " + NodeRpc.MAX_ANSWER + " bytes");
+                    .hasMessageContaining("larger than " + AnswerFilter.MAX_ANSWER + " bytes");
             assertThat(sent).succeedsWithin(Duration.ofSeconds(30));
         } finally {
             sent.complete(0L);

@@ -1,0 +1,38 @@
+package io.raftkms.signer.service.rpc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkms.signer.service.rpc.AnswerMemory.Lease;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class AnswerMemoryTest {
+    private final AnswerMemory memory = new AnswerMemory();
+
+    @Test
+    void otherSourcesCanTakeTheReserveButNotASourcesOwnRoom() {
+        List<Lease> sick =
+                IntStream.range(0, 8).mapToObj(i -> memory.lease("sick-" + i)).toList();
+        sick.forEach(lease -> assertThat(lease.resize(AnswerMemory.OWN + AnswerMemory.RESERVE / 8))
+                .isTrue());
+        Lease healthy = memory.lease("healthy");
+
+        assertThat(healthy.resize(AnswerMemory.OWN)).isTrue();
+        assertThat(healthy.resize(AnswerMemory.OWN + 1)).isFalse();
+        sick.get(0).close();
+        assertThat(healthy.resize(AnswerFilter.MAX_KEPT)).isTrue();
+    }
+
+    @Test
+    void answersOfOneSourceShareALimit() {
+        Lease first = memory.lease("a");
+        assertThat(first.resize(AnswerMemory.MOST_OF_ONE)).isTrue();
+        assertThat(memory.lease("a").resize(1)).isFalse();
+
+        first.close();
+
+        assertThat(first.resize(1)).as("after its call has ended").isFalse();
+        assertThat(memory.lease("a").resize(AnswerMemory.MOST_OF_ONE)).isTrue();
+    }
+}
