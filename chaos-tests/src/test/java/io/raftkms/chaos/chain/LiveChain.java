@@ -2,8 +2,15 @@ package io.raftkms.chaos.chain;
 
 import io.raftkms.chaos.cluster.FreePorts;
 import io.raftkms.chaos.judge.Canonical.Position;
+import io.raftkms.signer.simulator.NodeSettings;
+import io.raftkms.signer.simulator.NodeSettings.NodeTimings;
+import io.raftkms.signer.simulator.Observer;
+import io.raftkms.signer.simulator.SimulatedValidator;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -11,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 /**
@@ -58,6 +66,8 @@ public final class LiveChain implements AutoCloseable {
     /** The signer for the next restart; empty for a remote signer. */
     private Optional<FileSigner> configured = Optional.empty();
 
+    private final AtomicLong sickMoves = new AtomicLong();
+    private Optional<Thread> sickNode = Optional.empty();
     private Optional<FileSigner> serving = Optional.empty();
     private volatile Optional<Instant> lastRemoteSignature = Optional.empty();
 
@@ -167,10 +177,77 @@ public final class LiveChain implements AutoCloseable {
             }
         }
         listening.clear();
+        stopSickNode();
         change(() -> {
             serving = Optional.empty();
             model.stopNodes();
         });
+    }
+
+    /** Makes the RPC server sick, or replaces the nodes with a sick one, until {@link #heal}. */
+    public synchronized void fallSick(Sickness sickness) throws IOException {
+        if (sickness.isOfRpc()) {
+            rpc.setSickness(Optional.of(sickness));
+            return;
+        }
+        stopNodes();
+        String id = model.settings().id();
+        NodeTimings real = NodeTimings.defaults();
+        // A ping would read an answer.
+        NodeSettings settings = NodeSettings.defaults(
+                        id + "-sick", new InetSocketAddress(InetAddress.getLoopbackAddress(), signerPorts.get(0)), id)
+                .withTimings(new NodeTimings(real.accept(), real.io(), Duration.ofDays(1), 1, Duration.ZERO));
+        SimulatedValidator node =
+                new SimulatedValidator(settings, Observer.none(), new SecureRandom(), Clock.systemUTC());
+        node.listen(Duration.ZERO);
+        Thread thread = new Thread(() -> misbehave(node, sickness), settings.name());
+        thread.setDaemon(true);
+        thread.start();
+        sickNode = Optional.of(thread);
+    }
+
+    private void misbehave(SimulatedValidator node, Sickness sickness) {
+        try (node) {
+            for (int move = 0; !Thread.currentThread().isInterrupted(); move++) {
+                try {
+                    sickMoves.addAndGet(sickness.act(node, height(), move) ? 1 : 0);
+                } catch (IOException closedBySigner) {
+                    node.disconnect(false);
+                }
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        } catch (InterruptedException healed) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void stopSickNode() {
+        if (sickNode.isPresent()) {
+            sickNode.get().interrupt();
+            try {
+                sickNode.get().join();
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+            sickNode = Optional.empty();
+        }
+    }
+
+    /** How often a signer has met a sickness of this chain. */
+    public long symptoms() {
+        return sickMoves.get() + rpc.sickAnswers();
+    }
+
+    /** Ends the sickness, and unjails the validator if its node was sick for too long. */
+    public synchronized void heal() {
+        rpc.setSickness(Optional.empty());
+        if (sickNode.isPresent()) {
+            restartNodes(false);
+            if (jailed()) {
+                unjail();
+            }
+        }
     }
 
     public synchronized void reset() {

@@ -38,7 +38,7 @@ final class Changes {
 
     /** Chooses the command that meets the fault, and the request within that command. */
     void expect(Mishap next, int commands, SplittableRandom random) {
-        mishap = next;
+        mishap = next.isInCluster() ? next : Mishap.NONE;
         commandsBefore = random.nextInt(Math.max(1, commands));
         changesBefore = random.nextInt(4) / 3;
     }
@@ -112,7 +112,6 @@ final class Changes {
 
     private Attempt attempt(Member member, String line, Mishap now) throws Exception {
         Attempt attempt = switch (now) {
-            case NONE, MEMBER_DOWN -> new Attempt(shell.run(member, line), false);
             case SECOND_OPERATOR -> {
                 Shell.Running second = shell.start(member, line);
                 Reply own = shell.run(member, line);
@@ -139,6 +138,7 @@ final class Changes {
                     return null;
                 });
             }
+            default -> new Attempt(shell.run(member, line), false);
         };
         if (attempt.disturbed()) {
             journal.count("fault: " + Words.of(now));

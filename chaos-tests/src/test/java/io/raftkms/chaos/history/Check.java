@@ -15,6 +15,6 @@ enum Check {
     LIVENESS,
     /** The status says "signing" only if votes arrive, and "may fail" only if that is true. */
     TRUTH,
-    /** While no member has a fault, a command on one chain costs the untouched chain no vote. */
+    /** While no member has a fault, neither a command on one chain nor a sick chain costs the untouched chain a vote. */
     ISOLATION
 }

@@ -27,6 +27,11 @@ record History(Set<Trait> layout, List<Step> steps, List<String> fails) {
 
     static final List<String> IN_FILE = List.of("quiet", "a", "b");
 
+    private static final List<Mishap> IN_CLUSTER =
+            Stream.of(Mishap.values()).filter(Mishap::isInCluster).toList();
+    private static final List<Mishap> SICKNESSES = Stream.of(Mishap.values())
+            .filter(mishap -> mishap.sickness().isPresent())
+            .toList();
     private static final int STEPS = 30;
     private static final int PICKS = 1000;
 
@@ -45,7 +50,10 @@ record History(Set<Trait> layout, List<Step> steps, List<String> fails) {
         SplittableRandom random = new SplittableRandom(seed);
         Set<Trait> layout = layout(random);
         List<Operation> operations = favored(random);
-        List<Mishap> mishaps = Stream.generate(() -> Mishap.values()[random.nextInt(1, Mishap.values().length)])
+        // Sicknesses have their own generator, so that they do not change the steps of a seed. They load the machine,
+        // so only even seeds have them, and CI uses odd seeds.
+        SplittableRandom sickly = new SplittableRandom(~seed);
+        List<Mishap> mishaps = Stream.generate(() -> IN_CLUSTER.get(random.nextInt(IN_CLUSTER.size())))
                 .limit(3)
                 .toList();
 
@@ -65,6 +73,10 @@ record History(Set<Trait> layout, List<Step> steps, List<String> fails) {
             Mishap mishap = operation.commands() > 0 && random.nextBoolean()
                     ? mishaps.get(random.nextInt(mishaps.size()))
                     : Mishap.NONE;
+            boolean calm = mishap == Mishap.NONE && operation.isOnChain() && operation.commands() > 0;
+            if (calm && seed % 2 == 0 && sickly.nextBoolean()) {
+                mishap = SICKNESSES.get(sickly.nextInt(SICKNESSES.size()));
+            }
             steps.add(new Step(operation, operation.isOnChain() ? chain : "", mishap, random.nextInt(PICKS)));
             Custody next = operation.leadsTo(expected.get(chain));
             expected.put(chain, next == Custody.OUTSIDE && inFile.contains(chain) ? Custody.PREPARED : next);
@@ -101,7 +113,7 @@ record History(Set<Trait> layout, List<Step> steps, List<String> fails) {
                 case ONE_MEMBER -> 5;
                 case CHAINS_IN_FILE, POWER_40, IDLE_CHAIN, TWO_NODES -> 3;
                 case SHARES, RELAY -> 2;
-                case FORTY_CHAINS, OLD_BUNDLE -> 0;
+                case FORTY_CHAINS, OLD_BUNDLE, AUDIT_BLOCKED -> 0;
             };
             if (oneIn > 0 && random.nextInt(oneIn) == 0) {
                 layout.add(trait);

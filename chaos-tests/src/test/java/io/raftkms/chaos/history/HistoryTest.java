@@ -42,12 +42,13 @@ class HistoryTest {
                 steps.stream().filter(step -> step.operation().commands() > 0).toList();
 
         assertThat(SAMPLE.stream().flatMap(history -> history.layout().stream()))
-                .containsAll(EnumSet.complementOf(EnumSet.of(Trait.FORTY_CHAINS, Trait.OLD_BUNDLE)));
+                .containsAll(
+                        EnumSet.complementOf(EnumSet.of(Trait.FORTY_CHAINS, Trait.OLD_BUNDLE, Trait.AUDIT_BLOCKED)));
         assertThat(steps).extracting(Step::operation).contains(Operation.values());
         assertThat(steps).extracting(Step::mishap).contains(Mishap.values());
         assertThat(100
                         * commands.stream()
-                                .filter(step -> step.mishap() != Mishap.NONE)
+                                .filter(step -> step.mishap().isInCluster())
                                 .count()
                         / commands.size())
                 .isBetween(45L, 55L);

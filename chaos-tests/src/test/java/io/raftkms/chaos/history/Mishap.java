@@ -1,5 +1,8 @@
 package io.raftkms.chaos.history;
 
+import io.raftkms.chaos.chain.Sickness;
+import java.util.Optional;
+
 /** The fault that a step meets. All faults heal before the next step. */
 enum Mishap {
     NONE,
@@ -14,5 +17,34 @@ enum Mishap {
     /** The leader is cut off from the other members when the command sends a change. */
     PARTITION,
     /** Another operator runs the same command at the same time. */
-    SECOND_OPERATOR
+    SECOND_OPERATOR,
+    // These strike the chain "sick" and no member, so the check of isolation still applies.
+    RPC_HANGS(Sickness.RPC_HANGS),
+    RPC_DRIPS(Sickness.RPC_DRIPS),
+    RPC_LARGE(Sickness.RPC_LARGE),
+    RPC_HUGE(Sickness.RPC_HUGE),
+    NODE_FLOODS(Sickness.NODE_FLOODS),
+    NODE_EXTENDS(Sickness.NODE_EXTENDS),
+    NODE_GARBLES(Sickness.NODE_GARBLES),
+    NODE_NEVER_READS(Sickness.NODE_NEVER_READS),
+    NODE_RECONNECTS(Sickness.NODE_RECONNECTS);
+
+    private final Sickness sickness;
+
+    Mishap() {
+        this(null);
+    }
+
+    Mishap(Sickness sickness) {
+        this.sickness = sickness;
+    }
+
+    Optional<Sickness> sickness() {
+        return Optional.ofNullable(sickness);
+    }
+
+    /** Whether the fault strikes a member or a command. */
+    boolean isInCluster() {
+        return this != NONE && sickness == null;
+    }
 }

@@ -2,6 +2,7 @@ package io.raftkms.chaos.history;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkms.chaos.chain.LiveChain;
+import io.raftkms.chaos.chain.Sickness;
 import io.raftkms.chaos.chain.SignatureBook;
 import io.raftkms.chaos.cluster.Member;
 import io.raftkms.chaos.cluster.Program;
@@ -17,11 +18,13 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SplittableRandom;
 
 /** Runs one history from the first start of its cluster to the last check. */
 final class Replay {
     private static final long FIRST_HEIGHT = 5_000;
+    private static final String SICK = "sick";
 
     private final History history;
     private final Journal journal;
@@ -38,6 +41,19 @@ final class Replay {
      * @param directory with a short path, because unix sockets are created below it
      */
     Replay(History history, Program first, Program newest, Path directory) throws IOException {
+        this(
+                history,
+                history.steps().stream()
+                                .anyMatch(step -> step.mishap().sickness().isPresent())
+                        ? List.of(SICK)
+                        : List.of(),
+                first,
+                newest,
+                directory);
+    }
+
+    /** @param others the names of further chains on which the cluster signs */
+    Replay(History history, List<String> others, Program first, Program newest, Path directory) throws IOException {
         this.history = history;
         journal = new Journal(directory.resolve("transcript.txt"));
         site = new Site(newest, directory, history);
@@ -47,6 +63,9 @@ final class Replay {
         create("a", 500, power, nodes, Duration.ZERO);
         create("b", 750, power, nodes, Duration.ZERO);
         create("c", 1000, 10, nodes, Duration.ZERO);
+        for (String name : others) {
+            create(name, 1000, 10, 1, Duration.ZERO);
+        }
         if (history.has(Trait.IDLE_CHAIN)) {
             create("idle", 900, 10, 1, Duration.ofDays(30));
         }
@@ -85,23 +104,37 @@ final class Replay {
         return history.layoutLine() + "\n" + String.join("\n", lines) + "\n";
     }
 
+    /** What happens between the set-up and the end of a cluster. */
+    @FunctionalInterface
+    interface Plot {
+        void play(Operator operator) throws Exception;
+    }
+
     Journal run() throws Exception {
+        return run(unused -> runSteps());
+    }
+
+    private void runSteps() throws Exception {
+        if (!operator.shell().program.equals(operator.newest())) {
+            run(new Step(Operation.UPGRADE, "", Mishap.NONE, 0));
+        }
+        for (Step step : history.steps()) {
+            run(step);
+        }
+        journal.note("==== the last checks");
+        Settling.settle(operator);
+        for (Member member : site.members()) {
+            StatusClaims.crash(operator, member);
+        }
+        Settling.settle(operator);
+        operator.keys().check();
+    }
+
+    Journal run(Plot plot) throws Exception {
         try (site;
                 NodeLinks links = operator.links()) {
             setUp(links);
-            if (!operator.shell().program.equals(operator.newest())) {
-                run(new Step(Operation.UPGRADE, "", Mishap.NONE, 0));
-            }
-            for (Step step : history.steps()) {
-                run(step);
-            }
-            journal.note("==== the last checks");
-            Settling.settle(operator);
-            for (Member member : site.members()) {
-                StatusClaims.crash(operator, member);
-            }
-            Settling.settle(operator);
-            operator.keys().check();
+            plot.play(operator);
         } catch (Finding.Fatal fatal) {
             journal.found(fatal.finding());
         } catch (IOException | RuntimeException failed) {
@@ -135,6 +168,12 @@ final class Replay {
         site.installAll(places, made);
         site.members().forEach(member -> member.become(operator.shell().program));
         operator.fileChains().install(operator.validators());
+        if (history.has(Trait.AUDIT_BLOCKED)) {
+            for (Member member : site.members()) {
+                // A file in the directory's place fails every write, like a full volume, and needs no mount.
+                Files.createFile(member.data().resolve("audit"));
+            }
+        }
         site.startAll();
         links.setUp(operator);
         for (Validator validator : validators.values()) {
@@ -187,7 +226,7 @@ final class Replay {
         Validator quiet = validators.get("quiet");
         boolean isolated = step.operation().isOnChain()
                 && step.operation().commands() > 0
-                && step.mishap() == Mishap.NONE
+                && !step.mishap().isInCluster()
                 && Patience.within(Patience.SHORT, () -> quiet.chain.lastVotedHeight() > troubled);
         long missed = quiet.chain.missed();
 
@@ -198,6 +237,16 @@ final class Replay {
             site.awaitAgreement();
             journal.note("stopped " + down.get(0).name());
             journal.count("fault: " + Words.of(step.mishap()));
+        }
+        Optional<Sickness> sickness = step.mishap().sickness();
+        Validator sick = validators.get(SICK);
+        boolean sickVoted = sickness.isPresent() && sick.votesWithin(Patience.SHORT);
+        if (sickness.isPresent()) {
+            long before = sick.chain.symptoms();
+            sick.chain.fallSick(sickness.get());
+            if (Patience.within(Patience.SHORT, () -> sick.chain.symptoms() > before)) {
+                journal.count("fault: " + Words.of(step.mishap()));
+            }
         }
         now.changes().expect(step.mishap(), step.operation().commands(), now.random());
         Result result = step.operation().run(now, validators.get(step.chain()));
@@ -212,7 +261,7 @@ final class Replay {
             }
         }
         site.startAll();
-        if (!step.operation().isOnChain() || step.mishap() != Mishap.NONE) {
+        if (!step.operation().isOnChain() || step.mishap().isInCluster()) {
             troubled = quiet.chain.height() + 1;
         }
         if (isolated
@@ -220,6 +269,13 @@ final class Replay {
                 && (!quiet.votesWithin(Patience.LONG) || quiet.chain.missed() > missed)) {
             journal.found(new Finding(
                     Check.ISOLATION, "vote lost during " + Words.of(step.operation()), quiet.chain.describe()));
+        }
+        if (sickness.isPresent()) {
+            sick.chain.heal();
+            if (sickVoted && !sick.votesWithin(Patience.LONG)) {
+                journal.found(
+                        new Finding(Check.LIVENESS, "no vote after " + Words.of(step.mishap()), sick.chain.describe()));
+            }
         }
         JsonNode status = site.status();
         validators.values().forEach(validator -> requireCustody(step, validator, status));

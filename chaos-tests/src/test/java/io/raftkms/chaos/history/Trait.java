@@ -20,5 +20,7 @@ enum Trait {
     /** There are 36 more chains, with blocks of 0.5 to 12 s, and a recovery is timed. No seed chooses this. */
     FORTY_CHAINS,
     /** Those 36 chains run for a month between the export of a bundle and the recovery. No seed chooses this. */
-    OLD_BUNDLE
+    OLD_BUNDLE,
+    /** The first members cannot write their audit logs, so the events stay in memory. No seed chooses this. */
+    AUDIT_BLOCKED
 }
