@@ -112,7 +112,7 @@ public final class ClusterSignatureService implements SignatureService {
     public CompletableFuture<SignatureResult> sign(
             String validator, long connection, ConsensusPublicKey key, PrivvalRequest request, long receivedNanos) {
         LeaderRequest asked = LeaderRequest.of(key, validator, connection, request);
-        return budget.run(asked, () -> hold(new HeldRequest(asked, receivedNanos)));
+        return budget.runInTurn(asked, () -> hold(new HeldRequest(asked, receivedNanos)));
     }
 
     private CompletableFuture<SignatureResult> hold(HeldRequest one) {

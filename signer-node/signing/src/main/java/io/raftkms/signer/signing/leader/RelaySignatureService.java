@@ -46,6 +46,9 @@ public final class RelaySignatureService implements SignatureService {
     /** A response is considered late after this multiple of the median latency of recent signatures. */
     private static final int LATE_FACTOR = 3;
 
+    /** The largest request is late only after 2 s. Copies of it would slow down a connection that is already slow. */
+    private static final int LARGE_FACTOR = 8;
+
     private static final int MEASURED = 15;
     /** The lower bound. With a shorter time, normal scheduling pauses would double the members' work. */
     private static final Duration EARLIEST = Duration.ofMillis(30);
@@ -64,6 +67,7 @@ public final class RelaySignatureService implements SignatureService {
     private final Runnable askedAnother;
     private final Supplier<String> instance;
     private final ReceivedSignatures received = new ReceivedSignatures();
+    private final RequestBudget budget = new RequestBudget();
     private final Deque<Long> latestNanos = new ArrayDeque<>();
 
     /**
@@ -104,9 +108,12 @@ public final class RelaySignatureService implements SignatureService {
     @Override
     public CompletableFuture<SignatureResult> sign(
             String validator, long connection, ConsensusPublicKey key, PrivvalRequest request, long receivedNanos) {
-        OpenRequest open = new OpenRequest(LeaderRequest.of(key, validator, connection, request), receivedNanos);
-        open.askNext();
-        return open.result;
+        LeaderRequest asked = LeaderRequest.of(key, validator, connection, request);
+        return budget.runInTurn(asked, () -> {
+            OpenRequest open = new OpenRequest(asked, receivedNanos);
+            open.askNext();
+            return open.result;
+        });
     }
 
     /** The time after which an answer is late. */
@@ -130,7 +137,10 @@ public final class RelaySignatureService implements SignatureService {
         private final LeaderRequest request;
         private final byte[] bytes;
         private final long receivedNanos;
-        private final Duration patience = patience();
+        /** A large request takes longer, and costs more to repeat. Zero for an ordinary vote. */
+        private final Duration extra;
+
+        private final Duration patience;
         private final CompletableFuture<SignatureResult> result = new CompletableFuture<>();
         private final Map<RelayTarget, CompletableFuture<byte[]>> calls = new HashMap<>();
         private final Map<RelayTarget, Refused> refusals = new LinkedHashMap<>();
@@ -147,6 +157,8 @@ public final class RelaySignatureService implements SignatureService {
             this.request = request;
             this.bytes = ForwardCodec.encode(request, instance.get());
             this.receivedNanos = receivedNanos;
+            this.extra = RequestBudget.resendPause(request);
+            this.patience = patience().plus(extra.multipliedBy(LARGE_FACTOR));
         }
 
         /** Called at receipt, whenever the latest call is late, and after each call that ended without a result. */
@@ -168,7 +180,8 @@ public final class RelaySignatureService implements SignatureService {
             }
             Optional<RelayTarget> member = all.stream()
                     .filter(one -> !calls.containsKey(one) && !refusals.containsKey(one))
-                    .filter(one -> !failedNanos.containsKey(one) || now - failedNanos.get(one) >= AGAIN.toNanos())
+                    .filter(one -> !failedNanos.containsKey(one)
+                            || now - failedNanos.get(one) >= AGAIN.plus(extra).toNanos())
                     // Prefer a member that has not been called yet to a member that has failed.
                     .min(Comparator.comparing(failedNanos::containsKey));
             if (member.isPresent()) {
@@ -214,7 +227,9 @@ public final class RelaySignatureService implements SignatureService {
             calls.remove(member);
             if (answer instanceof Signed) {
                 end(answer);
-                measured(nanoTime.getAsLong() - askedNanos);
+                if (extra.isZero()) {
+                    measured(nanoTime.getAsLong() - askedNanos);
+                }
                 if (member != first) {
                     members.overtaken(first);
                 }

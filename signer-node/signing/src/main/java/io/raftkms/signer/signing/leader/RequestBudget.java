@@ -5,7 +5,9 @@ import io.raftkms.protocol.privval.PrivvalRequest;
 import io.raftkms.signer.signing.budget.SharedCapacity;
 import io.raftkms.signer.signing.reason.ReasonCode;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /**
@@ -27,6 +29,8 @@ final class RequestBudget {
     private static final Duration PER_OVERHEAD = Duration.ofMillis(4);
 
     private final SharedCapacity capacity = new SharedCapacity(BYTES);
+    /** The result of each chain's latest large request, until there is one. */
+    private final Map<String, CompletableFuture<SignatureResult>> latestLarge = new ConcurrentHashMap<>();
 
     /** Starts the work if the request's chain has room, and keeps that room until the work has a result. */
     CompletableFuture<SignatureResult> run(LeaderRequest request, Supplier<CompletableFuture<SignatureResult>> work) {
@@ -43,6 +47,32 @@ final class RequestBudget {
             throw defect;
         }
         return result.whenComplete((answer, failure) -> capacity.release(chain, bytes));
+    }
+
+    /**
+     * Like {@link #run}, but a large request starts only after the chain's previous large request has a result. The
+     * votes of all chains share the connections to the members, and would otherwise wait behind several megabytes.
+     *
+     * @param work must end within the hold time, measured from the receipt of the request
+     */
+    CompletableFuture<SignatureResult> runInTurn(
+            LeaderRequest request, Supplier<CompletableFuture<SignatureResult>> work) {
+        if (payloadBytes(request) < OVERHEAD_BYTES) {
+            return run(request, work);
+        }
+        String chain = request.key().chainId();
+        return run(request, () -> {
+            CompletableFuture<Void> turn = new CompletableFuture<>();
+            CompletableFuture<SignatureResult> result = turn.thenCompose(begun -> work.get());
+            CompletableFuture<SignatureResult> previous = latestLarge.put(chain, result);
+            if (previous == null) {
+                turn.complete(null);
+            } else {
+                CompletableFuture<SignatureResult> unused =
+                        previous.whenComplete((answer, failure) -> turn.complete(null));
+            }
+            return result.whenComplete((answer, failure) -> latestLarge.remove(chain, result));
+        });
     }
 
     /** The time to wait before the request is sent again: 256 ms for the largest, and zero for an ordinary vote. */

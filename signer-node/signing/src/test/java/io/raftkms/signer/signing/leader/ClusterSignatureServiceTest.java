@@ -77,7 +77,7 @@ class ClusterSignatureServiceTest {
                 .isCompletedWithValue(new SignatureResult.Unanswered(ReasonCode.OVER_BUDGET.because(Requests.CHAIN)));
         assertThat(member.ask(new PrivvalRequest.SignVote("other", prevote(5), false)))
                 .isNotDone();
-        assertThat(member.cluster.calls).hasSize(4);
+        assertThat(member.cluster.calls).hasSize(2);
         member.pass(SigningMember.HOLD);
         assertThat(member.ask(large)).isNotDone();
     }
@@ -88,14 +88,28 @@ class ClusterSignatureServiceTest {
         PrivvalRequest large = request(precommit(5, ByteString.copyFrom(new byte[1 << 20])));
         for (int round = 0; round < 3; round++) {
             assertThat(member.ask(large)).isNotDone();
+            member.pass(SigningMember.HOLD);
         }
-        member.pass(SigningMember.HOLD);
 
         assertThat(member.ask(large)).isNotDone();
         assertThat(member.cluster.submitted).hasSize(3);
         member.cluster.submitted.get(0).lose("no commit");
         member.pass(Duration.ofMillis(300));
         assertThat(member.cluster.submitted).hasSize(4);
+    }
+
+    @Test
+    void largeRequestsOfAChainTakeTurns() {
+        member.cluster.follow(FakeMember.B, 1);
+        PrivvalRequest large = request(precommit(5, ByteString.copyFrom(new byte[1 << 20])));
+        List<CompletableFuture<SignatureResult>> results = List.of(member.ask(large), member.ask(large));
+
+        for (int turn = 0; turn < results.size(); turn++) {
+            assertThat(member.cluster.calls).hasSize(turn + 1);
+            FakeMember.Call call = member.cluster.lastCall();
+            call.reply().complete(leader.replyTo(call));
+            assertThat(signed(results.get(turn)).extensionSignature()).isPresent();
+        }
     }
 
     @Test
