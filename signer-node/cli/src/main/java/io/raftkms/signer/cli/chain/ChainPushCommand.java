@@ -12,7 +12,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "push",
         description = {
-            "Send this member's whole keys to the members that do not have them, such as a new member.",
+            "Send this member's whole keys to the members that do not have them, such as a new member. This"
+                    + " includes stored keys that no chain uses.",
             "The command never sends key shares. A member that lacks a share needs a repair instead. The command"
                     + " prepares that member, and prints the repair commands for you to run."
         },

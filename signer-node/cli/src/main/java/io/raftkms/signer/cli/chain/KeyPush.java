@@ -138,6 +138,7 @@ public final class KeyPush {
     Result complete(List<String> chains, boolean dryRun, Consumer<Result> partly) {
         try (PushPlan plan = plan(new KeyHoldersRequest(List.of(), chains))) {
             plan.report().chains().forEach(plan::add);
+            plan.report().unused().forEach(plan::addUnused);
             plan.problems().addAll(refusals(plan));
             plan.items().removeIf(item -> item.to().refusal() != null);
             int known = plan.problems().size();

@@ -197,7 +197,8 @@ final class PushPlan implements AutoCloseable {
                         Advice.of(
                                 "If a split was interrupted, repeat it on the member where you started it. To use these shares"
                                         + " as they are, give --public-key instead of --key. If no chain has ever used these"
-                                        + " shares, shred that file on every member, and repeat the command. If a chain uses"
+                                        + " shares, run " + Remedy.named("key delete " + address)
+                                        + " on every member, and repeat the command. If a chain uses"
                                         + " the key, this shows how to repair a missing share: ",
                                 Remedy.run("chain push").asOptional()));
             }
@@ -241,12 +242,7 @@ final class PushPlan implements AutoCloseable {
                     + " share with chain "
                     + (chain.next() ? "rotate." : "add."));
         } else if (chain.threshold() != null) {
-            lacking.forEach(holder -> add(new Item(holder, address, "empty share file", null, chain.id())));
-            reachable().stream()
-                    .filter(holder -> holder.holding(address)
-                            .map(held -> held.threshold() != null && held.index() == 0)
-                            .orElse(true))
-                    .forEach(holder -> repairs.merge(holder, chain.threshold(), Math::max));
+            prepareRepairs(address, chain.threshold(), chain.id());
         } else if (own.filter(KeyHolding::inFile).isPresent()) {
             lacking.forEach(holder -> add(new Item(holder, address, "whole key", null, chain.id())));
         } else if (own.isPresent() && !lacking.isEmpty()) {
@@ -264,6 +260,47 @@ final class PushPlan implements AutoCloseable {
                                     + (chain.next() ? "rotate" : "add") + " with --key and its key file"
                             : "; run this command on " + having.get(0).name()));
         }
+    }
+
+    /** Adds a key that the asked member stores and no chain uses. No chain waits for it, so obstacles are only notes. */
+    void addUnused(String address) {
+        Optional<KeyHolding> own = report.asked().holding(address).filter(held -> held.problem() == null);
+        if (own.isEmpty()) {
+            return;
+        }
+        Integer threshold = own.get().threshold();
+        List<KeyHolding> intact = new ArrayList<>();
+        for (Holder holder : reachable()) {
+            holder.holding(address).ifPresent(held -> {
+                if (held.problem() == null) {
+                    intact.add(held);
+                } else {
+                    notes.add(holder.name() + " does not get key " + address + ": " + held.problem() + ".");
+                }
+            });
+        }
+        if (intact.stream().anyMatch(held -> (held.threshold() == null) != (threshold == null))) {
+            notes.add("Key " + address + " is not sent: some members have the whole key, and others have shares.");
+        } else if (threshold == null) {
+            if (own.get().inFile()) {
+                lacking(address).forEach(holder -> add(new Item(holder, address, "whole key", null, null)));
+            }
+        } else if (intact.stream().filter(held -> held.index() > 0).count() >= threshold) {
+            prepareRepairs(address, threshold, null);
+        } else {
+            notes.add("Fewer than " + threshold + " reachable members have a share of key " + address
+                    + ", which no chain uses, so no share can be repaired.");
+        }
+    }
+
+    /** @param chain null if no chain uses the key */
+    private void prepareRepairs(String address, int threshold, String chain) {
+        lacking(address).forEach(holder -> add(new Item(holder, address, "empty share file", null, chain)));
+        reachable().stream()
+                .filter(holder -> holder.holding(address)
+                        .map(held -> held.threshold() != null && held.index() == 0)
+                        .orElse(true))
+                .forEach(holder -> repairs.merge(holder, threshold, Math::max));
     }
 
     private static Optional<String> conflict(Holder holder, KeyHolding held, Integer threshold) {

@@ -35,7 +35,10 @@ import io.raftkms.signer.service.admin.SpareShares;
 import io.raftkms.signer.service.api.GroupReport;
 import io.raftkms.signer.service.calls.AdminRoute;
 import io.raftkms.signer.service.definitions.AcceptedDefinitions;
+import io.raftkms.signer.service.keys.KeyInventory;
+import io.raftkms.signer.service.keys.StoredKey;
 import io.raftkms.signer.service.report.ClusterReport;
+import io.raftkms.signer.signing.keys.SecretFile;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -132,13 +135,15 @@ final class MembershipCommands {
             return connection.onLeader(route, request, GroupCommands.LIMIT, secondStep(member()));
         }
 
-        /** The command that gives a new member the keys of defined chains; empty if it needs none. */
+        /** The command that gives a new member the keys that raftkms.toml does not name; empty if it needs none. */
         final Optional<Remedy> pushStep(MemberConnection connection, JoiningMember joiner) {
             Configuration own = connection.configuration();
             boolean needed = !listener
                     && !joiner.id().isWitness()
-                    && AcceptedDefinitions.read(new DataDirectory(own.dataDirectory())).chains().values().stream()
-                            .anyMatch(chain -> !chain.removed());
+                    && (AcceptedDefinitions.read(new DataDirectory(own.dataDirectory())).chains().values().stream()
+                                    .anyMatch(chain -> !chain.removed())
+                            || KeyInventory.read(own, SecretFile.ofThisProcess()).files().stream()
+                                    .anyMatch(file -> file.origin() != StoredKey.Origin.CONFIGURED));
             String file =
                     own.isKeyless() ? HomeLayout.ANY_CONFIGURATION : own.file().toString();
             return Optional.of(Remedy.run("chain push").at(file)).filter(any -> needed);

@@ -99,7 +99,8 @@ public final class ConfigCommand extends CommandGroup {
                 return refuse(file, invalid.problems());
             }
             ConfigurationReading.Valid valid = (ConfigurationReading.Valid) reading;
-            ConfiguredFiles.Findings found = new ConfiguredFiles(valid.configuration(), environment.clock()).check();
+            ConfiguredFiles files = new ConfiguredFiles(valid.configuration(), environment.clock());
+            ConfiguredFiles.Findings found = files.check().warningOf(files.storedKeyFaults());
             List<Notice> notices = ConfigurationOption.notices(valid, environment);
             Result checked = new Result(
                     file.toString(),

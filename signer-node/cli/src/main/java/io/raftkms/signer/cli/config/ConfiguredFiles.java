@@ -30,7 +30,9 @@ import io.raftkms.signer.config.ValidatorSettings;
 import io.raftkms.signer.devices.KeyRing;
 import io.raftkms.signer.devices.KeyStores;
 import io.raftkms.signer.devices.StrayKeyFile;
+import io.raftkms.signer.service.keys.KeyInventory;
 import io.raftkms.signer.service.keys.SecondShareFile;
+import io.raftkms.signer.service.keys.StoredKey;
 import io.raftkms.signer.service.member.ReusedKey;
 import io.raftkms.signer.service.origin.SignedHeights;
 import io.raftkms.signer.service.report.Quorum;
@@ -50,6 +52,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -84,6 +87,14 @@ public final class ConfiguredFiles {
             warnings = List.copyOf(warnings);
             shares = List.copyOf(shares);
         }
+
+        /** The same findings, with a warning for each of these faults. */
+        Findings warningOf(List<Failure> tolerated) {
+            List<Warning> all = new ArrayList<>(warnings);
+            tolerated.forEach(fault -> all.add(new Warning(
+                    fault.code() + " " + fault.detail(), fault.adviceOrGeneral().sentence())));
+            return new Findings(faults, all, shares);
+        }
     }
 
     /** Something that a start accepts, or may accept. */
@@ -94,6 +105,32 @@ public final class ConfiguredFiles {
         this.configuration = configuration;
         this.clock = clock;
         this.stores = KeyStores.forCommands(secrets, configuration.dataDirectory());
+    }
+
+    /**
+     * Opens the stored keys that no table names. A start does not need them, so {@link #check} leaves them out.
+     */
+    public List<Failure> storedKeyFaults() {
+        KeyInventory inventory = KeyInventory.read(configuration, secrets);
+        List<Failure> found = new ArrayList<>(inventory.unlisted().stream().toList());
+        for (StoredKey file : inventory.files()) {
+            if (file.origin() != StoredKey.Origin.CONFIGURED) {
+                KeyInventory.trouble(file).or(() -> decryptionFault(file)).ifPresent(found::add);
+            }
+        }
+        return found;
+    }
+
+    private Optional<Failure> decryptionFault(StoredKey file) {
+        try {
+            // Without a passphrase file, the service may have a credential that this process cannot see.
+            if (file.encrypted() && file.passphraseFile().isPresent()) {
+                stores.open(file.settings()).close();
+            }
+            return Optional.empty();
+        } catch (KeyFaultException e) {
+            return Optional.of(e.failure());
+        }
     }
 
     /** Reads every file once, and wipes the keys after that. */

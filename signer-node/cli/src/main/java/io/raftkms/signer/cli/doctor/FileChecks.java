@@ -24,6 +24,8 @@ import io.raftkms.signer.config.KeySettings;
 import io.raftkms.signer.devices.KeyStores;
 import io.raftkms.signer.service.api.KeyReport;
 import io.raftkms.signer.service.definitions.AcceptedDefinitions;
+import io.raftkms.signer.service.keys.KeyInventory;
+import io.raftkms.signer.service.keys.StoredKey;
 import io.raftkms.signer.service.origin.FirstMarks;
 import io.raftkms.signer.service.report.ChainStatus;
 import io.raftkms.signer.service.report.ClusterReport;
@@ -71,15 +73,21 @@ final class FileChecks {
 
     List<Finding> findings() {
         List<Finding> findings = new ArrayList<>(probableMistakes());
-        ConfiguredFiles.Findings files = new ConfiguredFiles(configuration, clock).check();
+        ConfiguredFiles configured = new ConfiguredFiles(configuration, clock);
+        ConfiguredFiles.Findings files = configured.check();
+        configured.storedKeyFaults().forEach(fault -> findings.add(Finding.fail(KEYS, fault)));
+        long keys = configuration.keys().size()
+                + KeyInventory.read(configuration, SecretFile.ofThisProcess()).files().stream()
+                        .filter(file -> file.origin() != StoredKey.Origin.CONFIGURED)
+                        .count();
         files.faults().forEach(fault -> findings.add(Finding.fail(subject(fault), fault)));
         files.warnings().forEach(warning -> findings.add(Finding.warn(KEYS, warning.text(), warning.toDo())));
         if (findings.stream().noneMatch(finding -> finding.check().equals(KEYS))) {
             findings.add(Finding.pass(
                     KEYS,
-                    configuration.isWitness() && configuration.keys().isEmpty()
+                    configuration.isWitness() && keys == 0
                             ? "none: this member is a witness"
-                            : configuration.keys().size() + " consensus and "
+                            : keys + " consensus and "
                                     + configuration.identityFiles().size()
                                     + " connection keys: intact, and readable only by this user"));
         }

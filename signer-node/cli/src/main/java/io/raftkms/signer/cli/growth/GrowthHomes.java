@@ -18,13 +18,15 @@ import io.raftkms.signer.service.api.ChainDraft;
 import io.raftkms.signer.service.api.KeyReport;
 import io.raftkms.signer.service.definitions.AcceptedDefinitions;
 import io.raftkms.signer.service.definitions.DefinedChains;
+import io.raftkms.signer.service.keys.KeyInventory;
 import io.raftkms.signer.service.keys.PushedKeys;
+import io.raftkms.signer.service.keys.StoredKey;
 import io.raftkms.signer.service.origin.HomeOrigin;
 import io.raftkms.signer.service.report.ClusterReport;
 import io.raftkms.signer.service.report.MemberFacts;
+import io.raftkms.signer.signing.keys.SecretFile;
 import io.raftkms.signer.signing.link.ValidatorAddress;
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -165,9 +167,13 @@ final class GrowthHomes {
     void copyPushedKeys(Growth growth, Path directory, Consumer<String> say) {
         try {
             List<Path> files = new ArrayList<>();
-            if (Files.isDirectory(PushedKeys.directory(like))) {
-                try (DirectoryStream<Path> pushed = Files.newDirectoryStream(PushedKeys.directory(like), "[!.]*.key")) {
-                    pushed.forEach(files::add);
+            for (StoredKey key :
+                    KeyInventory.read(like, SecretFile.ofThisProcess()).files()) {
+                if (key.origin() == StoredKey.Origin.FORMERLY_CONFIGURED) {
+                    say.accept("No table names " + key.path() + " any longer, so the new homes do not get this key."
+                            + " Keep the file if you need the key.");
+                } else if (key.origin() == StoredKey.Origin.PUSHED && !key.isShare() && !key.isMissing()) {
+                    files.add(key.path());
                 }
             }
             Configuration made = ClusterHomes.configuration(plan, like, validators);

@@ -2,6 +2,7 @@ package io.raftkms.signer.cli.recovery;
 
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.ConsensusPublicKey;
+import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.protocol.files.EncryptedKeyFile;
 import io.raftkms.protocol.files.FileFormatException;
 import io.raftkms.protocol.files.FileKind;
@@ -15,7 +16,9 @@ import io.raftkms.signer.config.KeySettings.DeviceSettings;
 import io.raftkms.signer.config.KeySettings.SoftsignSettings;
 import io.raftkms.signer.config.KeySettings.ThresholdSettings;
 import io.raftkms.signer.service.api.ChainDefinition;
+import io.raftkms.signer.service.keys.KeyInventory;
 import io.raftkms.signer.service.keys.PushedKeys;
+import io.raftkms.signer.service.keys.StoredKey;
 import io.raftkms.signer.signing.keys.KeyFaultException;
 import io.raftkms.signer.signing.keys.SecretFile;
 import java.nio.file.Files;
@@ -34,7 +37,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * Finds the key files of the new members in the survivors' homes and among the backups. Closing wipes them.
+ * Finds the key files of the new members in the survivors' inventories and among the backups. Closing wipes them.
  *
  * <table>
  * <caption>The first row that applies</caption>
@@ -73,8 +76,12 @@ final class CarriedKeys implements AutoCloseable {
         this.say = say;
     }
 
-    /** @param signing the keys that are not sealed */
-    void find(List<KeyId> signing, List<ChainDefinition> chains) throws KeyFaultException {
+    /**
+     * @param signing the keys that are not sealed
+     * @param givenSeparately keys that the new homes get in another way
+     */
+    void find(List<KeyId> signing, List<ChainDefinition> chains, Set<ConsensusPublicKey> givenSeparately)
+            throws KeyFaultException {
         for (KeySettings provider : providers()) {
             List<ConsensusPublicKey> candidates = signing.stream()
                     .filter(key -> provider.chainIds().contains(key.chainId()))
@@ -98,6 +105,7 @@ final class CarriedKeys implements AutoCloseable {
                 missing.add(chain.id());
             }
         }
+        carryUnused(chains, givenSeparately);
         if (wroteNewFile && !backups.encrypts() && read.stream().anyMatch(OldFile::encrypted)) {
             throw KeyBackups.needsPassphrase("the survivor's key files are encrypted, so the new ones must be too");
         }
@@ -168,6 +176,69 @@ final class CarriedKeys implements AutoCloseable {
                 && provided.add(key);
     }
 
+    /** Carries the stored keys that no chain uses. The new members get them as pushed keys. */
+    private void carryUnused(List<ChainDefinition> chains, Set<ConsensusPublicKey> givenSeparately)
+            throws KeyFaultException {
+        Map<ConsensusPublicKey, List<StoredKey>> byKey = new LinkedHashMap<>();
+        for (Configuration survivor : survivors) {
+            for (StoredKey file :
+                    KeyInventory.read(survivor, SecretFile.ofThisProcess()).keys()) {
+                if (file.origin() != StoredKey.Origin.CONFIGURED
+                        && file.publicKey().isPresent()) {
+                    byKey.computeIfAbsent(file.publicKey().get(), any -> new ArrayList<>())
+                            .add(file);
+                } else if (file.origin() != StoredKey.Origin.CONFIGURED) {
+                    file.fault().ifPresent(fault -> say.accept("warning: not copied: " + fault.detail()));
+                }
+            }
+        }
+        for (ChainDefinition chain : chains) {
+            if (!chain.removed()) {
+                byKey.remove(chain.key().publicKey());
+                chain.rotated().ifPresent(after -> byKey.remove(after.key().publicKey()));
+            }
+        }
+        byKey.keySet().removeAll(provided);
+        byKey.keySet().removeAll(givenSeparately);
+        for (Map.Entry<ConsensusPublicKey, List<StoredKey>> stored : byKey.entrySet()) {
+            carryUnused(stored.getKey(), stored.getValue());
+        }
+    }
+
+    private void carryUnused(ConsensusPublicKey key, List<StoredKey> stored) throws KeyFaultException {
+        boolean split = stored.stream().anyMatch(StoredKey::isShare);
+        Path place = PushedKeys.fileIn(Path.of(""), key, split);
+        List<OldFile> old = new ArrayList<>();
+        for (StoredKey file : stored) {
+            SoftsignFormat format =
+                    file.settings() instanceof SoftsignSettings whole ? whole.format() : SoftsignFormat.BASE64;
+            Optional<OldFile> found = oldFile(file.path(), format);
+            if (found.isPresent()) {
+                old.add(file.isShare() || file.encrypted() ? found.get() : asPushed(found.get(), format, file.path()));
+            }
+        }
+        boolean carried = split
+                ? shared(place, old, key, Optional.empty())
+                : whole(place, old, Optional.of(key), SoftsignKey.formatOf(key.type()));
+        if (!carried) {
+            say.accept(
+                    "warning: key " + ConsensusAddress.of(key) + ", which no chain uses, is not carried over, because"
+                            + " the survivors have too few shares. If you need the key, keep "
+                            + stored.get(0).path() + " or add its backup to --keys.");
+        }
+    }
+
+    /** A pushed key has the format of its type, whatever its table has said. */
+    private OldFile asPushed(OldFile plain, SoftsignFormat format, Path path) throws KeyFaultException {
+        try (SecretSeed seed = SoftsignKey.parse(format, plain.content())) {
+            OldFile pushed = new OldFile(SoftsignKey.encode(seed), plain.key(), Optional.empty(), false);
+            read.add(pushed);
+            return pushed;
+        } catch (FileFormatException e) {
+            throw KeyFaultException.of(path, e);
+        }
+    }
+
     private boolean hasDeviceOfUnknownKey() {
         return providers().stream()
                 .anyMatch(provider -> provider instanceof DeviceSettings device
@@ -222,20 +293,24 @@ final class CarriedKeys implements AutoCloseable {
     }
 
     private List<OldFile> oldFiles(Path place, SoftsignFormat format) {
-        List<OldFile> found = new ArrayList<>();
-        for (Configuration survivor : survivors) {
-            Path file = survivor.home().resolve(place);
-            try {
-                if (!Files.notExists(file)) {
-                    found.add(SecretFile.ofThisProcess()
-                            .readUnchecked(file, FileKind.CONSENSUS_KEY, content -> parse(content, format)));
-                }
-            } catch (KeyFaultException e) {
-                say.accept("warning: not copied: " + e.failure().detail());
-            }
+        return survivors.stream()
+                .flatMap(survivor -> oldFile(survivor.home().resolve(place), format).stream())
+                .toList();
+    }
+
+    private Optional<OldFile> oldFile(Path file, SoftsignFormat format) {
+        if (Files.notExists(file)) {
+            return Optional.empty();
         }
-        read.addAll(found);
-        return found;
+        try {
+            OldFile found = SecretFile.ofThisProcess()
+                    .readUnchecked(file, FileKind.CONSENSUS_KEY, content -> parse(content, format));
+            read.add(found);
+            return Optional.of(found);
+        } catch (KeyFaultException e) {
+            say.accept("warning: not copied: " + e.failure().detail());
+            return Optional.empty();
+        }
     }
 
     private static OldFile parse(byte[] content, SoftsignFormat format) throws FileFormatException {

@@ -98,7 +98,11 @@ final class CarryOver {
                             .toList(),
                     chains.stream()
                             .filter(chain -> !chain.id().equals(plan.chainId()))
-                            .toList());
+                            .toList(),
+                    floors.keys().stream()
+                            .filter(key -> !key.sealed() && key.key().chainId().equals(plan.chainId()))
+                            .map(key -> key.key().publicKey())
+                            .collect(Collectors.toSet()));
             if (!old.isEmpty()) {
                 CarriedSettings settings = new CarriedSettings(
                         old.get(0),

@@ -1,6 +1,7 @@
 package io.raftkms.signer.cli.status;
 
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.signer.cli.console.Table;
 import io.raftkms.signer.cli.console.Text;
 import io.raftkms.signer.service.api.KeyReport;
@@ -11,6 +12,7 @@ import io.raftkms.signer.service.report.MemberFacts;
 import io.raftkms.signer.service.report.MemberPlace;
 import io.raftkms.signer.service.report.NotReady;
 import io.raftkms.signer.service.report.RelayReport;
+import io.raftkms.signer.service.report.StoredKeyHolders;
 import io.raftkms.signer.service.report.Tolerance;
 import io.raftkms.signer.service.report.UnusedKey;
 import java.util.ArrayList;
@@ -121,6 +123,11 @@ final class StatusText {
                     + " retire the key on that chain:");
             lines.add("  " + key.retirement());
         }
+        StoredKeyHolders.all(report).stream()
+                .filter(key -> !key.used())
+                .forEach(key -> lines.add("STORED: no chain uses key " + key.address() + ". "
+                        + (key.shared() ? "Its shares are" : "It is") + " kept on " + String.join(", ", key.holders())
+                        + " until you run " + Remedy.named("key delete") + " there."));
         return lines;
     }
 

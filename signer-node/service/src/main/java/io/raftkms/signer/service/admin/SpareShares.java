@@ -1,16 +1,18 @@
 package io.raftkms.signer.service.admin;
 
+import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.signer.service.api.RemoveMemberRequest;
 import io.raftkms.signer.service.report.ClusterReport;
 import io.raftkms.signer.service.report.FittingShares;
+import io.raftkms.signer.service.report.StoredKeyHolders;
 import io.raftkms.signer.service.report.Tolerance;
 import java.util.List;
 
 /**
- * Whether the threshold keys can do without a member for good. The first row that matches decides, for each key.
+ * Whether the stored keys can do without a member for good. The first row that matches decides, for each key.
  *
  * <table>
  *   <caption>Removal of a member</caption>
@@ -20,11 +22,14 @@ import java.util.List;
  *   <tr><td>it is unreachable, and its successor's share fits<td>allowed
  *   <tr><td>otherwise<td>only with {@code --allow-no-spare}
  * </table>
+ *
+ * <p>A whole key keeps a member that has its last copy. A successor must also have the member's whole keys that no chain
+ * uses.
  */
 public final class SpareShares {
     private SpareShares() {}
 
-    /** @throws CommandException {@code SHARES_TOO_FEW} if the member must stay */
+    /** @throws CommandException {@code SHARES_TOO_FEW} or {@code KEY_NOT_STORED} if the member must stay */
     public static void require(ClusterReport report, RemoveMemberRequest request) {
         Tolerance tolerance = new Tolerance(report);
         for (ClusterReport.Member leaving : report.voters()) {
@@ -32,6 +37,35 @@ public final class SpareShares {
                 tolerance.shares().stream()
                         .filter(key -> !tolerance.lacksShare(leaving.name(), key) && mayHaveShare(leaving, key))
                         .forEach(key -> require(key, request));
+                requireWholeKeys(report, leaving, request);
+            }
+        }
+    }
+
+    /** An older release reports no inventory, so nothing is known while such a member stays. */
+    private static void requireWholeKeys(
+            ClusterReport report, ClusterReport.Member leaving, RemoveMemberRequest request) {
+        if (leaving.facts() == null
+                || report.answering().stream()
+                        .anyMatch(member -> !member.witness() && member.facts().stored() == null)) {
+            return;
+        }
+        for (StoredKeyHolders key : StoredKeyHolders.all(report)) {
+            boolean last = key.holders().equals(List.of(leaving.name()));
+            boolean notHandedOver = !key.used()
+                    && key.holders().contains(leaving.name())
+                    && request.successor() != null
+                    && key.lacking().contains(request.successor());
+            if (!key.shared() && (last || notHandedOver)) {
+                throw new CommandException(
+                        MessageCode.KEY_NOT_STORED,
+                        leaving.name() + " cannot be removed: it stores key " + key.address() + ", which "
+                                + (last ? "no other reachable member has" : request.successor() + " lacks"),
+                        Advice.of(
+                                "If you no longer need the key, run " + Remedy.named("key delete") + " on "
+                                        + leaving.name()
+                                        + ". Otherwise send the key from there, and repeat this command: ",
+                                Remedy.run("chain push").onMember(leaving.name())));
             }
         }
     }
@@ -58,7 +92,12 @@ public final class SpareShares {
                 + (left.isEmpty() ? "no other member" : "only " + String.join(", ", left))
                 + " would remain available with a matching share";
         String first = "First start the members that are down, or give another member a share with `"
-                + Remedy.named("cluster shares repair") + "`.";
+                + Remedy.named("cluster shares repair") + "`."
+                + (key.chains().isEmpty()
+                        ? " No chain uses this key. Run `" + Remedy.named("chain push")
+                                + "` before the repair, or delete the key on every member with `"
+                                + Remedy.named("key delete") + "`."
+                        : "");
         if (fits && tooFew) {
             throw new CommandException(MessageCode.SHARES_TOO_FEW, why, first);
         }

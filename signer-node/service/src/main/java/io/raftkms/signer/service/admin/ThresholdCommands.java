@@ -13,6 +13,7 @@ import io.raftkms.signer.service.api.SharesOutcome;
 import io.raftkms.signer.service.api.SharesReport;
 import io.raftkms.signer.service.api.SharesRequest;
 import io.raftkms.signer.service.calls.AdminRoute;
+import io.raftkms.signer.signing.keys.ShareKeyFile;
 import io.raftkms.signer.signing.threshold.Reshared;
 import io.raftkms.signer.signing.threshold.ThresholdKeys;
 import io.vertx.ext.web.Router;
@@ -110,13 +111,21 @@ public final class ThresholdCommands implements RouteGroup {
     /**
      * A key that signs on several chains has one set of shares, so it counts once.
      *
-     * @param chainId null for all chains
+     * @param chainId null for all stored keys
      */
     private Collection<KeyId> requireKeys(String chainId) {
         Map<ConsensusPublicKey, KeyId> keys = new LinkedHashMap<>();
         shares.ids().stream()
                 .filter(key -> chainId == null || key.chainId().equals(chainId))
                 .forEach(key -> keys.putIfAbsent(key.publicKey(), key));
+        if (chainId == null) {
+            // Only a holder can help with a key that has no chain. Its address takes the place of the chain id.
+            shares.status().files().stream()
+                    .filter(file -> !file.shares().isEmpty())
+                    .map(ShareKeyFile::publicKey)
+                    .forEach(key -> keys.putIfAbsent(
+                            key, new KeyId(ConsensusAddress.of(key).hex(), key)));
+        }
         if (keys.isEmpty()) {
             throw new CommandException(
                     MessageCode.USAGE,
@@ -129,7 +138,9 @@ public final class ThresholdCommands implements RouteGroup {
     private CompletableFuture<SharesReport> forEach(
             String chainId, Function<KeyId, CompletableFuture<SharesOutcome>> command) {
         Map<KeyId, CompletableFuture<SharesOutcome>> outcomes = new LinkedHashMap<>();
-        requireKeys(chainId).forEach(key -> outcomes.put(key, command.apply(key)));
+        requireKeys(chainId)
+                .forEach(key ->
+                        outcomes.put(key, CompletableFuture.completedFuture(key).thenCompose(command)));
         return CompletableFuture.allOf(outcomes.values().toArray(CompletableFuture<?>[]::new))
                 .handle((all, failure) -> report(outcomes));
     }
@@ -146,14 +157,19 @@ public final class ThresholdCommands implements RouteGroup {
                 }
                 chainsByReason
                         .computeIfAbsent(refused.failures().get(0).detail(), any -> new ArrayList<>())
-                        .add(key.chainId());
+                        .add(
+                                key.chainId()
+                                                .equals(ConsensusAddress.of(key.publicKey())
+                                                        .hex())
+                                        ? "unused key " + key.chainId()
+                                        : "chain " + key.chainId());
             }
         });
         if (chainsByReason.isEmpty()) {
             return new SharesReport(done);
         }
         List<String> lines = new ArrayList<>();
-        chainsByReason.forEach((why, chains) -> lines.add("chain " + String.join(", ", chains) + ": " + why));
+        chainsByReason.forEach((why, chains) -> lines.add(String.join(", ", chains) + ": " + why));
         if (!done.isEmpty()) {
             lines.add("the command succeeded for the other keys (" + done.size() + " of " + outcomes.size() + ")");
         }

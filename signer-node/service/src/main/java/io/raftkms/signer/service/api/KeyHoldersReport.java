@@ -12,8 +12,15 @@ import java.util.Optional;
  * @param holders in the order of their ids
  * @param chains the chains that were asked for
  * @param enrolled addresses of the keys that the ledger has
+ * @param unused addresses of the keys that the asked member stores and no chain uses; only if all chains were asked for
  */
-public record KeyHoldersReport(String self, List<Holder> holders, List<Chain> chains, List<String> enrolled) {
+public record KeyHoldersReport(
+        String self, List<Holder> holders, List<Chain> chains, List<String> enrolled, List<String> unused) {
+    /** An older member reports no unused keys. */
+    public KeyHoldersReport {
+        unused = unused == null ? List.of() : unused;
+    }
+
     /**
      * @param id name and nonce
      * @param address of its peer port

@@ -242,9 +242,17 @@ public final class PeerCalls {
     /** @param refusal why the member does not agree; null from older programs, which answer with their facts */
     public record DrillReply(boolean agreed, String refusal) {}
 
-    /** @param publicKeys in hex */
-    public record AskedKeys(List<String> publicKeys) {
+    /**
+     * @param publicKeys in hex
+     * @param unused those of them that no chain uses; null from older programs
+     */
+    public record AskedKeys(List<String> publicKeys, List<String> unused) {
+        public AskedKeys(List<String> publicKeys) {
+            this(publicKeys, List.of());
+        }
+
         public AskedKeys {
+            unused = unused == null ? List.of() : List.copyOf(unused);
             publicKeys = publicKeys.stream()
                     .map(hex -> ConsensusPublicKey.ofHex(String.valueOf(hex)).hex())
                     .toList();

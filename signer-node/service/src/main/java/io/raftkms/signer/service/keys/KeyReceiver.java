@@ -21,8 +21,10 @@ import io.raftkms.signer.signing.keys.KeyFaultException;
 import io.raftkms.signer.signing.keys.ShareKeyFile;
 import io.raftkms.signer.signing.keys.VerifiedKey;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -45,11 +47,14 @@ import org.slf4j.LoggerFactory;
  *   <li>a secret that does not belong to its public key,
  *   <li>a whole key beside a share, a share beside the whole key, and a second share,
  *   <li>a whole key where a defined chain uses shares, and the reverse. The threshold may differ from the definition,
- *       which a resharing does not change.
+ *       which a resharing does not change,
+ *   <li>an empty share file for a key that was deleted here, unless a defined chain uses the key.
  * </ul>
  */
 public final class KeyReceiver {
     private static final Logger LOG = LoggerFactory.getLogger(KeyReceiver.class);
+
+    private static final String DELETED = "its operator has deleted the key";
 
     private final ClusterMember member;
     private final boolean keyless;
@@ -93,14 +98,20 @@ public final class KeyReceiver {
     }
 
     /** The threshold of this member's share of a key; empty if it has none. Reads from the disk. */
-    Optional<Integer> thresholdOf(ConsensusPublicKey key) {
-        return holding(key, opened()).filter(held -> held.index() > 0).map(KeyHolding::threshold);
+    Optional<Integer> thresholdOf(ConsensusPublicKey key, KeyInventory inventory) {
+        return holding(key, inventory, opened())
+                .filter(held -> held.index() > 0)
+                .map(KeyHolding::threshold);
     }
 
     private HeldKeys held(AskedKeys asked) {
         Map<ConsensusPublicKey, VerifiedKey> opened = opened();
+        KeyInventory inventory = store.inventory();
         List<KeyHolding> holdings = asked.publicKeys().stream()
-                .flatMap(hex -> holding(ConsensusPublicKey.ofHex(hex), opened).stream())
+                .map(ConsensusPublicKey::ofHex)
+                .flatMap(key -> holding(key, inventory, opened)
+                        .or(() -> asked.unused().contains(key.hex()) ? unusedHolding(key, inventory) : Optional.empty())
+                        .stream())
                 .toList();
         try {
             return new HeldKeys(holdings, writer().encrypts(), null);
@@ -109,15 +120,26 @@ public final class KeyReceiver {
         }
     }
 
-    private synchronized List<String> store(MemberId caller, List<KeyGift> gifts) {
+    private List<String> store(MemberId caller, List<KeyGift> gifts) {
+        synchronized (store) {
+            return storeAll(caller, gifts);
+        }
+    }
+
+    private List<String> storeAll(MemberId caller, List<KeyGift> gifts) {
+        KeyInventory inventory = store.inventory();
+        Set<ConsensusPublicKey> written = new HashSet<>();
         Map<ConsensusPublicKey, VerifiedKey> opened = opened();
         List<ChainDefinition> defined = withRotated(chains.get().values());
         Set<String> refusals = new LinkedHashSet<>();
         PushedKeys.Writer writer = null;
         for (KeyGift gift : gifts) {
             try {
-                requireDefinedForm(gift, defined);
-                Optional<KeyHolding> present = holding(gift.key(), opened);
+                requireDefinedForm(gift, defined, inventory);
+                if (!written.add(gift.key())) {
+                    inventory = store.inventory();
+                }
+                Optional<KeyHolding> present = holding(gift.key(), inventory, opened);
                 boolean fills = fillsEmptyFile(caller, gift, present);
                 if (fills || isNew(gift, present)) {
                     writer = writer == null ? writer() : writer;
@@ -156,7 +178,8 @@ public final class KeyReceiver {
                 .toList();
     }
 
-    private static void requireDefinedForm(KeyGift gift, Collection<ChainDefinition> defined) throws KeyFaultException {
+    private static void requireDefinedForm(KeyGift gift, Collection<ChainDefinition> defined, KeyInventory inventory)
+            throws KeyFaultException {
         List<ChainDefinition> using = defined.stream()
                 .filter(chain -> chain.publicKey().equals(gift.publicKey()))
                 .toList();
@@ -168,8 +191,8 @@ public final class KeyReceiver {
                                 + (chain.threshold() == null ? "as a whole key" : "as a threshold key"));
             }
         }
-        if (gift.secret() == null && using.isEmpty()) {
-            throw refusal(gift, "this member does not know of a chain that uses the key yet");
+        if (gift.secret() == null && using.isEmpty() && inventory.deleted().contains(address(gift))) {
+            throw refusal(gift, DELETED);
         }
     }
 
@@ -261,20 +284,16 @@ public final class KeyReceiver {
         return byKey;
     }
 
-    /** Reads a pushed file again, so that a file that was damaged or moved away after the start is noticed. */
-    private Optional<KeyHolding> holding(ConsensusPublicKey key, Map<ConsensusPublicKey, VerifiedKey> opened) {
+    /** What a chain could sign with. A pushed file is opened again, so that damage after the start is noticed. */
+    private Optional<KeyHolding> holding(
+            ConsensusPublicKey key, KeyInventory inventory, Map<ConsensusPublicKey, VerifiedKey> opened) {
         String address = ConsensusAddress.of(key).hex();
-        try {
-            if (Files.exists(store.shareFile(key))) {
-                return Optional.of(holding(address, store.readShare(key), store.splitId(key)));
+        for (Path pushed : List.of(store.shareFile(key), store.keyFile(key))) {
+            for (StoredKey file : inventory.of(address)) {
+                if (file.path().equals(pushed) && !file.isMissing()) {
+                    return Optional.of(holding(key, file));
+                }
             }
-            if (Files.exists(store.keyFile(key))) {
-                store.readKey(key).destroy();
-                return Optional.of(
-                        new KeyHolding(address, store.keyFile(key).toString(), true, null, 0, List.of(), null, null));
-            }
-        } catch (KeyFaultException e) {
-            return Optional.of(new KeyHolding(address, "", false, null, 0, List.of(), null, e.getMessage()));
         }
         return Optional.ofNullable(opened.get(key))
                 .map(own -> own.share()
@@ -286,6 +305,34 @@ public final class KeyReceiver {
                                     : own.traits().place();
                             return new KeyHolding(address, place, inFile, null, 0, List.of(), null, null);
                         }));
+    }
+
+    /** A key without a chain also counts in a file whose table was deleted, and is not sent again after its deletion. */
+    private Optional<KeyHolding> unusedHolding(ConsensusPublicKey key, KeyInventory inventory) {
+        String address = ConsensusAddress.of(key).hex();
+        return inventory.deleted().contains(address)
+                ? Optional.of(unusable(address, DELETED))
+                : inventory.of(address).stream()
+                        .filter(file -> !file.isMissing())
+                        .findFirst()
+                        .map(file -> holding(key, file));
+    }
+
+    private KeyHolding holding(ConsensusPublicKey key, StoredKey file) {
+        String address = ConsensusAddress.of(key).hex();
+        try {
+            if (file.isShare()) {
+                return holding(address, store.readShare(file), store.splitId(key));
+            }
+            store.readKey(file).destroy();
+            return new KeyHolding(address, file.path().toString(), true, null, 0, List.of(), null, null);
+        } catch (KeyFaultException e) {
+            return unusable(address, e.getMessage());
+        }
+    }
+
+    private static KeyHolding unusable(String address, String why) {
+        return new KeyHolding(address, "", false, null, 0, List.of(), null, why);
     }
 
     private static KeyHolding holding(String address, ShareKeyFile file, String splitId) {

@@ -13,7 +13,6 @@ import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.devices.KeyStores;
 import io.raftkms.signer.service.api.ChainDefinition;
-import io.raftkms.signer.service.api.ChainDraft;
 import io.raftkms.signer.service.api.KeyGift;
 import io.raftkms.signer.service.api.KeyHoldersReport;
 import io.raftkms.signer.service.api.KeyHoldersReport.Holder;
@@ -40,6 +39,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -65,6 +65,7 @@ public final class KeySender {
     private final Supplier<Configuration> configuration;
     private final KeyStores files;
     private final Supplier<Map<String, ChainDefinition>> chains;
+    private final Supplier<List<StoredKey>> unused;
     private final KnownReceivers known;
     private final KeyAudit audit;
     private final Executor blocking;
@@ -72,6 +73,7 @@ public final class KeySender {
     /**
      * @param files opens the key files of the configuration without asking for a passphrase
      * @param chains the accepted definitions by id
+     * @param unused one file for each stored key that no chain uses
      */
     public KeySender(
             RatisClusterMember member,
@@ -80,6 +82,7 @@ public final class KeySender {
             Supplier<Configuration> configuration,
             KeyStores files,
             Supplier<Map<String, ChainDefinition>> chains,
+            Supplier<List<StoredKey>> unused,
             KeyAudit audit,
             Executor blocking) {
         this.member = member;
@@ -88,6 +91,7 @@ public final class KeySender {
         this.configuration = configuration;
         this.files = files;
         this.chains = chains;
+        this.unused = unused;
         this.known = new KnownReceivers(configuration.get());
         this.audit = audit;
         this.blocking = blocking;
@@ -106,9 +110,14 @@ public final class KeySender {
         Set<String> keys = new LinkedHashSet<>(Objects.requireNonNullElse(request.publicKeys(), List.of()));
         List<ChainDefinition> forms = KeyReceiver.withRotated(wanted);
         forms.forEach(chain -> keys.add(chain.publicKey()));
+        Map<String, StoredKey> withoutChain = request.chains() == null ? sendable() : Map.of();
+        List<String> unusedKeys = withoutChain.values().stream()
+                .map(file -> file.publicKey().orElseThrow().hex())
+                .toList();
+        keys.addAll(unusedKeys);
         AskedKeys asked;
         try {
-            asked = new AskedKeys(new ArrayList<>(keys));
+            asked = new AskedKeys(new ArrayList<>(keys), unusedKeys);
         } catch (IllegalArgumentException e) {
             throw new CommandException(MessageCode.USAGE, "a public key is not valid");
         }
@@ -130,7 +139,17 @@ public final class KeySender {
                                 .map(state -> ConsensusAddress.of(state.key().publicKey())
                                         .hex())
                                 .distinct()
-                                .toList()));
+                                .toList(),
+                        List.copyOf(withoutChain.keySet())));
+    }
+
+    /** By address, the keys without a chain that this member can help another member to get. */
+    private Map<String, StoredKey> sendable() {
+        Map<String, StoredKey> byAddress = new TreeMap<>();
+        unused.get().stream()
+                .filter(file -> file.hasSecret() && file.publicKey().isPresent())
+                .forEach(file -> byAddress.put(file.address().orElseThrow(), file));
+        return byAddress;
     }
 
     private CompletableFuture<Holder> describe(MemberSettings.Member other, AskedKeys asked) {
@@ -185,23 +204,35 @@ public final class KeySender {
         requireHolder();
         Map<String, ChainDefinition> defined = new HashMap<>();
         KeyReceiver.withRotated(chains.get().values()).forEach(chain -> defined.put(address(chain), chain));
-        if (!request.deliveries().stream().allMatch(delivery -> defined.keySet().containsAll(delivery.defined()))) {
+        Map<String, StoredKey> withoutChain = sendable();
+        if (!request.deliveries().stream()
+                .flatMap(delivery -> delivery.defined().stream())
+                .allMatch(address -> defined.containsKey(address) || withoutChain.containsKey(address))) {
             throw new CommandException(
                     MessageCode.DEFINITION_REFUSED,
-                    "one of the keys to send does not belong to a defined chain",
+                    "one of the keys to send neither belongs to a defined chain nor is stored here without a chain",
                     "Run this command again.");
         }
         List<CompletableFuture<List<String>>> outcomes = new ArrayList<>();
         Set<String> problems = new LinkedHashSet<>();
-        try (OwnSecrets secrets = new OwnSecrets(store, configuration.get(), files)) {
+        KeyInventory inventory = store.inventory();
+        try (OwnSecrets secrets = new OwnSecrets(inventory, files)) {
             for (Delivery delivery : request.deliveries()) {
                 List<KeyGift> gifts = new ArrayList<>(delivery.gifts());
                 for (String address : delivery.defined()) {
+                    ChainDefinition chain = defined.get(address);
+                    StoredKey file = withoutChain.get(address);
                     try {
-                        gifts.add(secrets.giftFor(withOwnThreshold(defined.get(address))));
+                        gifts.add(
+                                chain == null
+                                        ? secrets.giftFor(
+                                                file.publicKey().orElseThrow(),
+                                                file.isShare() ? file.threshold() : null)
+                                        : secrets.giftFor(chain.key().publicKey(), thresholdOf(chain, inventory)));
                     } catch (KeyFaultException e) {
-                        problems.add(member.self().name() + " cannot send the key of "
-                                + defined.get(address).id() + ": " + e.getMessage());
+                        problems.add(member.self().name() + " cannot send "
+                                + (chain == null ? "key " + address : "the key of " + chain.id()) + ": "
+                                + e.getMessage());
                     }
                 }
                 outcomes.add(
@@ -215,14 +246,10 @@ public final class KeySender {
     }
 
     /** A resharing changes the threshold in the share files, not in the definition. */
-    private ChainDefinition withOwnThreshold(ChainDefinition chain) {
+    private Integer thresholdOf(ChainDefinition chain, KeyInventory inventory) {
         return chain.threshold() == null
-                ? chain
-                : new ChainDraft(chain)
-                        .key(
-                                chain.publicKey(),
-                                own.thresholdOf(chain.key().publicKey()).orElse(chain.threshold()))
-                        .definition();
+                ? null
+                : own.thresholdOf(chain.key().publicKey(), inventory).orElse(chain.threshold());
     }
 
     private CompletableFuture<List<String>> deliver(Delivery delivery, List<KeyGift> gifts) {

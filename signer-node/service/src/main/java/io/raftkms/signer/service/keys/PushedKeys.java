@@ -2,6 +2,7 @@ package io.raftkms.signer.service.keys;
 
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.PlainCause;
+import io.raftkms.consensus.message.CommandException.Failure;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.storage.DurableFiles;
@@ -34,7 +35,6 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.security.SecureRandom;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -45,7 +45,7 @@ import java.util.stream.Stream;
 /**
  * The keys and shares that were pushed to this member: {@code pushed-keys/ADDRESS.key} and {@code ADDRESS.share} in its home.
  * They are ordinary key and share files. They are not in {@code data/}, because a recovery brings the data directories of all
- * members to one host. No key or share is ever replaced or deleted here. {@code ADDRESS.split} has the
+ * members to one host. A push never replaces or deletes a key or share. {@code ADDRESS.split} has the
  * id of the split that a share came from, which is no secret. Thread-safe.
  *
  * <p>With a passphrase, all keys have one salt and all shares another, so that opening them needs two slow derivations.
@@ -132,17 +132,29 @@ public final class PushedKeys {
         return file(configuration, key, SHARE);
     }
 
-    /** Opens a pushed key, which the caller destroys. */
-    SecretSeed readKey(ConsensusPublicKey key) throws KeyFaultException {
-        Path file = keyFile(key);
+    /** Everything that this member stores, also outside this directory. Reads from the disk. */
+    public KeyInventory inventory() {
+        return KeyInventory.read(configuration.get(), secrets);
+    }
+
+    /** Opens a whole key of the inventory, which the caller destroys. */
+    SecretSeed readKey(StoredKey file) throws KeyFaultException {
+        requireIntact(file);
         SecretSeed seed = new SoftsignKeyFile(secrets, passphrases)
-                .read(file, SoftsignKey.formatOf(key.type()), passphraseFile());
-        if (!seed.publicKey().equals(key)) {
+                .read(file.path(), ((SoftsignSettings) file.settings()).format(), file.passphraseFile());
+        if (!file.isOf(ConsensusAddress.of(seed.publicKey()).hex())) {
             seed.destroy();
             throw new KeyFaultException(
-                    MessageCode.KEY_DAMAGED, "the key in " + file + " does not match the file name");
+                    MessageCode.KEY_DAMAGED, "the key in " + file.path() + " does not match the file name");
         }
         return seed;
+    }
+
+    private static void requireIntact(StoredKey file) throws KeyFaultException {
+        if (file.fault().isPresent()) {
+            throw new KeyFaultException(
+                    file.fault().get().code(), file.fault().get().detail());
+        }
     }
 
     /** Null if the share was not pushed by a split. */
@@ -158,23 +170,24 @@ public final class PushedKeys {
         }
     }
 
-    ShareKeyFile readShare(ConsensusPublicKey key) throws KeyFaultException {
-        return ShareKeyFile.open(secrets, shareFile(key), passphrases, passphraseFile());
+    ShareKeyFile readShare(StoredKey file) throws KeyFaultException {
+        requireIntact(file);
+        return ShareKeyFile.open(secrets, file.path(), passphrases, file.passphraseFile());
     }
 
     /**
-     * Decides how new files are encrypted. The caller lets only one thread write.
+     * Decides how new files are encrypted. The caller holds the monitor of this object while it writes.
      *
      * @throws KeyFaultException if this member must not store plain keys and has no passphrase, or if its passphrase does
      *     not open the files that are there
      */
     Writer writer() throws KeyFaultException {
-        List<Path> stored = stored();
+        List<Path> stored = filesIn(configuration.get());
         Optional<Path> passphrase = passphraseFile();
         if (passphrase.isPresent()) {
             passphrases.read(passphrase.get()).destroy();
         } else {
-            requireNothingEncrypted(stored);
+            requireNothingEncrypted();
         }
         return new Writer(stored, passphrase);
     }
@@ -199,13 +212,11 @@ public final class PushedKeys {
 
         /** @param seed stays the caller's */
         void store(SecretSeed seed) throws KeyFaultException {
-            if (encrypts() && keyLock.isEmpty()) {
-                keyLock = Optional.of(lock(KEY));
-            }
             create(
                     keyFile(seed.publicKey()),
-                    keyLock.map(lock -> EncryptedKeyFile.of(seed, lock, random).encode())
-                            .orElseGet(() -> SoftsignKey.encode(seed)),
+                    encrypts()
+                            ? EncryptedKeyFile.of(seed, lockOf(false), random).encode()
+                            : SoftsignKey.encode(seed),
                     false);
         }
 
@@ -220,13 +231,21 @@ public final class PushedKeys {
          */
         void store(ConsensusPublicKey key, int threshold, List<KeyShare> shares, boolean fills)
                 throws KeyFaultException {
-            if (encrypts() && shareLock.isEmpty()) {
-                shareLock = Optional.of(lock(SHARE));
-            }
+            Optional<ShareLock> lock = encrypts() ? Optional.of(lockOf(true)) : Optional.empty();
             create(
                     shareFile(key),
-                    ShareFile.of(key, threshold, shares, shareLock, random).encode(),
+                    ShareFile.of(key, threshold, shares, lock, random).encode(),
                     fills);
+        }
+
+        /** For a member with a passphrase: the lock of its pushed shares, or of its pushed whole keys. */
+        ShareLock lockOf(boolean share) throws KeyFaultException {
+            if (share && shareLock.isEmpty()) {
+                shareLock = Optional.of(lock(SHARE));
+            } else if (!share && keyLock.isEmpty()) {
+                keyLock = Optional.of(lock(KEY));
+            }
+            return (share ? shareLock : keyLock).orElseThrow();
         }
 
         /** Takes the salt from a file of this kind that the passphrase opens, so a member never has two passphrases. */
@@ -285,8 +304,8 @@ public final class PushedKeys {
                 if (++count > MOST_FILES) {
                     throw new KeyFaultException(
                             MessageCode.FILE_NOT_WRITTEN,
-                            file.getParent() + " already contains " + MOST_FILES
-                                    + " files; move unused keys out of it");
+                            file.getParent() + " already contains " + MOST_FILES + " files; delete unused keys with "
+                                    + Remedy.named("key delete"));
                 }
                 if (!Files.isDirectory(file.getParent())) {
                     DurableFiles.createDirectory(file.getParent());
@@ -301,31 +320,26 @@ public final class PushedKeys {
         }
     }
 
-    private void requireNothingEncrypted(List<Path> stored) throws KeyFaultException {
+    private void requireNothingEncrypted() throws KeyFaultException {
         Configuration now = configuration.get();
-        List<Path> files = new ArrayList<>(stored);
-        now.keyFiles().forEach(key -> files.add(key.path()));
-        now.shareFiles().forEach(share -> files.add(share.path()));
-        Optional<Path> encrypted = Stream.concat(
-                        now.keyFiles().stream()
-                                .filter(key -> key.passphraseFile().isPresent())
-                                .map(SoftsignSettings::path),
-                        now.shareFiles().stream()
-                                .filter(share -> share.passphraseFile().isPresent())
-                                .map(ThresholdSettings::path))
+        List<StoredKey> files = inventory().files().stream()
+                .filter(file -> file.origin() != StoredKey.Origin.FORMERLY_CONFIGURED)
+                .toList();
+        Optional<Path> encrypted = files.stream()
+                .filter(file -> file.encrypted() || file.passphraseFile().isPresent())
+                .map(StoredKey::path)
                 .findFirst();
-        for (Path file : files) {
-            try {
-                encrypted = encrypted.isEmpty() && isEncrypted(file) ? Optional.of(file) : encrypted;
-            } catch (KeyFaultException e) {
-                // A new member has tables for key files that it never got. Any other fault leaves the question open.
-                boolean damagedPush = e.fault() == MessageCode.KEY_DAMAGED && stored.contains(file);
-                if (e.fault() != MessageCode.KEY_MISSING && !damagedPush) {
-                    throw new KeyFaultException(
-                            e.fault(),
-                            e.getMessage() + ". That file may be encrypted, so this member will not store an"
-                                    + " unencrypted key");
-                }
+        for (StoredKey file : encrypted.isEmpty() ? files : List.<StoredKey>of()) {
+            // A new member has tables for key files that it never got. Any other fault leaves the question open.
+            Optional<Failure> open = file.fault()
+                    .filter(fault -> !file.isMissing() && fault.code() != MessageCode.KEY_PERMISSIONS)
+                    .filter(fault ->
+                            file.origin() != StoredKey.Origin.PUSHED || fault.code() == MessageCode.FILE_UNREADABLE);
+            if (open.isPresent()) {
+                throw new KeyFaultException(
+                        open.get().code(),
+                        open.get().detail() + ". That file may be encrypted, so this member will not store an"
+                                + " unencrypted key");
             }
         }
         if (encrypted.isPresent()) {
@@ -349,8 +363,9 @@ public final class PushedKeys {
                 : EncryptedKeyFile.isEncryptedKey(content);
     }
 
-    private List<Path> stored() throws KeyFaultException {
-        Path directory = directory(configuration.get());
+    /** Everything in the directory, also the ids of splits. */
+    static List<Path> filesIn(Configuration configuration) throws KeyFaultException {
+        Path directory = directory(configuration);
         if (Files.notExists(directory)) {
             return List.of();
         }
@@ -368,7 +383,7 @@ public final class PushedKeys {
         return passphraseFile(configuration.get(), secrets);
     }
 
-    private static Optional<Path> passphraseFile(Configuration configuration, SecretFile secrets) {
+    static Optional<Path> passphraseFile(Configuration configuration, SecretFile secrets) {
         return configuration.pushedKeys().passphraseFile().or(() -> secrets.credential(CREDENTIAL));
     }
 

@@ -51,13 +51,14 @@ record KeyParts(
                 AcceptedDefinitions.read(new DataDirectory(configuration.dataDirectory()))
                         .chains(),
                 storesWith.apply(Passphrases.storedOrTyped(secrets)));
-        MemberKeys keys = startup.open().add(new MemberKeys(loaded, startup.metrics()));
+        KeyStores withoutPrompt = storesWith.apply(Passphrases.stored(secrets));
+        MemberKeys keys = startup.open().add(new MemberKeys(loaded, startup.metrics(), secrets, withoutPrompt));
         loaded.file().reused().forEach(ReusedKey::warn);
         for (KeyId key : keys.ids()) {
             ChainSettings chain = loaded.chainsById().get(key.chainId());
             LOG.info("key of chain {}: {}", chain.id(), chain.keyFormat().text(key.publicKey()));
         }
         PushedKeys pushed = new PushedKeys(() -> keys.current().configuration(), secrets, startup.random());
-        return new KeyParts(keys, secrets, unlocked, storesWith.apply(Passphrases.stored(secrets)), pushed, loader);
+        return new KeyParts(keys, secrets, unlocked, withoutPrompt, pushed, loader);
     }
 }

@@ -40,6 +40,7 @@ final class KeyPushParts {
                 () -> keys.current().configuration(),
                 loaded.withoutPrompt(),
                 chains,
+                () -> keys.inventory().unused(),
                 audit,
                 blocking));
     }

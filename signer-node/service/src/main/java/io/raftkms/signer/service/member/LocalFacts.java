@@ -14,15 +14,15 @@ import io.raftkms.signer.service.report.ConfigurationPaths;
 import io.raftkms.signer.service.report.LinkFacts;
 import io.raftkms.signer.service.report.MemberFacts;
 import io.raftkms.signer.service.report.MemberPlace;
-import io.raftkms.signer.signing.keys.SecretFile;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 
 /** Collects what this member tells the other members and its operator about itself. Thread-safe. */
 final class LocalFacts {
-    private static final Duration STRAY_KEY_SEARCH = Duration.ofSeconds(10);
+    private static final Duration KEY_FILE_SEARCH = Duration.ofSeconds(10);
 
     private final Startup startup;
     private final MemberParts parts;
@@ -37,16 +37,25 @@ final class LocalFacts {
         this.recovered = FirstMarks.of(startup.configuration().home()).recovered();
     }
 
-    /** Looks for key files that the configuration does not name, now and regularly. */
-    void searchForStrayKeys(SecretFile secrets) {
-        Runnable search = () -> strayKeyFiles = parts.keys().strayFiles(secrets).stream()
-                .map(StrayKeyFile::warning)
-                .toList();
-        PeriodicCheck.startNow(
-                parts.cluster().checks(),
-                STRAY_KEY_SEARCH,
-                "the search for key files",
-                () -> parts.links().blocking().execute(search));
+    /** Reads the inventory of keys, and looks for stray key files, now and regularly. */
+    void watchKeyFiles() {
+        AtomicBoolean running = new AtomicBoolean();
+        Runnable search = () -> {
+            try {
+                parts.keys().takeInventory();
+                strayKeyFiles = parts.keys().strayFiles().stream()
+                        .map(StrayKeyFile::warning)
+                        .toList();
+            } finally {
+                running.set(false);
+            }
+        };
+        // On a hanging disk, a search is skipped instead of queued.
+        PeriodicCheck.startNow(parts.cluster().checks(), KEY_FILE_SEARCH, "the search for key files", () -> {
+            if (running.compareAndSet(false, true)) {
+                parts.links().blocking().execute(search);
+            }
+        });
     }
 
     MemberFacts read() {
@@ -71,7 +80,8 @@ final class LocalFacts {
                         parts.cluster().shares().status().unacceptedLowerings(),
                         parts.keys().current().facts(),
                         parts.keys().current().chains(),
-                        recovered));
+                        recovered),
+                parts.keys().inventory().facts());
     }
 
     /** The command that enrols a key, ready to be pasted. */

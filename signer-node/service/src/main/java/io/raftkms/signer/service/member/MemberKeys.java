@@ -1,24 +1,27 @@
 package io.raftkms.signer.service.member;
 
 import com.google.protobuf.ByteString;
+import io.raftkms.consensus.PlainCause;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.network.Network;
 import io.raftkms.signer.config.ChainSettings;
+import io.raftkms.signer.devices.KeyStores;
 import io.raftkms.signer.devices.StrayKeyFile;
 import io.raftkms.signer.service.api.ChainDefinition;
 import io.raftkms.signer.service.definitions.ResolvedChain;
-import io.raftkms.signer.service.keys.PushedKeys;
 import io.raftkms.signer.service.leadership.KeyWatch;
 import io.raftkms.signer.service.report.MemberFacts;
 import io.raftkms.signer.signing.PhaseTimes;
 import io.raftkms.signer.signing.keys.Cosigning;
 import io.raftkms.signer.signing.keys.KeyCondition;
 import io.raftkms.signer.signing.keys.SecretFile;
+import io.raftkms.signer.signing.keys.ShareKeyFile;
 import io.raftkms.signer.signing.keys.VerifiedKey;
 import io.raftkms.signer.signing.leader.ChainOptions;
 import io.raftkms.signer.signing.link.LinkSettings;
 import io.raftkms.signer.signing.threshold.OwnKeys;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,28 +33,83 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * The keys with which a member signs and the plan of its links, which are always replaced together. A caller gets
+ * The keys with which a member signs, its {@link OpenInventory} and the plan of its links, which are always replaced together. A caller gets
  * either the old set or the new one, never a mixture. A signature that has begun ends with the key that it began with,
  * since an old key is wiped only when no caller can still wait for it.
  */
 public final class MemberKeys implements OwnKeys, ChainOptions, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(MemberKeys.class);
+
     /** Longer than any request can wait. */
     private static final Duration LONGEST_REQUEST = Duration.ofSeconds(10);
 
     private final Set<VerifiedKey> open = new HashSet<>();
     private final PhaseTimes times;
-    private volatile LoadedChains current;
+    private final SecretFile secrets;
+    private final KeyStores stores;
+
+    /** Lets one thread at a time read the inventory and publish it. No signature waits for this lock. */
+    private final Object reading = new Object();
+
+    private volatile OpenInventory held;
+    private boolean saves;
     private Cosigning cosigning = Cosigning.NONE;
 
-    /** @param times receives how long the keys take */
-    MemberKeys(LoadedChains first, PhaseTimes times) {
+    /**
+     * @param times receives how long the keys take
+     * @param stores opens shares, and asks nobody for a passphrase
+     */
+    MemberKeys(LoadedChains first, PhaseTimes times, SecretFile secrets, KeyStores stores) {
+        this.secrets = secrets;
+        this.stores = stores;
         this.times = times;
         prepare(first);
-        current = first;
+        held = OpenInventory.read(first, List.of(), secrets, stores);
+    }
+
+    /** Reads the inventory again. Call it only after the member has locked {@code data/}. */
+    void takeInventory() {
+        changeFiles(() -> null);
+    }
+
+    /** Runs a change of key files, during which the inventory is not read, and reads it afterward. */
+    <T> T changeFiles(Supplier<T> change) {
+        synchronized (reading) {
+            saves = true;
+            try {
+                return change.get();
+            } finally {
+                publish(current());
+            }
+        }
+    }
+
+    private void publish(LoadedChains chains) {
+        synchronized (reading) {
+            OpenInventory before = held;
+            held = OpenInventory.read(chains, before.shareFiles(), secrets, stores);
+            held.warnings().stream()
+                    .filter(warning -> !before.warnings().contains(warning))
+                    .forEach(warning -> LOG.warn("{}", warning));
+            try {
+                if (saves) {
+                    held.inventory().save();
+                }
+            } catch (IOException e) {
+                LOG.warn("the list of key files cannot be saved: {}", PlainCause.of(e));
+            }
+        }
+    }
+
+    /** As of the last reading. */
+    OpenInventory inventory() {
+        return held;
     }
 
     /** Shares are read before the member has joined its cluster. From now on they sign, also those that come later. */
@@ -78,9 +136,9 @@ public final class MemberKeys implements OwnKeys, ChainOptions, AutoCloseable {
 
     /** @param scheduler wipes the keys that are no longer used, later */
     void replace(LoadedChains next, ScheduledExecutorService scheduler) {
-        Set<VerifiedKey> unused = current.openKeys();
+        Set<VerifiedKey> unused = current().openKeys();
         unused.removeAll(next.openKeys());
-        current = next;
+        publish(next);
         if (!unused.isEmpty()) {
             scheduler.schedule(() -> wipe(unused), LONGEST_REQUEST.toMillis(), TimeUnit.MILLISECONDS);
         }
@@ -89,7 +147,7 @@ public final class MemberKeys implements OwnKeys, ChainOptions, AutoCloseable {
     /** Wipes the new keys of a change that was refused. */
     void discard(LoadedChains refused) {
         Set<VerifiedKey> unused = refused.openKeys();
-        unused.removeAll(current.openKeys());
+        unused.removeAll(current().openKeys());
         wipe(unused);
     }
 
@@ -102,25 +160,25 @@ public final class MemberKeys implements OwnKeys, ChainOptions, AutoCloseable {
     }
 
     LoadedChains current() {
-        return current;
+        return held.chains();
     }
 
     List<LinkSettings> links() {
-        return current.plan().settings();
+        return current().plan().settings();
     }
 
     ShownKeys.Offer offer() {
-        return current.offer();
+        return current().offer();
     }
 
     /** The definitions that these keys and links follow, by chain id; also removed ones. */
     SortedMap<String, ChainDefinition> definitions() {
-        return current.definitions();
+        return current().definitions();
     }
 
     /** The chain as this member uses it now; see {@link ResolvedChain#isKnown}. */
     public ResolvedChain resolve(String chainId) {
-        LoadedChains now = current;
+        LoadedChains now = current();
         return ResolvedChain.in(
                 now.configuration(),
                 chainId,
@@ -130,57 +188,65 @@ public final class MemberKeys implements OwnKeys, ChainOptions, AutoCloseable {
 
     /** The keys that this member has, also those of prepared chains. */
     List<KeyId> ids() {
-        return current.ids();
+        return current().ids();
     }
 
     /** By chain id, the definitions that have a pending rotation. */
     Map<String, ChainDefinition> rotating() {
-        LoadedChains now = current;
+        LoadedChains now = current();
         return now.nextKeys().keySet().stream().collect(Collectors.toMap(id -> id, now.definitions()::get));
     }
 
     List<ChainSettings> chains() {
-        return current.chains();
+        return current().chains();
     }
 
     Optional<VerifiedKey> find(KeyId key) {
-        return Optional.ofNullable(current.byId().get(key));
+        return Optional.ofNullable(current().byId().get(key));
     }
 
     @Override
     public Map<KeyId, VerifiedKey> byId() {
-        return current.byId();
+        return current().byId();
     }
 
     @Override
     public Optional<VerifiedKey> withPublicKey(ByteString publicKey) {
-        return Optional.ofNullable(current.byPublicKey().get(publicKey));
+        OpenInventory now = held;
+        VerifiedKey used = now.chains().byPublicKey().get(publicKey);
+        return Optional.ofNullable(used == null ? now.unusedShares().get(publicKey) : used);
+    }
+
+    @Override
+    public List<ShareKeyFile> shareFiles() {
+        return held.shareFiles();
     }
 
     @Override
     public Network network(String chainId) {
-        ChainSettings chain = current.chainsById().get(chainId);
+        ChainSettings chain = current().chainsById().get(chainId);
         return chain == null ? Network.stock() : chain.network();
     }
 
     /** Whether votes on a chain may be reserved before they are asked for. */
     @Override
     public boolean guessesVotes(String chainId) {
-        ChainSettings chain = current.chainsById().get(chainId);
+        ChainSettings chain = current().chainsById().get(chainId);
         return chain != null && chain.guessVotes();
     }
 
     List<MemberFacts.Key> facts() {
-        return current.byId().entrySet().stream()
+        return current().byId().entrySet().stream()
                 .map(entry -> MemberFacts.Key.of(entry.getKey(), usable(entry.getValue())))
                 .toList();
     }
 
     /** One sentence for each provider that could not be opened, and for each key that does not sign now. */
     List<String> warnings() {
-        LoadedChains now = current;
+        LoadedChains now = current();
         List<String> all = new ArrayList<>();
         now.file().ring().unopened().forEach(fault -> all.add(ChainLoader.sentence(fault)));
+        all.addAll(held.warnings());
         now.file().secondShares().forEach(second -> all.add(second.warning()));
         now.byId().forEach((id, key) -> KeyWatch.trouble(id, key, Duration.ZERO).ifPresent(all::add));
         now.nextKeys()
@@ -191,22 +257,16 @@ public final class MemberKeys implements OwnKeys, ChainOptions, AutoCloseable {
     }
 
     /** The files in the home that undo a threshold key. Reads from the disk. */
-    List<StrayKeyFile> strayFiles(SecretFile secrets) {
-        LoadedChains now = current;
+    List<StrayKeyFile> strayFiles() {
+        OpenInventory now = held;
         Set<ConsensusPublicKey> shared = new HashSet<>();
+        now.shareFiles().forEach(share -> shared.add(share.publicKey()));
         Set<Path> inUse = new HashSet<>();
-        BiConsumer<ChainDefinition, LoadedChains.DefinedKey> add = (chain, defined) -> {
-            if (defined.key().flatMap(VerifiedKey::share).isPresent()) {
-                shared.add(defined.id().publicKey());
-            }
-            PushedKeys.settingsOf(now.configuration(), secrets, chain)
-                    .ifPresent(pushed -> inUse.add(Path.of(pushed.name())));
-        };
-        now.definedKeys().forEach((id, key) -> add.accept(now.definitions().get(id), key));
-        now.nextKeys()
-                .forEach((id, key) ->
-                        add.accept(now.definitions().get(id).rotated().orElseThrow(), key));
-        return StrayKeyFile.in(now.configuration(), secrets, shared, inUse);
+        now.inventory().keys().stream()
+                .filter(file -> file.isShare()
+                        || file.publicKey().filter(shared::contains).isEmpty())
+                .forEach(file -> inUse.add(file.path()));
+        return StrayKeyFile.in(now.chains().configuration(), secrets, shared, inUse);
     }
 
     public static boolean usable(VerifiedKey health) {

@@ -90,7 +90,7 @@ public final class RunningMember implements AutoCloseable {
         ChainParts chains = ChainParts.prepare(startup, keys, cluster, signing);
         parts = new MemberParts(keys, cluster, health, signing, links, placement, chains);
 
-        StatusParts status = StatusParts.publish(startup, parts, loaded.secrets());
+        StatusParts status = StatusParts.publish(startup, parts);
         ChainUpdates updates = new ChainUpdates(loaded, parts, startup.metrics());
         reload = new MemberReload(startup.configuration(), loaded, parts, updates, logLevel);
         AdminSide.open(startup, parts, status, KeyPushParts.serve(startup, loaded, parts), this::reload);

@@ -7,16 +7,15 @@ import io.raftkms.signer.service.metrics.SignerMetrics;
 import io.raftkms.signer.service.status.AnswersView;
 import io.raftkms.signer.service.status.ClusterView;
 import io.raftkms.signer.service.status.ReadinessLog;
-import io.raftkms.signer.signing.keys.SecretFile;
 
 /** The views of the whole cluster that this member shows, and its gauges. */
 record StatusParts(ClusterView view, AnswersView answers) {
     /** From here on, the peer port answers every call but forwarded commands. */
-    static StatusParts publish(Startup startup, MemberParts parts, SecretFile secrets) {
+    static StatusParts publish(Startup startup, MemberParts parts) {
         ClusterParts cluster = parts.cluster();
         LinkParts links = parts.links();
         LocalFacts facts = new LocalFacts(startup, parts);
-        facts.searchForStrayKeys(secrets);
+        facts.watchKeyFiles();
         ClusterView view = new ClusterView(
                 cluster.member(),
                 cluster.settings().clusterId(),

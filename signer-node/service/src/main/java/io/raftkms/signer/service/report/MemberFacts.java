@@ -28,6 +28,7 @@ import java.util.stream.Collectors;
  * @param relays those that the member has heard in the last minutes; null if the member does not report it
  * @param configuration the path of its configuration file; null if the member does not report it
  * @param chains what else it knows about its chains
+ * @param stored every key that it stores, whether a chain uses it or not; null if the member does not report them
  */
 public record MemberFacts(
         String version,
@@ -42,10 +43,43 @@ public record MemberFacts(
         String follows,
         List<RelayReport> relays,
         String configuration,
-        ChainFacts chains) {
+        ChainFacts chains,
+        List<StoredKeyFacts> stored) {
     public MemberFacts {
         links = links == null ? List.of() : links;
         chains = chains == null ? ChainFacts.NONE : chains;
+    }
+
+    /** Without an inventory of keys. */
+    public MemberFacts(
+            String version,
+            List<LinkFacts> links,
+            List<Key> keys,
+            Disk disk,
+            MemberPlace place,
+            Certificate certificate,
+            List<String> commits,
+            Long timeMs,
+            List<String> warnings,
+            String follows,
+            List<RelayReport> relays,
+            String configuration,
+            ChainFacts chains) {
+        this(
+                version,
+                links,
+                keys,
+                disk,
+                place,
+                certificate,
+                commits,
+                timeMs,
+                warnings,
+                follows,
+                relays,
+                configuration,
+                chains,
+                null);
     }
 
     /** As an older release reports them. */
@@ -112,7 +146,8 @@ public record MemberFacts(
                 leader,
                 heard,
                 configuration,
-                chains);
+                chains,
+                stored);
     }
 
     public boolean leads(String name) {

@@ -37,6 +37,7 @@ final class StatusWarnings {
         report.answering().forEach(found::ofMember);
         report.relays().forEach(found::ofRelay);
         chains.forEach(found::ofChain);
+        StoredKeyHolders.all(report).forEach(key -> key.warning().ifPresent(found.warnings::add));
         SiteWarnings.of(report).forEach(warning -> found.warnings.add(Advice.of(warning)));
         return found.warnings.stream()
                 .map(warning -> ConfigurationPaths.complete(report, warning))

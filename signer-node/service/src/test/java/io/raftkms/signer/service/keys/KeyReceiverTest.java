@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.MemberId;
+import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.protocol.files.EncryptedKeyFile;
 import io.raftkms.protocol.files.SecretSeed;
 import io.raftkms.protocol.files.ShareFile;
@@ -67,10 +68,13 @@ class KeyReceiverTest {
         Configuration configuration = configuration("");
         List<KeyShare> split = Shares.split(key.copy(), 2, 3, random);
 
+        Files.createDirectories(configuration.dataDirectory());
+        KeyInventory.read(configuration, secrets)
+                .saveWithout(ConsensusAddress.of(key.publicKey()).hex());
         assertThat(give(configuration, false, OTHER, KeyGift.emptyShare(key.publicKey(), 2)))
                 .singleElement()
                 .asString()
-                .contains("does not know of a chain");
+                .contains("has deleted the key");
         chains.put("c", chain(key, null));
         assertThat(give(configuration, false, OTHER, KeyGift.share(split.get(0), split, null)))
                 .singleElement()

@@ -9,7 +9,6 @@ import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.config.ConfigurationFile;
 import io.raftkms.signer.config.ConfigurationReading;
 import io.raftkms.signer.devices.KeyStores;
-import io.raftkms.signer.service.api.ChainDraft;
 import io.raftkms.signer.service.api.KeyGift;
 import io.raftkms.signer.signing.keys.KeyFaultException;
 import io.raftkms.signer.signing.keys.SecretFile;
@@ -82,8 +81,8 @@ class PushedKeysTest {
 
     private KeyGift giftFor(Integer threshold) throws KeyFaultException {
         KeyStores files = KeyStores.forCommands(secrets, configuration.dataDirectory());
-        try (OwnSecrets own = new OwnSecrets(store, configuration, files)) {
-            return own.giftFor(new ChainDraft("c-1", key.publicKey().hex(), threshold).definition());
+        try (OwnSecrets own = new OwnSecrets(store.inventory(), files)) {
+            return own.giftFor(key.publicKey(), threshold);
         }
     }
 }

@@ -196,6 +196,11 @@ public final class ShareKeyFile {
         return Files.getAttribute(directory, "unix:dev");
     }
 
+    /** Whether the file has the content that this object has read or written last. */
+    public synchronized boolean isOnDisk() {
+        return isOnDisk(content);
+    }
+
     private boolean isOnDisk(ShareFile expected) {
         try {
             return files.read(path, FileKind.KEY_SHARE, ShareFile::parse).equals(expected);

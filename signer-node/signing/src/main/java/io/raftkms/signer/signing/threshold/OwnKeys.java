@@ -9,11 +9,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The keys in this member's configuration. A reload can change them. */
+/** This member's keys. A reload, a push and a change of its chains can change them. */
 public interface OwnKeys {
+    /** The keys that chains use. No other key signs. */
     Map<KeyId, VerifiedKey> byId();
 
-    /** Finds the key with these public key bytes on any chain. Called for every signature share request. */
+    /** Finds a key of any chain, or a stored share without a chain. Called for every signature share request. */
     default Optional<VerifiedKey> withPublicKey(ByteString publicKey) {
         return byId().values().stream()
                 .filter(one -> one.publicKey().bytes().equals(publicKey))
@@ -22,7 +23,7 @@ public interface OwnKeys {
 
     Network network(String chainId);
 
-    /** Returns one share file for each threshold key. */
+    /** Returns one share file for each threshold key, also if no chain uses it. */
     default List<ShareKeyFile> shareFiles() {
         return byId().values().stream()
                 .flatMap(key -> key.share().stream())

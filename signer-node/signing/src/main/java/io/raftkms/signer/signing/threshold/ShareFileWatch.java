@@ -47,7 +47,7 @@ final class ShareFileWatch {
         }
     }
 
-    /** Returns whether the key has moved to another signer. The operator shreds the shares of such a key on purpose. */
+    /** Whether the key has moved to another signer, or has no chain. The operator deletes such shares on purpose. */
     private boolean hasLeft(ConsensusPublicKey key) {
         return keys.byId().keySet().stream()
                 .filter(id -> id.publicKey().equals(key))

@@ -95,6 +95,13 @@ public final class ShareStatus {
         return keys.shareFiles().stream().map(this::facts).toList();
     }
 
+    /** The keys of which this member has a share file, whether a chain uses them or not. */
+    public List<ShareKeyFile> files() {
+        return keys.shareFiles().stream()
+                .filter(file -> !fileWatch.isShredded(file))
+                .toList();
+    }
+
     private ShareFacts facts(ShareKeyFile file) {
         Partners partners = partnersOf.apply(file);
         Function<Circle, List<String>> answering = circle -> Stream.concat(
