@@ -196,7 +196,7 @@ public enum MessageCode {
             1201,
             ExitCode.KEY,
             "Key file missing",
-            "A key file named in the configuration does not exist, or a pushed key file has disappeared.",
+            "A key file named in the configuration does not exist.",
             "Correct the path, or create the file. Use `raftkms softsign import` for a consensus key, and `raftkms softsign keygen` for an identity key (the secret_key setting)."),
     KEY_PERMISSIONS(
             1202,
