@@ -25,9 +25,11 @@ import io.raftkms.signer.signing.threshold.wire.ShareWire.Subject;
 import java.io.IOException;
 import java.time.Clock;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -304,8 +306,11 @@ final class ShareRule {
     List<Reserved> positions(ConsensusPublicKey key) {
         keepUp(key);
         List<Reserved> all = new ArrayList<>();
+        // The ledger adds the chains that were removed: they can be added again.
+        Set<KeyId> chains = new LinkedHashSet<>(keys.byId().keySet());
+        member.ledger().keys().forEach(state -> chains.add(state.key()));
         try {
-            for (KeyId id : keys.byId().keySet()) {
+            for (KeyId id : chains) {
                 if (id.publicKey().equals(key)) {
                     GivenShares.Positions known = given.positions(id);
                     all.add(named(id.chainId(), known.floor()).build());

@@ -445,8 +445,9 @@ public final class ThresholdKeys implements Cosigning, PeerService<Call, Reply>,
                 .toList();
     }
 
+    /** A key has one set of shares on all its chains, and keeps them when no chain uses it. */
     private ShareKeyFile fileOf(KeyId key) {
-        return Optional.ofNullable(keys.byId().get(key))
+        return keys.withPublicKey(key.publicKey().bytes())
                 .flatMap(VerifiedKey::share)
                 .orElseThrow(() -> new CommandException(
                         MessageCode.USAGE, "chain " + key.chainId() + " has no threshold key on this member"));
