@@ -1,6 +1,7 @@
 package io.raftkms.signer.signing.leader;
 
 import com.google.protobuf.ByteString;
+import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.privval.PrivvalRequest;
 import io.raftkms.signer.signing.budget.SharedCapacity;
 import io.raftkms.signer.signing.reason.ReasonCode;
@@ -29,8 +30,8 @@ final class RequestBudget {
     private static final Duration PER_OVERHEAD = Duration.ofMillis(4);
 
     private final SharedCapacity capacity = new SharedCapacity(BYTES);
-    /** The result of each chain's latest large request, until there is one. */
-    private final Map<String, CompletableFuture<SignatureResult>> latestLarge = new ConcurrentHashMap<>();
+    /** The result of each key's latest large request, until there is one. */
+    private final Map<KeyId, CompletableFuture<SignatureResult>> latestLarge = new ConcurrentHashMap<>();
 
     /** Starts the work if the request's chain has room, and keeps that room until the work has a result. */
     CompletableFuture<SignatureResult> run(LeaderRequest request, Supplier<CompletableFuture<SignatureResult>> work) {
@@ -50,8 +51,9 @@ final class RequestBudget {
     }
 
     /**
-     * Like {@link #run}, but a large request starts only after the chain's previous large request has a result. The
+     * Like {@link #run}, but a large request starts only after its key's previous large request has a result. The
      * votes of all chains share the connections to the members, and would otherwise wait behind several megabytes.
+     * Keys do not wait for each other, because a key that cannot sign keeps its turn for the whole hold time.
      *
      * @param work must end within the hold time, measured from the receipt of the request
      */
@@ -60,18 +62,17 @@ final class RequestBudget {
         if (payloadBytes(request) < OVERHEAD_BYTES) {
             return run(request, work);
         }
-        String chain = request.key().chainId();
         return run(request, () -> {
             CompletableFuture<Void> turn = new CompletableFuture<>();
             CompletableFuture<SignatureResult> result = turn.thenCompose(begun -> work.get());
-            CompletableFuture<SignatureResult> previous = latestLarge.put(chain, result);
+            CompletableFuture<SignatureResult> previous = latestLarge.put(request.key(), result);
             if (previous == null) {
                 turn.complete(null);
             } else {
                 CompletableFuture<SignatureResult> unused =
                         previous.whenComplete((answer, failure) -> turn.complete(null));
             }
-            return result.whenComplete((answer, failure) -> latestLarge.remove(chain, result));
+            return result.whenComplete((answer, failure) -> latestLarge.remove(request.key(), result));
         });
     }
 

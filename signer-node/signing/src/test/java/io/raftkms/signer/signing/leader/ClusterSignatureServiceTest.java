@@ -99,7 +99,7 @@ class ClusterSignatureServiceTest {
     }
 
     @Test
-    void largeRequestsOfAChainTakeTurns() {
+    void largeRequestsOfAKeyTakeTurns() {
         member.cluster.follow(FakeMember.B, 1);
         PrivvalRequest large = request(precommit(5, ByteString.copyFrom(new byte[1 << 20])));
         List<CompletableFuture<SignatureResult>> results = List.of(member.ask(large), member.ask(large));

@@ -1,5 +1,6 @@
 package io.raftkms.signer.signing.leader;
 
+import static io.raftkms.signer.signing.leader.Requests.precommit;
 import static io.raftkms.signer.signing.leader.Requests.prevote;
 import static io.raftkms.signer.signing.leader.Requests.request;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -8,6 +9,7 @@ import com.google.protobuf.ByteString;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.KeyType;
+import io.raftkms.protocol.privval.PrivvalRequest;
 import io.raftkms.protocol.signbytes.SignBytes;
 import io.raftkms.signer.ManualScheduler;
 import io.raftkms.signer.signing.leader.ClusterSignatureService.HoldLimits;
@@ -172,6 +174,46 @@ class RelaySignatureServiceTest {
         third.answer(signed(5));
 
         assertThat(result).isCompletedWithValue(signed(5));
+    }
+
+    @Test
+    void largeRequestWaitsOnlyForTheLargeRequestOfItsKey() {
+        ConsensusPublicKey other = new ConsensusPublicKey(
+                KeyType.ED25519,
+                ByteString.copyFrom(new Ed25519PrivateKeyParameters(new SecureRandom())
+                        .generatePublicKey()
+                        .getEncoded()));
+        CompletableFuture<SignatureResult> first = askLarge(key);
+        CompletableFuture<SignatureResult> waiting = askLarge(key);
+        assertThat(leader.calls).hasSize(1);
+
+        assertThat(ask()).isNotDone();
+        assertThat(askLarge(other)).isNotDone();
+        assertThat(leader.calls).hasSize(3);
+
+        leader.calls.get(0).complete(ForwardCodec.encode(new Refused(ReasonCode.CONFLICT.because())));
+        assertThat(first).isDone();
+        assertThat(waiting).isNotDone();
+        assertThat(leader.calls).hasSize(4);
+    }
+
+    @Test
+    void chainOverItsBudgetIsServedAgainAfterTheHoldTime() {
+        List<CompletableFuture<SignatureResult>> held = List.of(askLarge(key), askLarge(key), askLarge(key));
+        assertThat(askLarge(key)).isCompletedWithValue(new Unanswered(ReasonCode.OVER_BUDGET.because(Requests.CHAIN)));
+
+        now.addAndGet(HoldLimits.HOLD.toNanos());
+        timer.tick();
+
+        assertThat(held).allMatch(CompletableFuture::isDone);
+        assertThat(leader.calls).hasSize(1);
+        assertThat(askLarge(key)).isNotDone();
+        assertThat(leader.calls).hasSize(2);
+    }
+
+    private CompletableFuture<SignatureResult> askLarge(ConsensusPublicKey signer) {
+        PrivvalRequest large = request(precommit(5, ByteString.copyFrom(new byte[1 << 20])));
+        return service.sign("node", CONNECTION, signer, large, now.get());
     }
 
     private CompletableFuture<SignatureResult> ask() {
