@@ -20,6 +20,7 @@ import java.util.function.Predicate;
  *   <tr><td>always<td>a majority of the voters, and one voter that is no witness
  *   <tr><td>for a whole key<td>one member on which the key works
  *   <tr><td>for a threshold key<td>as many fitting shares as the threshold
+ *   <tr><td>for all keys together<td>one member on which all of them work, because only the leader signs
  * </table>
  *
  * <p>A key counts while it is enrolled and not sealed. A whole key that works on no member has nothing to lose, and does not
@@ -72,6 +73,7 @@ public final class Tolerance {
     private final List<ClusterReport.Member> live;
     private final List<FittingShares> shares;
     private final Need majority;
+    private final Need allKeys;
     private final List<Need> needs = new ArrayList<>();
 
     public Tolerance(ClusterReport report) {
@@ -93,9 +95,36 @@ public final class Tolerance {
                 liveNames(one -> !one.witness()),
                 possible,
                 "signing needs a voter that is not a witness"));
-        report.keys().stream()
-                .filter(key -> !key.state().equals(KeyReport.SEALED))
-                .forEach(key -> needOf(key, possible).ifPresent(needs::add));
+        List<String> complete = new ArrayList<>(liveNames(one -> !one.witness()));
+        for (KeyReport key : report.keys()) {
+            if (!key.state().equals(KeyReport.SEALED)) {
+                needOf(key, possible).ifPresent(need -> {
+                    needs.add(need);
+                    // A fitting share helps the leader, but its holder can lead only if the key works there.
+                    List<String> signers = new ArrayList<>(SiteWarnings.signers(live, key));
+                    signers.retainAll(need.able());
+                    if (!signers.isEmpty()) {
+                        complete.retainAll(signers);
+                    }
+                });
+            }
+        }
+        allKeys = new Need(
+                ToleranceKind.KEY,
+                1,
+                List.copyOf(complete),
+                possible,
+                "signing needs a leader with the keys of all chains");
+        needs.add(allKeys);
+        if (complete.isEmpty()) {
+            // Some chains are down already. Another leader may lack the keys of those that still sign.
+            needs.add(new Need(
+                    ToleranceKind.KEY,
+                    1,
+                    liveNames(one -> !one.witness() && one.name().equals(report.leader())),
+                    possible,
+                    "no member has the keys of all chains, so the chains that sign need the present leader"));
+        }
     }
 
     private static boolean takesPart(ClusterReport.Member member, ClusterReport report) {
@@ -145,9 +174,9 @@ public final class Tolerance {
         return tightest().spare();
     }
 
-    /** The same for one threshold key. */
+    /** The same for one threshold key. A leader that is chosen for its other keys may lack this one. */
     public int mayFail(FittingShares key) {
-        return Math.min(key.spare(), majority.spare());
+        return Math.min(Math.min(key.spare(), majority.spare()), Math.max(0, allKeys.spare()));
     }
 
     /** The need with the fewest members to spare. */

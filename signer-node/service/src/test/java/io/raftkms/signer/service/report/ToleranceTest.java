@@ -3,6 +3,11 @@ package io.raftkms.signer.service.report;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkms.signer.service.api.AdminJson;
+import io.raftkms.signer.service.api.KeyReport;
+import io.raftkms.signer.service.api.LedgerReport;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -35,6 +40,57 @@ class ToleranceTest {
         assertThat(tolerance.mayFail()).isEqualTo(mayFail);
         assertThat(String.join("", tolerance.neededNow())).isEqualTo(now);
         assertThat(String.join("", tolerance.neededAlways())).isEqualTo(always);
+    }
+
+    /** Each word lists the members that have one chain's key. Member a leads. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            abc abc  |  1 | ''
+            ab abc   |  1 | ''
+            ab ab    |  1 | ''
+            ab ac    |  0 | a
+            ab bc    |  0 | b
+            ab none  |  1 | ''
+            ab ac bc | -1 | a
+            """)
+    void countsThatOneLeaderNeedsAllKeys(String holders, int mayFail, String now) {
+        Tolerance.Summary tolerance =
+                withWholeKeys(List.of(holders.split(" ", -1))).tolerance();
+
+        assertThat(tolerance.mayFail()).isEqualTo(mayFail);
+        assertThat(String.join("", tolerance.neededNow())).isEqualTo(now);
+    }
+
+    private static ClusterReport withWholeKeys(List<String> holders) {
+        List<KeyReport> keys = IntStream.range(0, holders.size())
+                .mapToObj(i -> new KeyReport(
+                        "chain-" + i,
+                        "ed25519",
+                        SampleShares.KEY,
+                        "A6F4BC32",
+                        "new chain",
+                        new LedgerReport.Mark(7, 0, "precommit"),
+                        3,
+                        "enrolled",
+                        null,
+                        null,
+                        null,
+                        null))
+                .toList();
+        List<ClusterReport.Member> members = new ArrayList<>();
+        for (ClusterReport.Member member :
+                SampleShares.of(2, "a:whole b:whole c:whole").members()) {
+            String name = member.name();
+            List<MemberFacts.Key> held = IntStream.range(0, holders.size())
+                    .mapToObj(i -> new MemberFacts.Key(
+                            "chain-" + i, SampleShares.KEY, holders.get(i).contains(name)))
+                    .toList();
+            MemberPlace place = new MemberPlace(false, 57, 4, List.of(), false, null, null, null, null, List.of());
+            MemberFacts facts = new MemberFacts("1", List.of(), held, null, place, null, null, null, null, "a");
+            members.add(new ClusterReport.Member(
+                    name, "0" + name, name + ":26670", member.role(), true, null, 0L, facts, false));
+        }
+        return new ClusterReport(true, null, null, "cluster-1", "a", "a", 3, 57, 57, members, keys, List.of());
     }
 
     @Test
