@@ -6,9 +6,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings;
+import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.storage.DataDirectory;
+import io.raftkms.consensus.storage.DurableFiles;
 import io.raftkms.consensus.storage.MembersFile;
 import io.raftkms.protocol.files.SecretSeed;
+import io.raftkms.protocol.files.SoftsignKey;
 import io.raftkms.signer.cli.AdminAnswers;
 import io.raftkms.signer.cli.CommandRun;
 import io.raftkms.signer.cli.Home;
@@ -18,9 +21,12 @@ import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.config.ConfigurationFile;
 import io.raftkms.signer.config.ConfigurationReading;
 import io.raftkms.signer.service.api.ProcessReport;
+import io.raftkms.signer.service.keys.KeyInventory;
+import io.raftkms.signer.service.keys.PushedKeys;
 import io.raftkms.signer.service.report.ClusterReport;
 import io.raftkms.signer.service.report.MemberFacts;
 import io.raftkms.signer.service.report.SampleStatus;
+import io.raftkms.signer.signing.keys.SecretFile;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -28,6 +34,9 @@ import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.SecureRandom;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -68,6 +77,33 @@ class DoctorCommandTest {
                 .anyMatch(line -> line.matches("PASS runtime .*Java .*"));
         // The disk of this machine may deserve a FAIL.
         assertThat(run.exitCode() == 0).isEqualTo(run.out().lines().noneMatch(line -> line.startsWith("FAIL")));
+    }
+
+    @Test
+    void failsForAPushedKeyThatARestartCouldNotOpen() throws Exception {
+        Configuration configuration =
+                ((ConfigurationReading.Valid) ConfigurationFile.read(home.configuration())).configuration();
+        SecretSeed key = SecretSeed.random(new SecureRandom());
+        Path file = PushedKeys.fileIn(configuration.home(), key.publicKey(), false);
+        DurableFiles.createDirectory(file.getParent());
+        DurableFiles.replace(file, SoftsignKey.encode(key));
+        KeyInventory.read(configuration, SecretFile.ofThisProcess()).save();
+        assertThat(doctor().out()).containsPattern("PASS +keys +2 consensus");
+
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
+        assertKeysFail(MessageCode.KEY_PERMISSIONS);
+
+        DurableFiles.replace(file, Arrays.copyOf(SoftsignKey.encode(key), 9));
+        assertKeysFail(MessageCode.KEY_DAMAGED);
+
+        Files.delete(file);
+        assertKeysFail(MessageCode.KEY_MISSING);
+    }
+
+    private void assertKeysFail(MessageCode code) {
+        CommandRun run = doctor();
+        assertThat(run.out()).containsPattern("FAIL +keys .*" + code.code()).doesNotContainPattern("PASS +keys");
+        assertThat(run.exitCode()).isNotZero();
     }
 
     @Test

@@ -36,7 +36,7 @@ record InventoryRecord(List<InventoryRecord.Seen> files, List<String> deleted) {
      */
     record Seen(String address, String path, boolean pushed, boolean share, boolean json, String passphraseFile) {
         Seen {
-            if (address == null || path == null) {
+            if (address == null || path == null || Path.of(path).getFileName() == null) {
                 throw new IllegalArgumentException("a key file needs an address and a path");
             }
         }

@@ -39,9 +39,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The keys with which a member signs, its {@link OpenInventory} and the plan of its links, which are always replaced together. A caller gets
- * either the old set or the new one, never a mixture. A signature that has begun ends with the key that it began with,
- * since an old key is wiped only when no caller can still wait for it.
+ * The keys with which a member signs, its {@link OpenInventory} and the plan of its links, which are always replaced
+ * together. A caller gets either the old set or the new one, never a mixture. A signature that has begun ends with the
+ * key that it began with, since an old key is wiped only when no caller can still wait for it.
  */
 public final class MemberKeys implements OwnKeys, ChainOptions, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MemberKeys.class);
