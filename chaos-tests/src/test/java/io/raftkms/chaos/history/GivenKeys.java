@@ -28,6 +28,11 @@ final class GivenKeys {
         chainsByAddress.put(key.address(), validator.id());
     }
 
+    /** The operator has deleted the key. */
+    void forget(ConsensusKey key) {
+        chainsByAddress.remove(key.address());
+    }
+
     /** More members are destroyed than a key tolerates. */
     void forgetAll() {
         chainsByAddress.clear();

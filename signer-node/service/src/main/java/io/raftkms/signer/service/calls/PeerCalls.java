@@ -63,6 +63,8 @@ import java.util.concurrent.CompletableFuture;
  *     <td>{@code Membership}
  * <tr><td>{@link #FILE_CHAINS}<td>{@code "file-chains"}<td>none<td>{@link FileChainsReport.Member}<td>any member<td>
  *     <td>{@code FileChains}
+ * <tr><td>{@link #READ_INDEX}<td>{@code "read-index"}<td>none<td>{@link ReadIndex}<td>any member<td>
+ *     <td>{@code CurrentChains}
  * <tr><td>{@link #REVOKED_RELAYS}<td>{@code "revoked-relays\n"}<td>a name in each line<td>the text {@code stored}, or
  *     nothing<td>any member<td><td>{@code RevokedRelays}
  * <tr><td>{@link #RETURN_GUESS}<td>{@code "return "}<td>a log entry<td>none<td>the member that made the guess<td>the same
@@ -118,6 +120,8 @@ public final class PeerCalls {
 
     public static final PeerCall<Nothing, FileChainsReport.Member> FILE_CHAINS =
             question("chains in the file", "file-chains", FileChainsReport.Member.class);
+
+    public static final PeerCall<Nothing, ReadIndex> READ_INDEX = question("read index", "read-index", ReadIndex.class);
 
     /** The reply says whether the member has stored the names. */
     public static final PeerCall<Set<String>, Boolean> REVOKED_RELAYS = new PeerCall<>(
@@ -205,6 +209,7 @@ public final class PeerCalls {
             MINUTES,
             MEMBERS,
             FILE_CHAINS,
+            READ_INDEX,
             REVOKED_RELAYS,
             RETURN_GUESS,
             DRILL,
@@ -229,6 +234,13 @@ public final class PeerCalls {
      * @param members ids of its members; null if the membership is not settled, or from a program without this question
      */
     public record NewestMembership(long entry, List<String> members) {}
+
+    /**
+     * A member that has applied this index knows everything that was committed before it asked.
+     *
+     * @param readIndex null from a member that cannot prove that it leads, or from a program without this question
+     */
+    public record ReadIndex(Long readIndex) {}
 
     /**
      * What the member that got the command {@code drill site} asks of each member.

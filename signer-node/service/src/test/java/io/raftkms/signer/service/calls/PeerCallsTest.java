@@ -69,6 +69,7 @@ class PeerCallsTest {
         assertThat(sent(PeerCalls.MINUTES, Nothing.NOTHING)).isEqualTo("minutes");
         assertThat(sent(PeerCalls.MEMBERS, Nothing.NOTHING)).isEqualTo("members");
         assertThat(sent(PeerCalls.FILE_CHAINS, Nothing.NOTHING)).isEqualTo("file-chains");
+        assertThat(sent(PeerCalls.READ_INDEX, Nothing.NOTHING)).isEqualTo("read-index");
         assertThat(sent(PeerCalls.REVOKED_RELAYS, Set.of("x", "y")))
                 .isIn("revoked-relays\nx\ny", "revoked-relays\ny\nx");
         assertThat(sent(PeerCalls.RETURN_GUESS, RETURN)).isEqualTo("return " + text(CommandCodec.encode(RETURN)));
@@ -117,6 +118,7 @@ class PeerCallsTest {
         assertThat(admitted(PeerCalls.MINUTES, Nothing.NOTHING)).isEqualTo(EVERYONE);
         assertThat(admitted(PeerCalls.MEMBERS, Nothing.NOTHING)).isEqualTo(EVERYONE);
         assertThat(admitted(PeerCalls.FILE_CHAINS, Nothing.NOTHING)).isEqualTo(EVERYONE);
+        assertThat(admitted(PeerCalls.READ_INDEX, Nothing.NOTHING)).isEqualTo(EVERYONE);
         assertThat(admitted(PeerCalls.REVOKED_RELAYS, Set.of("x"))).isEqualTo(EVERYONE);
         assertThat(admitted(PeerCalls.RETURN_GUESS, RETURN)).containsExactly(VOTER);
         assertThat(admitted(PeerCalls.DEFINE, DEFINE)).containsExactly(VOTER);

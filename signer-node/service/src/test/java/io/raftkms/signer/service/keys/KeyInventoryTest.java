@@ -179,7 +179,9 @@ class KeyInventoryTest {
         home = copy;
         configure("");
 
-        assertThat(store.inventory().files()).hasSize(2).allMatch(file -> file.path().startsWith(copy));
+        assertThat(store.inventory().files())
+                .hasSize(2)
+                .allMatch(file -> file.path().startsWith(copy));
         assertThat(faults()).isEmpty();
     }
 

@@ -57,14 +57,12 @@ class StoredKeyHoldersTest {
         List<ClusterReport.Member> members = new ArrayList<>();
         for (String word : held.split(" ", -1)) {
             String name = "abc".substring(members.size(), members.size() + 1);
-            List<StoredKeyFacts> stored =
-                    switch (word) {
-                        case "released" -> null;
-                        case "none" -> List.of();
-                        default -> List.of(new StoredKeyFacts("A6F4BC32", word, false));
-                    };
-            MemberPlace place =
-                    new MemberPlace(false, 57, 4, List.of(), false, null, null, null, null, List.of());
+            List<StoredKeyFacts> stored = switch (word) {
+                case "released" -> null;
+                case "none" -> List.of();
+                default -> List.of(new StoredKeyFacts("A6F4BC32", word, false));
+            };
+            MemberPlace place = new MemberPlace(false, 57, 4, List.of(), false, null, null, null, null, List.of());
             MemberFacts facts = new MemberFacts(
                     "1", List.of(), List.of(), null, place, null, null, null, null, "a", null, null, null, stored);
             boolean up = !word.equals("down");
