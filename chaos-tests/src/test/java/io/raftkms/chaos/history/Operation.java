@@ -24,6 +24,7 @@ enum Operation {
     ENROL_AT_HEIGHT(4, 1, WaysIn::enrolAtHeight, PREPARED),
     REMOVE(8, 1, WaysOut::remove, PREPARED, INSIDE, PAUSED),
     EXPORT(3, 1, WaysOut::export, INSIDE, PAUSED),
+    DELETE_KEY(2, 1, KeyWork::delete, Custody.values()),
 
     SET(2, 1, ChainWork::set, PREPARED, INSIDE, PAUSED),
     APPLY(1, 1, ChainWork::apply, PREPARED, INSIDE, PAUSED),
@@ -55,6 +56,7 @@ enum Operation {
     REPLACE_MEMBER(2, 3, MemberWork::replace),
     REPLACE_LOST_MEMBER(1, 0, MemberWork::replaceLost),
     ADD_AND_REMOVE_MEMBER(1, 3, MemberWork::addAndRemove),
+    ENCRYPT_KEYS(1, 1, KeyWork::encrypt),
     UPGRADE(1, 1, MemberWork::upgrade),
     REFRESH_SHARES(2, 1, ShareWork::refresh),
     REPAIR_SHARE(2, 3, ShareWork::repairLostShare),
@@ -127,7 +129,7 @@ enum Operation {
             case REFRESH_SHARES, REPAIR_SHARE, RESHARE -> layout.contains(Trait.SHARES);
             case REPLACE_RELAY -> layout.contains(Trait.RELAY);
             case GROW -> layout.contains(Trait.ONE_MEMBER);
-            case SETTLE, UPGRADE, CRASH_MEMBER -> true;
+            case SETTLE, UPGRADE, ENCRYPT_KEYS, CRASH_MEMBER -> true;
             default -> isOnChain() || !layout.contains(Trait.ONE_MEMBER);
         };
     }

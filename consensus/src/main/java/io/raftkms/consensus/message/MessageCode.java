@@ -196,7 +196,7 @@ public enum MessageCode {
             1201,
             ExitCode.KEY,
             "Key file missing",
-            "A key file named in the configuration does not exist.",
+            "A key file named in the configuration does not exist, or a pushed key file has disappeared.",
             "Correct the path, or create the file. Use `raftkms softsign import` for a consensus key, and `raftkms softsign keygen` for an identity key (the secret_key setting)."),
     KEY_PERMISSIONS(
             1202,
@@ -1150,6 +1150,13 @@ public enum MessageCode {
                     + " continues with its current key.",
             "Start or fix the member that is not ready, and run the command again. The command reuses the same new"
                     + " key."),
+    KEY_DELETION_REFUSED(
+            2535,
+            ExitCode.REFUSED,
+            "Key not deleted",
+            "A chain or the member's configuration still names the key, or you have not stated that the key has a"
+                    + " backup. Nothing was deleted.",
+            "Follow the instructions in the message. See docs/operate/chains/remove.md."),
     CHANGE_NOT_CONFIRMED(
             2540,
             ExitCode.REFUSED,

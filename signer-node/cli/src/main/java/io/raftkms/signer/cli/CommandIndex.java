@@ -78,6 +78,7 @@ final class CommandIndex {
                         new Entry("resume", "Resume signing after a pause")),
                 task(
                         "Manage keys",
+                        new Entry("key", "Encrypt or delete the keys that a member stores"),
                         new Entry("softsign", "Create, import, encrypt and split key files"),
                         new Entry("yubihsm", "Set up a YubiHSM 2 and manage its keys"),
                         new Entry("ledger", "Set up a Ledger hardware wallet")),

@@ -27,6 +27,9 @@ import io.raftkms.signer.service.api.GroupReport;
 import io.raftkms.signer.service.api.GrowthReport;
 import io.raftkms.signer.service.api.GrowthRequest;
 import io.raftkms.signer.service.api.ImportRequest;
+import io.raftkms.signer.service.api.KeyDeletionReport;
+import io.raftkms.signer.service.api.KeyDeletionRequest;
+import io.raftkms.signer.service.api.KeyEncryptionReport;
 import io.raftkms.signer.service.api.KeyHoldersReport;
 import io.raftkms.signer.service.api.KeyHoldersRequest;
 import io.raftkms.signer.service.api.KeyPushReport;
@@ -242,6 +245,12 @@ public record AdminRoute<Q, R>(
     public static final AdminRoute<KeyPushRequest, KeyPushReport> PUSH_KEYS =
             command("/v1/keys/push", KeyPushRequest.class, KeyPushReport.class, ForwardedBy.NOBODY);
 
+    public static final AdminRoute<KeyDeletionRequest, KeyDeletionReport> DELETE_KEY =
+            command("/v1/keys/delete", KeyDeletionRequest.class, KeyDeletionReport.class, ForwardedBy.NOBODY);
+
+    public static final AdminRoute<AdminRequest, KeyEncryptionReport> ENCRYPT_KEYS =
+            command("/v1/keys/encrypt", AdminRequest.class, KeyEncryptionReport.class, ForwardedBy.NOBODY);
+
     public static final AdminRoute<SharesRequest, SharesReport> REFRESH_SHARES =
             command("/v1/shares/refresh", SharesRequest.class, SharesReport.class, ForwardedBy.NOBODY);
 
@@ -315,6 +324,8 @@ public record AdminRoute<Q, R>(
             DEFINE_CHAINS,
             KEY_HOLDERS,
             PUSH_KEYS,
+            DELETE_KEY,
+            ENCRYPT_KEYS,
             REFRESH_SHARES,
             REPAIR_SHARE,
             RESHARE,

@@ -53,6 +53,8 @@ class AdminRouteTest {
                 POST /v1/chains/define-many DefineChainsRequest DefineChainReport SOCKET NOBODY
                 POST /v1/keys/holders KeyHoldersRequest KeyHoldersReport SOCKET NOBODY
                 POST /v1/keys/push KeyPushRequest KeyPushReport SOCKET NOBODY
+                POST /v1/keys/delete KeyDeletionRequest KeyDeletionReport SOCKET NOBODY
+                POST /v1/keys/encrypt AdminRequest KeyEncryptionReport SOCKET NOBODY
                 POST /v1/shares/refresh SharesRequest SharesReport SOCKET NOBODY
                 POST /v1/shares/repair SharesRequest SharesReport SOCKET NOBODY
                 POST /v1/shares/reshare ReshareRequest SharesReport SOCKET NOBODY

@@ -1,0 +1,154 @@
+package io.raftkms.signer.service.keys;
+
+import io.raftkms.consensus.PlainCause;
+import io.raftkms.consensus.message.Advice;
+import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Remedy;
+import io.raftkms.protocol.ConsensusPublicKey;
+import io.raftkms.protocol.files.SoftsignFormat;
+import io.raftkms.signer.config.Configuration;
+import io.raftkms.signer.config.KeySettings;
+import io.raftkms.signer.config.KeySettings.SoftsignSettings;
+import io.raftkms.signer.config.KeySettings.ThresholdSettings;
+import io.raftkms.signer.service.api.KeyDeletionReport;
+import io.raftkms.signer.signing.keys.SecretFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * The files that the deletion of one key removes from a home. The caller checks that no chain names the key, and keeps
+ * pushes, reloads and resharings away. Every method fails with {@link CommandException}.
+ *
+ * <p>A file outside the home is kept: it may be the node's own key file, or the backup.
+ */
+public final class KeyDeletion {
+    private final KeyInventory inventory;
+    private final String address;
+    private final Set<Path> doomed = new LinkedHashSet<>();
+    private final Set<Path> kept = new LinkedHashSet<>();
+
+    private KeyDeletion(KeyInventory inventory, String address) {
+        this.inventory = inventory;
+        this.address = address;
+    }
+
+    /**
+     * Finds the files, and changes nothing.
+     *
+     * @param running the configuration in use
+     * @param next the configuration that a start would read now
+     */
+    public static KeyDeletion of(String address, Configuration running, Configuration next, SecretFile secrets) {
+        KeyDeletion deletion = new KeyDeletion(KeyInventory.read(running, secrets), address);
+        deletion.inventory.unlisted().ifPresent(failure -> {
+            throw new CommandException(List.of(failure));
+        });
+        requireNoTable(address, deletion.inventory, running);
+        requireNoTable(address, KeyInventory.read(next, secrets), next);
+        for (StoredKey file : deletion.inventory.of(address)) {
+            requireNoOtherKey(file, address, secrets);
+            deletion.add(file.path(), running.home());
+        }
+        return deletion;
+    }
+
+    /** A member does not start without a file that its configuration names. */
+    private static void requireNoTable(String address, KeyInventory inventory, Configuration configuration) {
+        for (StoredKey file : inventory.of(address)) {
+            if (file.origin() == StoredKey.Origin.CONFIGURED || KeyFileRemoval.isIdentity(file.path(), configuration)) {
+                throw new CommandException(
+                        MessageCode.KEY_DELETION_REFUSED,
+                        "the member's configuration still names " + file.path(),
+                        Advice.of(
+                                "Delete the table with that path from " + configuration.file() + ", and run: ",
+                                Remedy.run("reload")));
+            }
+        }
+    }
+
+    /** The operator's statement covers one key, and a damaged file is listed under its name alone. */
+    private static void requireNoOtherKey(StoredKey file, String address, SecretFile secrets) {
+        if (file.fault().isEmpty()) {
+            return;
+        }
+        if (file.fault().get().code() == MessageCode.FILE_UNREADABLE) {
+            throw new CommandException(List.of(file.fault().get()));
+        }
+        addressIn(file.path(), secrets).filter(other -> !other.equals(address)).ifPresent(other -> {
+            throw new CommandException(
+                    MessageCode.KEY_DELETION_REFUSED,
+                    file.path() + " contains another key, with address " + other,
+                    "Move the file out of the home, and run the command again.");
+        });
+    }
+
+    private static Optional<String> addressIn(Path file, SecretFile secrets) {
+        Stream<KeySettings> whole = Stream.of(SoftsignFormat.values())
+                .map(format -> new SoftsignSettings("", List.of(), format, file, Optional.empty(), Optional.empty()));
+        return Stream.concat(whole, Stream.of(new ThresholdSettings("", List.of(), file, Optional.empty())))
+                .map(form -> StoredKey.read(StoredKey.Origin.FORMERLY_CONFIGURED, form, Optional.empty(), secrets))
+                .flatMap(read -> read.address().stream())
+                .findFirst();
+    }
+
+    private void add(Path file, Path home) {
+        if (!file.startsWith(home)) {
+            kept.add(file);
+            return;
+        }
+        if (Files.isSymbolicLink(file) && Files.exists(file)) {
+            Path target = KeyFileRemoval.real(file);
+            (target.startsWith(KeyFileRemoval.real(home)) ? doomed : kept).add(target);
+        }
+        doomed.add(file);
+    }
+
+    /** Whether the member has the key, misses it, or has deleted it before. */
+    public boolean isKnown() {
+        return !inventory.of(address).isEmpty() || inventory.deleted().contains(address);
+    }
+
+    /** Empty if no file shows it. */
+    public Optional<ConsensusPublicKey> publicKey() {
+        return inventory.of(address).stream()
+                .flatMap(file -> file.publicKey().stream())
+                .findFirst();
+    }
+
+    /** Call it before {@link #carryOut}. */
+    public KeyDeletionReport report(boolean dryRun) {
+        return new KeyDeletionReport(address, dryRun, existing(doomed), existing(kept));
+    }
+
+    private static List<String> existing(Set<Path> files) {
+        return files.stream().filter(Files::exists).map(Path::toString).toList();
+    }
+
+    /** The files go first. After a crash, the inventory still lists those that are left. */
+    public void carryOut() {
+        try {
+            for (Path file : doomed) {
+                KeyFileRemoval.deleteDrafts(file);
+                KeyFileRemoval.delete(file);
+            }
+            for (StoredKey file : inventory.of(address)) {
+                if (file.origin() == StoredKey.Origin.PUSHED && file.isShare()) {
+                    KeyFileRemoval.delete(file.path().resolveSibling(address + ".split"));
+                }
+            }
+            inventory.saveWithout(address);
+        } catch (IOException e) {
+            throw new CommandException(
+                    MessageCode.FILE_NOT_WRITTEN,
+                    "key " + address + " cannot be deleted completely: " + PlainCause.of(e),
+                    "Fix the cause, and run the command again.");
+        }
+    }
+}
