@@ -1,5 +1,6 @@
 package io.raftkms.signer.service.calls;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.consensus.ledger.Command;
@@ -256,9 +257,9 @@ public final class PeerCalls {
 
     /**
      * @param publicKeys in hex
-     * @param unused those of them that no chain uses; null from older programs
+     * @param unused those of them that no chain uses; not sent if there are none, or by older programs
      */
-    public record AskedKeys(List<String> publicKeys, List<String> unused) {
+    public record AskedKeys(List<String> publicKeys, @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> unused) {
         public AskedKeys(List<String> publicKeys) {
             this(publicKeys, List.of());
         }
