@@ -83,7 +83,8 @@ public final class SharesCommand extends CommandGroup {
                 "Give every member a new share of the same key. Run this command on any member."
                         + " All members must be running.",
                 "Old shares cannot be combined with new shares. However, old shares can still be"
-                        + " combined with each other to rebuild the key. Shred all backups of the old shares."
+                        + " combined with each other to rebuild the key. Shred all copies of the old shares,"
+                        + " except a backup that you need: T shares of one generation, each in a different place."
             },
             exitCodeList = {
                 ExitHelp.OK + "every member has its new share, and has deleted the old one",

@@ -36,8 +36,9 @@ final class CarryOver {
     @Option(
             names = "--keys",
             paramLabel = "DIR",
-            description = "Take missing keys from the backups in this directory. File names do not matter. A threshold"
-                    + " key is split again.")
+            description =
+                    "Take missing keys from the backups in this directory: whole keys, or enough shares or Horcrux"
+                            + " shards of one generation. File names do not matter. A threshold key is split again.")
     private Path backupDirectory;
 
     @Option(

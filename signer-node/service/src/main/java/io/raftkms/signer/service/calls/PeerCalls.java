@@ -259,7 +259,9 @@ public final class PeerCalls {
      * @param publicKeys in hex
      * @param unused those of them that no chain uses; not sent if there are none, or by older programs
      */
-    public record AskedKeys(List<String> publicKeys, @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> unused) {
+    public record AskedKeys(
+            List<String> publicKeys,
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> unused) {
         public AskedKeys(List<String> publicKeys) {
             this(publicKeys, List.of());
         }
