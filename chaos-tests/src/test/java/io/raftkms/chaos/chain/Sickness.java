@@ -24,6 +24,8 @@ public enum Sickness {
     RPC_HANGS,
     /** Sends five bytes a second, without end. */
     RPC_DRIPS,
+    /** Answers with random bytes, with half of the answer, or with a million nested arrays. */
+    RPC_GARBLES,
     /** Pads each answer to 7 MB of valid JSON, with values that are far larger as objects than as text. */
     RPC_LARGE,
     /** Pads each answer to 100 MB. */
@@ -57,6 +59,10 @@ public enum Sickness {
             exchange.sendResponseHeaders(200, 0);
         }
         OutputStream out = exchange.getResponseBody();
+        if (this == RPC_GARBLES) {
+            out.write(garbage(body));
+            return;
+        }
         if (this == RPC_LARGE || this == RPC_HUGE) {
             out.write("{\"padding\":[".getBytes(StandardCharsets.UTF_8));
             for (int left = this == RPC_LARGE ? 7_000_000 : 100_000_000; left > 0; left -= PADDING.length) {
@@ -72,6 +78,17 @@ public enum Sickness {
             }
             TimeUnit.MILLISECONDS.sleep(MOMENT.toMillis());
         }
+    }
+
+    private static byte[] garbage(String body) {
+        Random random = new Random(body.hashCode());
+        byte[] noise = new byte[MIB];
+        random.nextBytes(noise);
+        return switch (random.nextInt(3)) {
+            case 0 -> body.substring(0, body.length() / 2).getBytes(StandardCharsets.UTF_8);
+            case 1 -> ("{\"result\":" + "[".repeat(MIB)).getBytes(StandardCharsets.UTF_8);
+            default -> noise;
+        };
     }
 
     /**

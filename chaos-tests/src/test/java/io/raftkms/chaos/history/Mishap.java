@@ -21,6 +21,7 @@ enum Mishap {
     // These strike the chain "sick" and no member, so the check of isolation still applies.
     RPC_HANGS(Sickness.RPC_HANGS),
     RPC_DRIPS(Sickness.RPC_DRIPS),
+    RPC_GARBLES(Sickness.RPC_GARBLES),
     RPC_LARGE(Sickness.RPC_LARGE),
     RPC_HUGE(Sickness.RPC_HUGE),
     NODE_FLOODS(Sickness.NODE_FLOODS),
