@@ -93,7 +93,12 @@ public final class RunningMember implements AutoCloseable {
         StatusParts status = StatusParts.publish(startup, parts);
         ChainUpdates updates = new ChainUpdates(loaded, parts, startup.metrics());
         reload = new MemberReload(startup.configuration(), loaded, parts, updates, logLevel);
-        AdminSide.open(startup, parts, status, KeyPushParts.serve(startup, loaded, parts), this::reload);
+        AdminSide.open(
+                startup,
+                parts,
+                status,
+                StoredKeyCommands.serve(startup, loaded, parts, updates, this::reload),
+                this::reload);
 
         links.dial(startup, cluster);
         updates.start(open);
