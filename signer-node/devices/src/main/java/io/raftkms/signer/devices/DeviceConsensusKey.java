@@ -93,32 +93,90 @@ public final class DeviceConsensusKey implements ConsensusKey {
     static DeviceConsensusKey open(
             String name, KeyDevice device, Optional<ConsensusPublicKey> expected, DeviceNotes notes, KeyThread thread)
             throws KeyFaultException {
-        Optional<ConsensusPublicKey> known = expected.or(() -> notes.publicKey(name, device.type()));
-        Duration limit = known.isPresent() ? device.traits().deadline().multipliedBy(PATIENCE_WITH_KNOWN) : START;
-        ConsensusPublicKey found;
-        try {
-            found = thread.run(device::open, limit).join();
-        } catch (CompletionException e) {
-            String reason = reason(e.getCause(), limit);
-            if (known.isEmpty()) {
-                end(thread, device);
-                throw new KeyFaultException(MessageCode.KEY_DEVICE_FAILED, "key " + name + ": " + reason);
-            }
-            LOG.error("key {} cannot sign yet: {}", name, reason);
-            return new DeviceConsensusKey(name, device, known.get(), thread, false);
-        }
-        if (expected.isPresent() && !expected.get().equals(found)) {
-            end(thread, device);
-            throw new KeyFaultException(MessageCode.KEY_DEVICE_FAILED, otherKey(name, found, expected.get()));
-        }
-        notes.keepPublicKey(name, found);
-        return new DeviceConsensusKey(name, device, found, thread, true);
+        return new Opening(name, device, expected, notes, thread).finish(new CompletableFuture<>());
     }
 
-    private static String reason(Throwable failure, Duration limit) {
-        return failure instanceof TimeoutException
-                ? "the device did not answer within " + limit.toSeconds() + " s"
-                : String.valueOf(failure.getMessage());
+    /** Begins to {@link #open(String, KeyDevice, Optional, DeviceNotes) open} the device, and returns at once. */
+    static Opening begin(String name, KeyDevice device, Optional<ConsensusPublicKey> expected, DeviceNotes notes) {
+        return new Opening(name, device, expected, notes, new KeyThread("key-" + name, System::nanoTime));
+    }
+
+    /** A device that is being opened on its own thread. {@link #finish} or {@link #abandon} must follow. */
+    static final class Opening {
+        private final String name;
+        private final KeyDevice device;
+        private final Optional<ConsensusPublicKey> expected;
+        private final Optional<ConsensusPublicKey> known;
+        private final DeviceNotes notes;
+        private final KeyThread thread;
+        private final Duration limit;
+        private final CompletableFuture<ConsensusPublicKey> answer;
+
+        private Opening(
+                String name,
+                KeyDevice device,
+                Optional<ConsensusPublicKey> expected,
+                DeviceNotes notes,
+                KeyThread thread) {
+            this.name = name;
+            this.device = device;
+            this.expected = expected;
+            this.known = expected.or(() -> notes.publicKey(name, device.type()));
+            this.notes = notes;
+            this.thread = thread;
+            this.limit = known.isPresent() ? device.traits().deadline().multipliedBy(PATIENCE_WITH_KNOWN) : START;
+            this.answer = thread.run(device::open, limit);
+        }
+
+        /** Runs the action when the device has reported its public key. */
+        void whenOpen(Runnable action) {
+            CompletableFuture<Void> unused = answer.thenRun(action);
+        }
+
+        /** @param impatient ends the wait early if the public key is known */
+        DeviceConsensusKey finish(CompletableFuture<?> impatient) throws KeyFaultException {
+            ConsensusPublicKey found;
+            try {
+                (known.isPresent() ? CompletableFuture.anyOf(answer, impatient) : answer).join();
+                if (!answer.isDone()) {
+                    LOG.warn(
+                            "key {} cannot sign yet: the device has not answered, and other keys do not wait for it",
+                            name);
+                    // If the device holds another key now, a reload or the next start takes that key.
+                    CompletableFuture<Void> unused = answer.thenAccept(this::noteIfExpected);
+                    return new DeviceConsensusKey(name, device, known.orElseThrow(), thread, false);
+                }
+                found = answer.join();
+            } catch (CompletionException e) {
+                String reason = e.getCause() instanceof TimeoutException
+                        ? "the device did not answer within " + limit.toSeconds() + " s"
+                        : String.valueOf(e.getCause().getMessage());
+                if (known.isEmpty()) {
+                    abandon();
+                    throw new KeyFaultException(MessageCode.KEY_DEVICE_FAILED, "key " + name + ": " + reason);
+                }
+                LOG.error("key {} cannot sign yet: {}", name, reason);
+                return new DeviceConsensusKey(name, device, known.get(), thread, false);
+            }
+            if (!noteIfExpected(found)) {
+                abandon();
+                throw new KeyFaultException(
+                        MessageCode.KEY_DEVICE_FAILED, otherKey(name, found, expected.orElseThrow()));
+            }
+            return new DeviceConsensusKey(name, device, found, thread, true);
+        }
+
+        private boolean noteIfExpected(ConsensusPublicKey found) {
+            boolean fits = expected.map(found::equals).orElse(true);
+            if (fits) {
+                notes.keepPublicKey(name, found);
+            }
+            return fits;
+        }
+
+        void abandon() {
+            end(thread, device);
+        }
     }
 
     private static String otherKey(String name, ConsensusPublicKey found, ConsensusPublicKey expected) {

@@ -4,10 +4,12 @@ import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.signer.config.KeySettings;
+import io.raftkms.signer.config.KeySettings.DeviceSettings;
 import io.raftkms.signer.signing.keys.ConsensusKey;
 import io.raftkms.signer.signing.keys.KeyFaultException;
 import io.raftkms.signer.signing.keys.ThresholdKey;
 import io.raftkms.signer.signing.keys.VerifiedKey;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -15,6 +17,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -23,6 +27,9 @@ import java.util.stream.Collectors;
  * that case a validator node's {@code key = "NAME"} selects one. Every key from this ring verifies its own signatures.
  */
 public final class KeyRing implements AutoCloseable {
+    /** How long a start waits for all devices together while other keys could sign. */
+    static final Duration GRACE = Duration.ofMillis(500);
+
     private record Place(String name, VerifiedKey key) {}
 
     private final Map<ConsensusPublicKey, VerifiedKey> keys = new LinkedHashMap<>();
@@ -38,18 +45,50 @@ public final class KeyRing implements AutoCloseable {
      *     that were opened before are closed
      */
     public static KeyRing load(List<KeySettings> all, KeyStores store) throws KeyFaultException {
-        return load(all, store, settings -> false);
+        return load(all, store, settings -> false, Waiting.NOBODY);
     }
 
-    /** @param dispensable the keys whose faults are only listed in {@link #unopened} */
-    public static KeyRing load(List<KeySettings> all, KeyStores store, Predicate<KeySettings> dispensable)
+    /** Who waits for the devices. A device whose public key is known can also be opened later. */
+    public enum Waiting {
+        /** No vote waits, as in a reload. Each device gets its full time. */
+        NOBODY,
+        /** The member is starting. Once one key is ready, the devices get only half a second more. */
+        OTHER_KEYS,
+        /** The member is starting, and may have keys outside this ring. The devices get only half a second. */
+        OTHER_CHAINS
+    }
+
+    /**
+     * Opens all devices at the same time.
+     *
+     * @param dispensable the keys whose faults are only listed in {@link #unopened}
+     */
+    public static KeyRing load(
+            List<KeySettings> all, KeyStores store, Predicate<KeySettings> dispensable, Waiting waiting)
             throws KeyFaultException {
         KeyRing ring = new KeyRing();
+        Map<Integer, DeviceConsensusKey.Opening> devices = new HashMap<>();
+        Map<Integer, KeyFaultException> unusable = new HashMap<>();
         try {
-            for (KeySettings settings : all) {
+            for (int i = 0; i < all.size(); i++) {
+                if (all.get(i) instanceof DeviceSettings device) {
+                    try {
+                        devices.put(i, store.begin(device));
+                    } catch (KeyFaultException e) {
+                        unusable.put(i, e);
+                    }
+                }
+            }
+            boolean hasFiles = devices.size() + unusable.size() < all.size();
+            CompletableFuture<Void> impatient = impatience(waiting, hasFiles, devices.values());
+            for (int i = 0; i < all.size(); i++) {
+                KeySettings settings = all.get(i);
                 ConsensusKey opened;
                 try {
-                    opened = store.open(settings);
+                    if (unusable.containsKey(i)) {
+                        throw unusable.get(i);
+                    }
+                    opened = devices.containsKey(i) ? devices.remove(i).finish(impatient) : store.open(settings);
                 } catch (KeyFaultException e) {
                     if (!dispensable.test(settings)) {
                         throw e;
@@ -61,9 +100,28 @@ public final class KeyRing implements AutoCloseable {
             }
             return ring;
         } catch (KeyFaultException | RuntimeException e) {
+            devices.values().forEach(DeviceConsensusKey.Opening::abandon);
             ring.close();
             throw e;
         }
+    }
+
+    /** Completes when the devices have kept other keys waiting for long enough. */
+    private static CompletableFuture<Void> impatience(
+            Waiting waiting, boolean hasFiles, Collection<DeviceConsensusKey.Opening> devices) {
+        CompletableFuture<Void> impatient = new CompletableFuture<>();
+        Runnable hurry = () -> {
+            CompletableFuture<Void> unused = impatient.completeOnTimeout(null, GRACE.toNanos(), TimeUnit.NANOSECONDS);
+        };
+        if (waiting == Waiting.NOBODY || devices.isEmpty()) {
+            return impatient;
+        }
+        if (waiting == Waiting.OTHER_CHAINS || hasFiles) {
+            hurry.run();
+        } else {
+            devices.forEach(device -> device.whenOpen(hurry));
+        }
+        return impatient;
     }
 
     private void add(KeySettings settings, ConsensusKey opened) throws KeyFaultException {

@@ -91,6 +91,11 @@ public final class KeyStores {
         return DeviceConsensusKey.open(device.name(), device(device), device.publicKey(), notes);
     }
 
+    /** Begins to open a key in a device, and returns at once. */
+    DeviceConsensusKey.Opening begin(DeviceSettings device) throws KeyFaultException {
+        return DeviceConsensusKey.begin(device.name(), device(device), device.publicKey(), notes);
+    }
+
     private KeyDevice device(DeviceSettings settings) throws KeyFaultException {
         for (DeviceProvider provider : ServiceLoader.load(DeviceProvider.class, KeyStores.class.getClassLoader())) {
             Optional<KeyDevice> device = provider.device(settings, secrets, notes);

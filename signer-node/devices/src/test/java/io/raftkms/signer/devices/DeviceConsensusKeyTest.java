@@ -11,6 +11,7 @@ import com.google.protobuf.ByteString;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.signer.RecordedKey;
 import io.raftkms.signer.devices.DeviceConsensusKey.KeyThread;
+import io.raftkms.signer.signing.keys.KeyCondition;
 import io.raftkms.signer.signing.keys.KeyFaultException;
 import io.raftkms.signer.signing.keys.KeyUnusableException;
 import io.raftkms.signer.signing.keys.VerifiedKey;
@@ -189,6 +190,30 @@ class DeviceConsensusKeyTest {
             assertThat(key.sign(BYTES, LONG).get()).isNotEmpty();
         } finally {
             log.detachAppender(lines);
+        }
+    }
+
+    @Test
+    void testThatTimesOutTurnsNoRequestAwayAndIsNotRepeatedMeanwhile() throws Exception {
+        try (DeviceConsensusKey key = DeviceConsensusKey.open("k", device, Optional.empty())) {
+            VerifiedKey health = new VerifiedKey(key, key.publicKey());
+            CountDownLatch hanging = new CountDownLatch(1);
+            device.hanging = hanging;
+
+            CompletableFuture<VerifiedKey.Report> test = health.check(LONG);
+            assertThat(!health.isTestDue() || health.report().condition() == KeyCondition.UNUSABLE)
+                    .isTrue();
+            assertThat(test.get().condition()).isEqualTo(KeyCondition.UNUSABLE);
+            assertThat(health.takesRequests()).isTrue();
+
+            assertThatThrownBy(health.sign(BYTES, LONG)::get).hasCauseInstanceOf(TimeoutException.class);
+            assertThat(health.takesRequests())
+                    .as("after a request has failed too")
+                    .isFalse();
+
+            hanging.countDown();
+            health.check(LONG).get();
+            assertThat(health.takesRequests()).isTrue();
         }
     }
 

@@ -2,15 +2,20 @@ package io.raftkms.signer.devices;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
+import static org.junit.jupiter.api.Assertions.assertTimeout;
 
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.protocol.KeyType;
 import io.raftkms.protocol.files.PrivValidatorKeyFile;
 import io.raftkms.protocol.files.SecretSeed;
 import io.raftkms.protocol.files.SoftsignFormat;
+import io.raftkms.signer.RecordedKey;
 import io.raftkms.signer.config.KeySettings;
+import io.raftkms.signer.config.KeySettings.KeyUse;
 import io.raftkms.signer.config.KeySettings.SoftsignSettings;
+import io.raftkms.signer.config.KeySettings.VaultSettings;
 import io.raftkms.signer.signing.keys.ConsensusKeyTest;
+import io.raftkms.signer.signing.keys.KeyCondition;
 import io.raftkms.signer.signing.keys.KeyFaultException;
 import io.raftkms.signer.signing.keys.ProcessGroups;
 import io.raftkms.signer.signing.keys.SecretFile;
@@ -18,8 +23,11 @@ import io.raftkms.signer.signing.keys.SoftsignKeyFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -155,6 +163,49 @@ class KeyRingTest {
         SecretSeed secret = SecretSeed.of(type, first.copy()).orElseThrow();
         Path file = Files.write(dir.resolve(type + ".json"), new PrivValidatorKeyFile(secret).encode());
         return Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
+    }
+
+    @Test
+    void startDoesNotWaitForHangingDevicesWhileAnotherKeyIsReady() throws Exception {
+        try (FakeService vault = new FakeService(request -> {
+            new CountDownLatch(1).await();
+            return null;
+        })) {
+            List<KeySettings> all = new ArrayList<>();
+            for (int i = 0; i < 40; i++) {
+                all.add(inVault(vault, i));
+            }
+            all.add(entry(a, "healthy"));
+            KeyStores stores = new KeyStores(files, secrets, DeviceNotes.NONE);
+
+            // One after the other, each key would take at least a second.
+            KeyRing loaded = assertTimeout(
+                    Duration.ofSeconds(30), () -> KeyRing.load(all, stores, key -> false, KeyRing.Waiting.OTHER_KEYS));
+
+            try (KeyRing ring = loaded) {
+                assertThat(ring.only("healthy")
+                                .selfTest(Duration.ofSeconds(30))
+                                .get()
+                                .condition())
+                        .isEqualTo(KeyCondition.USABLE);
+                assertThat(ring.only("device-7").publicKey()).isEqualTo(new RecordedKey(7).publicKey());
+            }
+        }
+    }
+
+    private KeySettings inVault(FakeService vault, int number) throws Exception {
+        Path token = Files.writeString(dir.resolve("token"), "s.Token");
+        Files.setPosixFilePermissions(token, PosixFilePermissions.fromString("rw-------"));
+        return new VaultSettings(
+                new KeyUse("k" + number, List.of("device-" + number), Optional.of(new RecordedKey(number).publicKey())),
+                vault.uri(),
+                "transit",
+                "k" + number,
+                1,
+                token,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty());
     }
 
     private KeyRing load(KeySettings... entries) throws KeyFaultException {

@@ -30,6 +30,9 @@ final class NativeCryptoki implements Cryptoki {
     private static final int SIGNATURE_ROOM = 256;
 
     private static final int OBJECTS_AT_ONCE = 16;
+    /** A search needs one object. This limit stops a module that never reports the end of its results. */
+    private static final int MOST_OBJECTS = 4096;
+
     private static final long UNAVAILABLE = -1;
 
     /** JNA unloads a library that nobody holds, and many modules do not survive that. */
@@ -219,7 +222,7 @@ final class NativeCryptoki implements Cryptoki {
                 for (int i = 0; i < count.getLong(0); i++) {
                     objects.add(some.getLong((long) i * WORD));
                 }
-            } while (count.getLong(0) > 0);
+            } while (count.getLong(0) > 0 && objects.size() < MOST_OBJECTS);
         }
         return objects;
     }

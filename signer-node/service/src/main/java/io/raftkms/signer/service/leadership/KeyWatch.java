@@ -40,7 +40,8 @@ import org.slf4j.LoggerFactory;
  *
  * A key counts as unusable when it has not signed for a second. After one signature that did not verify, it counts as
  * unusable for good. Only keys count that are enrolled and not sealed, so the key of a prepared chain or of a pending
- * rotation moves nothing.
+ * rotation moves nothing. {@link JointTests} limits the self-tests of threshold keys, and {@link KeyHandovers} limits how
+ * often leadership moves while some keys still work.
  */
 public final class KeyWatch {
     private static final Logger LOG = LoggerFactory.getLogger(KeyWatch.class);
@@ -61,6 +62,8 @@ public final class KeyWatch {
     private final Consumer<MemberId> moreKeys;
     private final LongSupplier nanoTime;
 
+    private final JointTests jointTests;
+    private final KeyHandovers handovers;
     private final AtomicBoolean asking = new AtomicBoolean();
     private String trouble = "";
     private boolean othersHaveMore = true;
@@ -91,6 +94,8 @@ public final class KeyWatch {
         this.successors = successors;
         this.moreKeys = moreKeys;
         this.nanoTime = nanoTime;
+        this.jointTests = new JointTests(nanoTime);
+        this.handovers = new KeyHandovers(nanoTime);
     }
 
     public void start(ScheduledExecutorService scheduler) {
@@ -106,7 +111,7 @@ public final class KeyWatch {
     private void check() {
         Map<KeyId, VerifiedKey> keys = configured.get();
         noteRemoved(keys);
-        keys.values().stream().distinct().filter(VerifiedKey::isTestDue).forEach(health -> health.selfTest(SELF_TEST));
+        keys.values().stream().distinct().filter(VerifiedKey::isTestDue).forEach(health -> health.check(SELF_TEST));
         judge(firstTrouble(keys).orElse(""));
         if (works() || !leads()) {
             tellUnsigned(List.of());
@@ -115,9 +120,22 @@ public final class KeyWatch {
 
     /** Notices between two checks that a key has failed. */
     private void checkForFailure() {
-        if (works()) {
-            firstTrouble(configured.get()).ifPresent(this::judge);
+        Map<KeyId, VerifiedKey> keys = configured.get();
+        jointTests.check(keys.values());
+        if (works() && mayHaveTrouble(keys)) {
+            firstTrouble(keys).ifPresent(this::judge);
         }
+    }
+
+    /** A cheap test that spares nearly every call of {@link #firstTrouble}. */
+    private boolean mayHaveTrouble(Map<KeyId, VerifiedKey> keys) {
+        for (KeyState enrolled : member.ledger().keys()) {
+            VerifiedKey key = keys.get(enrolled.key());
+            if (!enrolled.sealed() && (key == null || key.trouble(PATIENCE).isPresent())) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private synchronized boolean works() {
@@ -170,7 +188,8 @@ public final class KeyWatch {
             return;
         }
         if (better.isPresent()) {
-            if (!waitsForReloadOfOthers()) {
+            if (!waitsForReloadOfOthers()
+                    && (signsNothing() || handovers.allows(member.leadership().term()))) {
                 moreKeys.accept(better.get());
             }
         } else if (compared++ % SEARCH_EVERY == 0) {
@@ -196,6 +215,14 @@ public final class KeyWatch {
         noteRemoved(keys);
         return removed.containsAll(enrolled(
                 key -> !keys.containsKey(key) || keys.get(key).trouble(PATIENCE).isPresent()));
+    }
+
+    /** Whether no enrolled key works here, so that a handover cannot hold up any chain. */
+    private boolean signsNothing() {
+        Map<KeyId, VerifiedKey> keys = configured.get();
+        return enrolled(key ->
+                        keys.containsKey(key) && keys.get(key).trouble(PATIENCE).isEmpty())
+                .isEmpty();
     }
 
     private Set<KeyId> enrolled(Predicate<KeyId> which) {

@@ -93,13 +93,18 @@ final class ChainLoader {
      */
     LoadedChains first(Configuration file, SortedMap<String, ChainDefinition> definitions, KeyStores stores)
             throws KeyFaultException {
-        return new Assembly(read(file, definitions.keySet(), stores), Optional.empty(), true, stores)
+        KeyRing.Waiting waiting = definitions.isEmpty() ? KeyRing.Waiting.OTHER_KEYS : KeyRing.Waiting.OTHER_CHAINS;
+        return new Assembly(read(file, definitions.keySet(), stores, waiting), Optional.empty(), true, stores)
                 .of(definitions, Set.of());
     }
 
     /** @throws KeyFaultException as {@link #first} */
     LoadedChains reloaded(LoadedChains before, Configuration file, KeyStores stores) throws KeyFaultException {
-        return new Assembly(read(file, before.definitions().keySet(), stores), Optional.of(before), true, stores)
+        return new Assembly(
+                        read(file, before.definitions().keySet(), stores, KeyRing.Waiting.NOBODY),
+                        Optional.of(before),
+                        true,
+                        stores)
                 .of(before.definitions(), before.dialled());
     }
 
@@ -117,14 +122,15 @@ final class ChainLoader {
         return new Assembly(before.file(), Optional.of(before), pushed, stores).of(definitions, dialled);
     }
 
-    private OfFile read(Configuration file, Set<String> defined, KeyStores stores) throws KeyFaultException {
+    private OfFile read(Configuration file, Set<String> defined, KeyStores stores, KeyRing.Waiting waiting)
+            throws KeyFaultException {
         if (keyless && !(file.keys().isEmpty() && file.validators().isEmpty())) {
             LOG.warn(
                     "this member is a {} without keys or links: ignoring [[validator]] and [providers]",
                     file.isWitness() ? "witness" : "listener");
         }
         Configuration used = keyless ? file.withoutSigning() : file;
-        KeyRing ring = KeyRing.load(used.keys(), stores, key -> defined.containsAll(key.chainIds()));
+        KeyRing ring = KeyRing.load(used.keys(), stores, key -> defined.containsAll(key.chainIds()), waiting);
         try {
             // A node without a key belongs to a chain with in_cluster, whose definition may not have arrived yet.
             List<ValidatorSettings> own = used.validators().stream()

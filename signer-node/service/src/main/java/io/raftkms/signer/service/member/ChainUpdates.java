@@ -152,7 +152,7 @@ final class ChainUpdates implements AutoCloseable {
         });
         Exchanged exchanged = exchange(next);
         // The status counts a key as usable only after a test, and the enrolment may follow at once.
-        opened.forEach(key -> key.selfTest(LoadedChains.SELF_TEST));
+        opened.forEach(key -> key.check(LoadedChains.SELF_TEST));
         wipeUnusedSecrets();
 
         exchanged.gone().forEach(link -> LOG.info("removed link {}", link));

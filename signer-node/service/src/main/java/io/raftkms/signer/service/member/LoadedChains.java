@@ -88,10 +88,10 @@ record LoadedChains(
         return all;
     }
 
-    /** Lets every key sign a meaningless text, all at the same time; returns the causes of those that failed. */
+    /** {@link VerifiedKey#check Checks} all keys at the same time; returns the causes of those that failed. */
     Map<KeyId, String> selfTest() {
         Map<VerifiedKey, CompletableFuture<VerifiedKey.Report>> tests = new LinkedHashMap<>();
-        byId.values().forEach(one -> tests.computeIfAbsent(one, key -> key.selfTest(SELF_TEST)));
+        byId.values().forEach(one -> tests.computeIfAbsent(one, key -> key.check(SELF_TEST)));
         Map<KeyId, String> failed = new LinkedHashMap<>();
         byId.forEach((key, one) -> {
             VerifiedKey.Report report = tests.get(one).join();

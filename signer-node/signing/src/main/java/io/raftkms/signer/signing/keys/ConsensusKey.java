@@ -36,8 +36,8 @@ public interface ConsensusKey extends AutoCloseable {
     }
 
     /**
-     * Checks that a device is reachable and holds the key. Used for devices that cannot sign arbitrary bytes. Fails in
-     * the same way as {@link #sign}.
+     * Checks without a signature that the key's device or partners are reachable and hold the key. Used for threshold
+     * keys, and for devices that cannot sign arbitrary bytes. Fails in the same way as {@link #sign}.
      */
     default CompletableFuture<Void> checkReachable(Duration deadline) {
         return CompletableFuture.completedFuture(null);

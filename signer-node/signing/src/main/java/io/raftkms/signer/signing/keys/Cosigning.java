@@ -21,6 +21,15 @@ public interface Cosigning {
      */
     default void askAhead(ShareKeyFile own, ByteString bytes) {}
 
+    /**
+     * Checks that enough members with matching key shares respond, without signing anything. Fails with
+     * {@link KeyUnusableException}.
+     */
+    default CompletableFuture<Void> checkPartners(ShareKeyFile own, Duration deadline) {
+        return CompletableFuture.failedFuture(
+                new KeyUnusableException("only a running member can sign with a key share"));
+    }
+
     /** Returns whether the other members will provide signature shares for a guess. */
     default boolean allowsGuesses(ShareKeyFile own) {
         return false;

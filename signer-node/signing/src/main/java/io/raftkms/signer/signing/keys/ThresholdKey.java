@@ -64,6 +64,11 @@ public final class ThresholdKey implements ConsensusKey {
     }
 
     @Override
+    public CompletableFuture<Void> checkReachable(Duration deadline) {
+        return cosigning.checkPartners(file, deadline);
+    }
+
+    @Override
     public void close() {
         closed = true;
     }

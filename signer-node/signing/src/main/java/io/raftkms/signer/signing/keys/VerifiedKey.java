@@ -1,6 +1,7 @@
 package io.raftkms.signer.signing.keys;
 
 import com.google.protobuf.ByteString;
+import io.raftkms.consensus.PlainCause;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.SignatureVerifier;
@@ -26,6 +27,18 @@ import java.util.function.Predicate;
  * <p>This class also tracks whether the key can sign and how long that condition has lasted, based on self-tests and on
  * every signature. Other classes decide how to react: they move leadership after one second of failure or after one
  * invalid signature, or keep the member out of elections. Thread-safe.
+ *
+ * <p>The self-test of a threshold key costs processor time on several members. Its regular {@link #check} therefore signs
+ * nothing.
+ *
+ * <table>
+ * <caption>The condition of a threshold key</caption>
+ * <tr><td>too few partners with matching shares respond<td>unusable until a check or a signature succeeds
+ * <tr><td>a request times out, or a self-test is refused<td>unusable until a signature succeeds
+ * <tr><td>a request is refused<td>unchanged, but it {@link #needsSignature needs a self-test}: members refuse some bytes
+ *     by rule, such as an extension over the limit
+ * <tr><td>a self-test times out<td>unchanged: the members may only be busy
+ * </table>
  */
 public final class VerifiedKey implements AutoCloseable {
     /**
@@ -50,6 +63,9 @@ public final class VerifiedKey implements AutoCloseable {
 
     /** Long enough for another member to take over. */
     private static final Duration DISTRUST = Duration.ofSeconds(10);
+
+    /** How long an unusable threshold key rests after a failed request. Held requests are repeated every 20 ms. */
+    static final Duration REST = Duration.ofMillis(250);
 
     /**
      * A snapshot of the key's health.
@@ -77,6 +93,17 @@ public final class VerifiedKey implements AutoCloseable {
     private String cause = "";
     private long badSignatures;
     private boolean closed;
+    private boolean checking;
+    /** The key is unusable only because a test took too long. */
+    private boolean onlyTestWasLate;
+    /** The last check of this threshold key found enough partners. */
+    private boolean hasPartners;
+    /** The last signature of this threshold key failed. */
+    private boolean needsSignature;
+    /** That failure has made the key unusable, so finding enough partners does not make it usable again. */
+    private boolean failedToSign;
+
+    private long restUntilNanos;
 
     /**
      * @param key the key that signs; closing this object also closes it
@@ -95,6 +122,7 @@ public final class VerifiedKey implements AutoCloseable {
         this.nanoTime = nanoTime;
         this.sinceNanos = nanoTime.getAsLong();
         this.lastNanos = sinceNanos;
+        this.restUntilNanos = sinceNanos;
     }
 
     /** From now on, reports how long signing and verifying take. */
@@ -125,7 +153,7 @@ public final class VerifiedKey implements AutoCloseable {
     /** Marks the key as unusable for the given reason. An empty reason allows the key to sign again. */
     public void refuse(Optional<String> why) {
         refusal = why;
-        why.ifPresent(reason -> note(new KeyUnusableException(reason), nanoTime.getAsLong()));
+        why.ifPresent(reason -> note(new KeyUnusableException(reason), nanoTime.getAsLong(), false));
     }
 
     /**
@@ -181,8 +209,7 @@ public final class VerifiedKey implements AutoCloseable {
 
     /**
      * Like {@link ConsensusKey#sign}. The signature is verified on the key's thread, and the outcome is recorded before
-     * the caller gets it. If members refuse to provide signature shares, a self-test decides whether the key is still
-     * usable.
+     * the caller gets it.
      */
     public CompletableFuture<ByteString> sign(ByteString bytes, Duration deadline) {
         Optional<ByteString> ready = refusal.isEmpty() ? takeAhead(bytes) : Optional.empty();
@@ -202,14 +229,11 @@ public final class VerifiedKey implements AutoCloseable {
             boolean tooLong = fault != null
                     && !(fault instanceof BadSignatureException)
                     && bytes.size() > traits().largestMessage();
-            // Members refuse some bytes by rule, such as an extension over the limit, while still signing everything
-            // else.
-            boolean refused =
-                    key instanceof ThresholdKey && fault instanceof KeyUnusableException && !bytes.equals(SELF_TEST);
-            if (refused) {
-                CompletableFuture<Report> unusedReport = selfTest(traits().deadline());
+            boolean test = bytes.equals(SELF_TEST);
+            if (key instanceof ThresholdKey && !tooShortToTell) {
+                noteJoint(fault, asked, deadline, test);
             } else if (!tooShortToTell && !tooLong) {
-                note(fault, asked);
+                note(fault, asked, test);
             }
             if (fault == null) {
                 released.complete(signature);
@@ -266,12 +290,85 @@ public final class VerifiedKey implements AutoCloseable {
                 if (failure == null) {
                     trust();
                 } else {
-                    note(failure, begun);
+                    note(failure, begun, true);
                 }
                 return report();
             });
         }
         return sign(SELF_TEST, deadline).handle((signature, failure) -> report());
+    }
+
+    /**
+     * The regular test. A threshold key checks its partners, and any other key runs its {@link #selfTest}. The future
+     * never fails.
+     */
+    public CompletableFuture<Report> check(Duration deadline) {
+        long begun = nanoTime.getAsLong();
+        setChecking(true);
+        CompletableFuture<?> checked = key instanceof ThresholdKey
+                ? key.checkReachable(deadline).whenComplete((found, failure) -> notePartners(failure, begun))
+                : selfTest(deadline);
+        return checked.handle((done, failure) -> {
+            setChecking(false);
+            return report();
+        });
+    }
+
+    private synchronized void setChecking(boolean now) {
+        checking = now;
+    }
+
+    private synchronized void notePartners(Throwable failure, long begun) {
+        hasPartners = failure == null;
+        if (hasPartners && failedToSign) {
+            lastNanos = nanoTime.getAsLong();
+        } else {
+            note(hasPartners ? null : PlainCause.unwrapped(failure), begun, true);
+        }
+    }
+
+    /** Records the outcome of a threshold key's signature, by the table in the class comment. */
+    private synchronized void noteJoint(Throwable failure, long begun, Duration deadline, boolean test) {
+        long now = nanoTime.getAsLong();
+        // The calls to the partners end at the deadline too, which looks like a refusal.
+        boolean late = failure instanceof TimeoutException
+                || (failure instanceof KeyUnusableException && now - begun >= deadline.toNanos());
+        if (test && late) {
+            return;
+        }
+        needsSignature = failure != null;
+        hasPartners |= failure == null;
+        if (failure != null && !test) {
+            restUntilNanos = now + REST.toNanos();
+        }
+        if (test || late || !(failure instanceof KeyUnusableException)) {
+            failedToSign = failure != null;
+            note(failure, begun, test);
+        }
+    }
+
+    /** Whether this is a threshold key whose last check found enough partners. */
+    public synchronized boolean hasPartners() {
+        return hasPartners;
+    }
+
+    /** Whether this is a threshold key whose last signature failed, so that only a signature shows whether it works. */
+    public synchronized boolean needsSignature() {
+        return needsSignature;
+    }
+
+    /**
+     * Whether a node's request should be passed to this key. A request is never turned away because a test took too long.
+     * An unusable threshold key even tries every request, after a short rest, because its partners may be back.
+     */
+    public synchronized boolean takesRequests() {
+        if (condition != KeyCondition.UNUSABLE) {
+            return true;
+        }
+        return key instanceof ThresholdKey shared
+                ? nanoTime.getAsLong() - restUntilNanos >= 0
+                        && !shared.file().shares().isEmpty()
+                : onlyTestWasLate;
     }
 
     /**
@@ -312,12 +409,15 @@ public final class VerifiedKey implements AutoCloseable {
     }
 
     /**
-     * Returns whether a self-test is due, because the key is failing or has been idle for a long time. A failing key is
+     * Returns whether a {@link #check} is due, because the key is failing or has been idle for a long time. A failing key is
      * tested with back-off, because calls cost money and fill device logs. However, the validator may miss votes until
      * the next test. The back-off is therefore limited to 1/{@value #PATIENCE} of the outage so far, and to at most
-     * {@link #LONGEST_PAUSE}.
+     * {@link #LONGEST_PAUSE}. No check is due while another is running.
      */
     public synchronized boolean isTestDue() {
+        if (checking) {
+            return false;
+        }
         long now = nanoTime.getAsLong();
         long idle = now - lastNanos;
         long most = traits().testEvery().toNanos();
@@ -329,7 +429,9 @@ public final class VerifiedKey implements AutoCloseable {
     }
 
     /** @param begun when the signature was requested; a key that misses a deadline has been unusable since then */
-    private synchronized void note(Throwable failure, long begun) {
+    private synchronized void note(Throwable failure, long begun, boolean test) {
+        onlyTestWasLate =
+                test && failure instanceof TimeoutException && (onlyTestWasLate || condition != KeyCondition.UNUSABLE);
         KeyCondition now = failure == null ? KeyCondition.USABLE : KeyCondition.UNUSABLE;
         lastNanos = nanoTime.getAsLong();
         if (now != condition) {

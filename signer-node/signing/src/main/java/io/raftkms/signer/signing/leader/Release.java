@@ -15,7 +15,6 @@ import io.raftkms.protocol.signbytes.CanonicalMessage.CanonicalVote;
 import io.raftkms.protocol.signbytes.RawBytesGuard;
 import io.raftkms.protocol.signbytes.SignBytes;
 import io.raftkms.protocol.signbytes.Step;
-import io.raftkms.signer.signing.keys.KeyCondition;
 import io.raftkms.signer.signing.keys.VerifiedKey;
 import io.raftkms.signer.signing.leader.LeaderRequest.RawBytesRequest;
 import io.raftkms.signer.signing.leader.LeaderRequest.SigningRequest;
@@ -81,9 +80,7 @@ public final class Release {
     }
 
     boolean hasKey(KeyId key) {
-        return keyThatMaySign(key)
-                .map(health -> health.report().condition() != KeyCondition.UNUSABLE)
-                .orElse(false);
+        return keyThatMaySign(key).filter(VerifiedKey::takesRequests).isPresent();
     }
 
     /** See {@link VerifiedKey#signAhead}. The signature is released only through {@link #resultOf}, like any other. */

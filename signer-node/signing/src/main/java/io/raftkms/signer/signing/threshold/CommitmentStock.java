@@ -24,14 +24,15 @@ import java.util.stream.Stream;
 /**
  * Performs the first round of FROST before a vote is requested. This member exchanges commitments for future signatures
  * with each partner, and both sides validate them. Thread-safe.
+ *
+ * <p>Nonces expire within seconds, so a stock costs processor time all the time. A member therefore keeps a stock only for
+ * a key that it has recently signed with. The first signature after a pause or an election takes one more round trip.
  */
 final class CommitmentStock {
-    /** The stock size on the leader. Half of it is enough for a proposal, two votes and an extension. */
-    private static final int ON_LEADER = 8;
-    /**
-     * The stock size on a follower, which needs commitments for self-tests and for the first votes after an election.
-     */
-    private static final int ON_FOLLOWER = 4;
+    /** Half of the stock is enough for a proposal, two votes and an extension. */
+    private static final int FULL = 8;
+    /** How long a stock is kept after the last request. It is longer than the block time of nearly every chain. */
+    static final Duration KEPT = Duration.ofSeconds(30);
     /** The maximum age of a usable commitment. It is well below the lifetime of the nonces. */
     private static final Duration LIFE = ShareGiving.NONCE_LIFE.minusSeconds(3);
     /** Commitments of this age are replaced. */
@@ -60,10 +61,17 @@ final class CommitmentStock {
     private final Partners partners;
     private final Surroundings around;
     private final Map<MemberId, OfPartner> byPartner = new HashMap<>();
+    private volatile long keptUntilNanos;
 
     CommitmentStock(Partners partners, Surroundings around) {
         this.partners = partners;
         this.around = around;
+        this.keptUntilNanos = around.nanoTime().getAsLong();
+    }
+
+    /** Keeps a stock from now on, because a node has asked for a signature. */
+    void expectRequests() {
+        keptUntilNanos = around.nanoTime().getAsLong() + KEPT.toNanos();
     }
 
     /** Takes a pair for exclusive use. If the stock is empty, this needs a round trip. */
@@ -83,7 +91,7 @@ final class CommitmentStock {
 
     /** Fetches commitments if a signature waits for one, or if half of the stock is used up or old. */
     void refill(MemberId other, KeyShare own) {
-        int full = around.member().leadership().ready() ? ON_LEADER : ON_FOLLOWER;
+        int full = around.nanoTime().getAsLong() - keptUntilNanos < 0 ? FULL : 0;
         List<CompletableFuture<Pair>> served = new ArrayList<>();
         int count;
         boolean urgent;
@@ -92,7 +100,7 @@ final class CommitmentStock {
             int young = (int) partner.stock.stream()
                     .filter(one -> !isOlder(one, RENEW_AFTER))
                     .count();
-            if (partner.fetching || (young > full / 2 && partner.waiting.isEmpty())) {
+            if (partner.fetching || ((full == 0 || young > full / 2) && partner.waiting.isEmpty())) {
                 return;
             }
             partner.fetching = true;
@@ -103,7 +111,7 @@ final class CommitmentStock {
                 served.add(partner.waiting.remove());
             }
             // A waiting signature should not be delayed by generating a full stock.
-            count = served.isEmpty() ? full - young : served.size() + 1;
+            count = served.isEmpty() ? full - young : served.size() + Math.min(full, 1);
         }
         CompletableFuture<?> unused = exchange(other, own, count, urgent)
                 .whenComplete((pairs, failure) -> fetched(other, own, served, pairs, failure));

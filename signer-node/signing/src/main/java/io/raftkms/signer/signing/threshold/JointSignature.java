@@ -192,9 +192,7 @@ final class JointSignature {
         if (open > 0) {
             return () -> {};
         }
-        reasons.addAll(ofKey.obstacles(own));
-        String why = "a signature needs " + own.threshold() + " members with matching key shares ("
-                + (reasons.isEmpty() ? "the cluster has too few" : String.join("; ", reasons)) + ")";
+        String why = ofKey.tooFewPartners(own, reasons);
         return () -> result.completeExceptionally(new KeyUnusableException(why));
     }
 

@@ -6,12 +6,17 @@ import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.signer.signing.keys.ConsensusKey;
 import io.raftkms.signer.signing.keys.ShareKeyFile;
+import io.raftkms.signer.signing.keys.VerifiedKey;
 import io.raftkms.signer.signing.threshold.Partners.Circle;
 import io.raftkms.signer.signing.threshold.ThresholdKeys.Surroundings;
 import io.raftkms.signer.signing.threshold.wire.ShareWire.Holding;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
@@ -62,6 +67,9 @@ final class JointSigning {
     /** See {@link ConsensusKey#sign}. */
     CompletableFuture<ByteString> sign(
             ShareKeyFile own, ByteString bytes, Duration deadline, Predicate<ByteString> verifies) {
+        if (!bytes.equals(VerifiedKey.SELF_TEST)) {
+            stock.expectRequests();
+        }
         return signatures.finish(bytes, () -> begin(own, bytes), deadline, verifies);
     }
 
@@ -71,6 +79,7 @@ final class JointSigning {
 
     /** Requests signature shares from partners while the log entry for the bytes is still being replicated to them. */
     void askAhead(ShareKeyFile own, ByteString bytes) {
+        stock.expectRequests();
         signatures.beginAhead(bytes, () -> begin(own, bytes));
     }
 
@@ -107,13 +116,34 @@ final class JointSigning {
         }
     }
 
+    /** Returns why this member cannot sign, according to the latest replies. Empty if it has enough partners. */
+    Optional<String> whyUnable(ShareKeyFile own) {
+        if (own.shares().isEmpty()) {
+            return Optional.of(ShareStatus.noShare(around.member().self(), own));
+        }
+        boolean able = partners.circles(own.shares()).stream()
+                .anyMatch(circle ->
+                        circle.distinct(circle.others().keySet().stream().filter(partners::cooperates))
+                                        .size()
+                                >= circle.own().threshold() - 1);
+        return able ? Optional.empty() : Optional.of(tooFewPartners(own, List.of()));
+    }
+
+    /** @param failures the reasons why attempts have failed */
+    String tooFewPartners(ShareKeyFile own, Collection<String> failures) {
+        Set<String> reasons = new LinkedHashSet<>(failures);
+        reasons.addAll(obstacles(own));
+        return "a signature needs " + own.threshold() + " members with matching key shares ("
+                + (reasons.isEmpty() ? "the cluster has too few" : String.join("; ", reasons)) + ")";
+    }
+
     /** Returns the reason why each unavailable partner cannot take part in signing. */
-    List<String> obstacles(ShareKeyFile own) {
+    private List<String> obstacles(ShareKeyFile own) {
         List<Circle> circles = partners.circles(own.shares());
         List<String> obstacles = new ArrayList<>();
         for (MemberId other : partners.others()) {
             Holding holding = partners.holding(other).orElse(Holding.getDefaultInstance());
-            String why = partners.trouble(other);
+            String why = partners.trouble(other).isEmpty() ? partners.refusal(other) : partners.trouble(other);
             if (why.isEmpty() && holding.getPublicSharesCount() == 0) {
                 why = holding.getKind() == Holding.Kind.WHOLE_KEY ? "it has the whole key" : "it has no key share";
             } else if (why.isEmpty()

@@ -30,7 +30,7 @@ import java.util.stream.Stream;
  * those match this member's shares. Every reply describes the shares that its sender holds. Thread-safe.
  */
 final class Partners {
-    private static final Duration ANSWER = Duration.ofSeconds(2);
+    static final Duration ANSWER = Duration.ofSeconds(2);
     private static final int LONGEST_REFUSAL = 400;
     private static final String SILENT = "it is unreachable";
 
@@ -75,6 +75,8 @@ final class Partners {
         long lapses;
 
         long roundTripNanos;
+        /** Why the partner refused the last question about its holding; empty if it did not. */
+        String refusal = "";
     }
 
     private final ConsensusPublicKey key;
@@ -101,6 +103,10 @@ final class Partners {
 
     /** The other members that could hold a share, sorted by name. */
     List<MemberId> others() {
+        return othersOf(member);
+    }
+
+    static List<MemberId> othersOf(ClusterMember member) {
         return member.group().voters().stream()
                 .filter(id -> !id.isWitness() && !id.equals(member.self()))
                 .sorted(Comparator.comparing(MemberId::name))
@@ -134,12 +140,26 @@ final class Partners {
         if (partner.holding != null && partner.holding.getIndex() != holding.getIndex()) {
             partner.lapses++;
         }
-        partner.holding = holding;
+        // Keeping the same object makes the comparison in circles() cheap.
+        partner.holding = holding.equals(partner.holding) ? partner.holding : holding;
         partner.trouble = "";
         partner.silent = false;
     }
 
-    private synchronized void unanswered(MemberId other) {
+    /** Records a member's answer to the question what it holds. */
+    synchronized void surveyed(MemberId other, Holding holding, long roundTripNanos) {
+        answered(other, holding);
+        of(other).roundTripNanos = roundTripNanos;
+        of(other).refusal = "";
+    }
+
+    private synchronized void refused(MemberId other, Throwable failure) {
+        if (!of(other).silent) {
+            of(other).refusal = ShareRefusal.reason(failure).replaceFirst("^[a-z0-9-]+: ", "");
+        }
+    }
+
+    synchronized void unanswered(MemberId other) {
         avoid(other, SILENT);
         of(other).silent = true;
     }
@@ -163,11 +183,12 @@ final class Partners {
     /** Asks a member what it holds, and measures the round trip. */
     CompletableFuture<Holding> ask(MemberId other) {
         long asked = nanoTime.getAsLong();
-        return offer(other, List.of(), false).thenApply(reply -> {
-            synchronized (this) {
-                of(other).roundTripNanos = nanoTime.getAsLong() - asked;
+        return offer(other, List.of(), false).thenApply(Reply::getHolding).whenComplete((holding, failure) -> {
+            if (failure == null) {
+                surveyed(other, holding, nanoTime.getAsLong() - asked);
+            } else {
+                refused(other, failure);
             }
-            return reply.getHolding();
         });
     }
 
@@ -197,6 +218,16 @@ final class Partners {
     /** Returns whether a member replied to the last call, even if the reply was a refusal. */
     synchronized boolean answers(MemberId other) {
         return of(other).holding != null && !of(other).silent;
+    }
+
+    /** Returns whether a member replied to the last call, and did not refuse the last question about its holding. */
+    synchronized boolean cooperates(MemberId other) {
+        return answers(other) && of(other).refusal.isEmpty();
+    }
+
+    /** Returns why a member refused the last question about its holding, or an empty string. */
+    synchronized String refusal(MemberId other) {
+        return of(other).refusal;
     }
 
     /** Returns the reason why a member is avoided, or an empty string if it is not. */

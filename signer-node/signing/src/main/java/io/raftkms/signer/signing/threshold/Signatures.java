@@ -22,7 +22,10 @@ final class Signatures {
     /** Large enough for all of the ledger's reservations and their extensions on a few chains. */
     private static final int REMEMBERED = 256;
 
-    private record Ahead(CanonicalMessage message, JointSignature signing) {}
+    /** Nothing more is started in advance while this many bytes wait. Only large vote extensions reach the limit. */
+    static final int MOST_BYTES_AHEAD = 256 * 1024;
+
+    private record Ahead(CanonicalMessage message, int size, JointSignature signing) {}
 
     /** Indexed by the hash of the bytes, like {@link #ahead}. */
     private final Map<ByteString, CompletableFuture<ByteString>> remembered = new LinkedHashMap<>();
@@ -40,9 +43,10 @@ final class Signatures {
         if (first(hash).isEmpty()
                 && !ahead.containsKey(hash)
                 && ahead.size() < REMEMBERED
+                && ahead.values().stream().mapToInt(Ahead::size).sum() < MOST_BYTES_AHEAD
                 && ahead.values().stream().noneMatch(one -> differInTimeOnly(one.message, message))) {
             JointSignature signing = fresh.get();
-            ahead.put(hash, new Ahead(message, signing));
+            ahead.put(hash, new Ahead(message, bytes.size(), signing));
             signing.beginAhead();
         }
     }

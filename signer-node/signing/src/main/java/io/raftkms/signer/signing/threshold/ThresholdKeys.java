@@ -15,6 +15,7 @@ import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.protocol.threshold.KeyShare;
 import io.raftkms.signer.signing.keys.Cosigning;
+import io.raftkms.signer.signing.keys.KeyUnusableException;
 import io.raftkms.signer.signing.keys.ShareKeyFile;
 import io.raftkms.signer.signing.keys.VerifiedKey;
 import io.raftkms.signer.signing.peer.Codec;
@@ -32,6 +33,7 @@ import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -41,6 +43,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -105,7 +108,8 @@ public final class ThresholdKeys implements Cosigning, PeerService<Call, Reply>,
             JointSigning signing,
             Rosters rosters,
             Resharing resharing,
-            ReshareCoordinator coordinator) {}
+            ReshareCoordinator coordinator,
+            AtomicBoolean isNew) {}
 
     private final ClusterMember member;
     private final OwnKeys keys;
@@ -120,6 +124,10 @@ public final class ThresholdKeys implements Cosigning, PeerService<Call, Reply>,
     private final DataDirectory data;
     private final ShareAudit audit;
     private final ShareFileWatch fileWatch;
+    private final Surveys surveys;
+    /** For keys that lack partners. A regular survey cannot join one of these, because it needs fresh answers. */
+    private final Surveys extraSurveys;
+
     private final ExecutorService coordinating = DaemonThreads.pool("shares-plan", KEYS_AT_ONCE);
     private CompletableFuture<Void> keepingFiles = CompletableFuture.completedFuture(null);
     private long checks;
@@ -148,6 +156,8 @@ public final class ThresholdKeys implements Cosigning, PeerService<Call, Reply>,
                 DaemonThreads.pool("shares-ahead", 1),
                 DaemonThreads.pool("shares-urgent", 1),
                 DaemonThreads.pool("shares-file", 1));
+        this.surveys = new Surveys(this::call, nanoTime);
+        this.extraSurveys = new Surveys(this::call, nanoTime);
         this.data = data;
         this.audit = audit;
         this.fileWatch = new ShareFileWatch(member, keys, audit);
@@ -178,6 +188,42 @@ public final class ThresholdKeys implements Cosigning, PeerService<Call, Reply>,
         return of(own).signing.allowsGuesses(own);
     }
 
+    /** Uses the replies to the regular surveys. Asks again only if they show too few partners. */
+    @Override
+    public CompletableFuture<Void> checkPartners(ShareKeyFile own, Duration deadline) {
+        OfKey key = of(own);
+        if (key.signing.whyUnable(own).isEmpty()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        boolean surveyed = !key.isNew.getAndSet(false)
+                && keys.withPublicKey(own.publicKey().bytes()).isPresent();
+        CompletableFuture<Void> decided = new CompletableFuture<>();
+        List<CompletableFuture<?>> questions = new ArrayList<>();
+        for (MemberId other : own.shares().isEmpty() ? List.<MemberId>of() : key.partners.others()) {
+            CompletableFuture<?> answer = surveyed
+                    ? extraSurveys.shared(other, () -> partnersOf(keys.shareFiles()))
+                    : key.partners.ask(other);
+            questions.add(answer.thenRun(() -> {
+                if (key.signing.whyUnable(own).isEmpty()) {
+                    decided.complete(null);
+                }
+            }));
+        }
+        CompletableFuture<?> unused = CompletableFuture.allOf(questions.toArray(CompletableFuture<?>[]::new))
+                .whenComplete((all, failure) -> decided.complete(null));
+        return decided.completeOnTimeout(null, deadline.toNanos(), TimeUnit.NANOSECONDS)
+                .thenCompose(any -> key.signing
+                        .whyUnable(own)
+                        .map(why -> CompletableFuture.<Void>failedFuture(new KeyUnusableException(why)))
+                        .orElseGet(() -> CompletableFuture.completedFuture(null)));
+    }
+
+    private Map<ConsensusPublicKey, Partners> partnersOf(List<ShareKeyFile> files) {
+        Map<ConsensusPublicKey, Partners> all = new HashMap<>();
+        files.forEach(file -> all.put(file.publicKey(), partners(file)));
+        return all;
+    }
+
     Partners partners(ShareKeyFile file) {
         return of(file).partners;
     }
@@ -195,7 +241,8 @@ public final class ThresholdKeys implements Cosigning, PeerService<Call, Reply>,
                     new JointSigning(key, partners, holders, rule, around),
                     rosters,
                     resharing,
-                    new ReshareCoordinator(resharing, partners, rosters, around, coordinating));
+                    new ReshareCoordinator(resharing, partners, rosters, around, coordinating),
+                    new AtomicBoolean(true));
         });
     }
 
@@ -234,6 +281,9 @@ public final class ThresholdKeys implements Cosigning, PeerService<Call, Reply>,
     /** The future never fails. */
     @Override
     public CompletableFuture<Reply> answer(MemberId caller, Call call) {
+        if (Surveys.isSurvey(call)) {
+            return CompletableFuture.completedFuture(Surveys.answer(call, key -> holding(keys.withPublicKey(key))));
+        }
         Optional<VerifiedKey> key = keys.withPublicKey(call.getPublicKey());
         return CompletableFuture.completedFuture(call)
                 .thenCompose(asked -> carryOut(caller, key, asked))
@@ -327,31 +377,54 @@ public final class ThresholdKeys implements Cosigning, PeerService<Call, Reply>,
         giving.dropExpired();
         keys.byId().values().forEach(wholeKeys::review);
         List<ShareKeyFile> files = keys.shareFiles();
+        if (files.isEmpty()) {
+            return CompletableFuture.completedFuture(null);
+        }
         // On a slow disk, work on files is skipped instead of queued. Commitments never wait for the disk.
-        boolean onDisk = !files.isEmpty() && keepingFiles.isDone();
+        boolean onDisk = keepingFiles.isDone();
         if (onDisk) {
             boolean force = ++checks % FORCE_EVERY == 0;
             keepingFiles = CompletableFuture.runAsync(() -> keepFiles(files, force), around.files);
         }
         List<CompletableFuture<?>> work = new ArrayList<>(List.of(keepingFiles));
+        CompletableFuture<Map<MemberId, Map<ConsensusPublicKey, Holding>>> survey = new CompletableFuture<>();
         for (ShareKeyFile file : files) {
             OfKey key = of(file);
-            Supplier<CompletableFuture<Map<MemberId, Holding>>> ask = () -> key.partners
-                    .askAll()
-                    .whenCompleteAsync((answers, never) -> key.signing.prepare(file), around.ahead);
+            Supplier<CompletableFuture<Map<MemberId, Holding>>> ask = () -> survey.thenApply(all -> {
+                key.signing.prepare(file);
+                return answersAbout(file.publicKey(), all);
+            });
             work.add(
                     onDisk && !fileWatch.isShredded(file)
                             ? key.resharing
-                                    .survey(file, ask, survey -> key.coordinator.check(file, survey))
+                                    .survey(file, ask, found -> key.coordinator.check(file, found))
                                     .thenCompose(refresh -> refresh)
                             : ask.get());
         }
+        // Ask last: each key has now noted its own shares, and needs answers that are newer than those.
+        CompletableFuture<?> unused = askAll(files).thenAcceptAsync(survey::complete, around.ahead);
         // The next check retries. A failed signature or the status reports the problem.
         return CompletableFuture.allOf(work.toArray(CompletableFuture<?>[]::new))
                 .exceptionally(failure -> {
                     LOG.debug("checking the key shares failed: {}", ShareRefusal.reason(failure));
                     return null;
                 });
+    }
+
+    private CompletableFuture<Map<MemberId, Map<ConsensusPublicKey, Holding>>> askAll(List<ShareKeyFile> files) {
+        Map<ConsensusPublicKey, Partners> partners = partnersOf(files);
+        Map<MemberId, Map<ConsensusPublicKey, Holding>> answers = new ConcurrentHashMap<>();
+        return CompletableFuture.allOf(Partners.othersOf(member).stream()
+                        .map(other -> surveys.fresh(other, partners).thenAccept(held -> answers.put(other, held)))
+                        .toArray(CompletableFuture<?>[]::new))
+                .thenApply(all -> answers);
+    }
+
+    private static Map<MemberId, Holding> answersAbout(
+            ConsensusPublicKey key, Map<MemberId, Map<ConsensusPublicKey, Holding>> survey) {
+        Map<MemberId, Holding> answers = new HashMap<>();
+        survey.forEach((other, held) -> Optional.ofNullable(held.get(key)).ifPresent(one -> answers.put(other, one)));
+        return answers;
     }
 
     private void keepFiles(List<ShareKeyFile> files, boolean force) {

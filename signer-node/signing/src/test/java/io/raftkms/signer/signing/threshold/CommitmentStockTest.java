@@ -23,11 +23,14 @@ import java.time.ZoneOffset;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -41,6 +44,7 @@ class CommitmentStockTest {
     private final List<KeyShare> shares = Shares.split(new byte[32], 2, 2, random);
     private final KeyShare own = shares.get(0);
     private final BlockingQueue<Asked> calls = new LinkedBlockingQueue<>();
+    private final AtomicLong nanos = new AtomicLong();
     private final FakeMember member = new FakeMember();
 
     @AutoClose("shutdownNow")
@@ -57,12 +61,32 @@ class CommitmentStockTest {
                     member,
                     null,
                     Clock.fixed(Instant.EPOCH, ZoneOffset.UTC),
-                    () -> 0,
+                    nanos::get,
                     random,
                     null,
                     ahead,
                     urgent,
                     null));
+
+    @BeforeEach
+    void keySigns() {
+        stock.expectRequests();
+    }
+
+    @Test
+    void keepsNoStockForAKeyThatHasNotSignedLately() throws InterruptedException, ExecutionException {
+        nanos.addAndGet(CommitmentStock.KEPT.toNanos());
+
+        stock.refill(PARTNER, own);
+        CompletableFuture<Pair> selfTest = stock.take(PARTNER, own);
+        List<ByteString> offered = answer(calls.take());
+
+        assertThat(offered).containsExactly(selfTest.join().theirs().bytes());
+        urgent.submit(() -> {}).get();
+        urgent.submit(() -> {}).get();
+        ahead.submit(() -> {}).get();
+        assertThat(calls).isEmpty();
+    }
 
     private CompletableFuture<Reply> call(MemberId to, Call call, Duration deadline) {
         Asked asked = new Asked(call, new CompletableFuture<>());
