@@ -25,6 +25,7 @@ import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -140,6 +141,16 @@ final class ChainRotateCommand extends ChangingCommand<ChainRotateCommand.Result
 
     @Override
     protected Result run(ChainClient cluster) {
+        // The lock comes first: a definition that was read before it may predate the rotation of another run.
+        Optional<BackupLock> lock = backup.lock(environment, dryRun());
+        try {
+            return rotate(cluster);
+        } finally {
+            lock.ifPresent(BackupLock::close);
+        }
+    }
+
+    private Result rotate(ChainClient cluster) {
         MemberConnection connection = cluster.connection();
         connection.awaitLeader();
         KnownChains known = new KnownChains(cluster, List.of(id));
@@ -152,7 +163,7 @@ final class ChainRotateCommand extends ChangingCommand<ChainRotateCommand.Result
         }
         List<KeyReport> ledger = connection.ledger().keys();
         if (chain.rotated().filter(after -> signs(ledger, after)).isPresent()) {
-            return result(SWITCHED, chain.rotated().orElseThrow(), null, null);
+            return switched(chain.rotated().orElseThrow());
         }
         return chain.next() == null ? begin(cluster, chain, ledger) : proceed(cluster, chain, ledger);
     }
@@ -170,7 +181,7 @@ final class ChainRotateCommand extends ChangingCommand<ChainRotateCommand.Result
                 // The rotation of an earlier run can be complete by now. It has left its old key sealed.
                 if (signs(ledger, chain)
                         && ledger.stream().anyMatch(old -> old.chainId().equals(id) && KeyHolders.isSealed(old))) {
-                    return result(SWITCHED, chain, null, null);
+                    return switched(chain);
                 }
                 throw new CommandException(MessageCode.ROTATION_REFUSED, id + " already has this key");
             }
@@ -179,7 +190,7 @@ final class ChainRotateCommand extends ChangingCommand<ChainRotateCommand.Result
             // The switch can overtake a cancellation. The definition then only has to follow the ledger.
             if (signs(ledger, after)) {
                 cluster.define(chain, wanted);
-                return result(SWITCHED, after, null, null);
+                return switched(after);
             }
             if (key.isGiven()) {
                 requireSigning(chain, ledger, checks);
@@ -249,6 +260,13 @@ final class ChainRotateCommand extends ChangingCommand<ChainRotateCommand.Result
             throw e;
         }
         return result(PENDING, after, pushed, null);
+    }
+
+    private Result switched(ChainDefinition after) {
+        if (!dryRun()) {
+            backup.finishAfterSwitch(environment, after.key(), this::say);
+        }
+        return result(SWITCHED, after, null, null);
     }
 
     private Result cancel(ChainClient cluster, ChainDefinition chain) {

@@ -19,6 +19,7 @@ import io.raftkms.signer.signing.keys.Passphrases;
 import io.raftkms.signer.signing.keys.SecretFile;
 import io.raftkms.signer.signing.keys.SoftsignKeyFile;
 import java.io.IOException;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -31,7 +32,8 @@ import picocli.CommandLine.Option;
 /**
  * The backup of a key that {@code chain rotate} generates. The key is first written to {@code FILE.ID.unfinished}, and gets
  * the name {@code FILE} when the chain's definition names it. So a repeated command finds its own key, and never takes a
- * file that the operator already had for it. Every method fails with {@link CommandException}.
+ * file that the operator already had for it. A run holds the {@link BackupLock} throughout. Every method
+ * fails with {@link CommandException}.
  */
 final class KeyBackup {
     @Option(
@@ -50,6 +52,9 @@ final class KeyBackup {
     @Option(names = "--no-backup", description = "Do not write a backup. The new key then exists only on the members.")
     private boolean declined;
 
+    /** Whether this run's key is in the unfinished file. A file that holds another key must never get the backup's name. */
+    private boolean keyIsUnfinished;
+
     /** @param generates whether the command line lets the command generate a key */
     void check(BaseCommand command, boolean generates) {
         command.require(file == null || !declined, "give --backup or --no-backup, not both");
@@ -64,6 +69,18 @@ final class KeyBackup {
         return Optional.ofNullable(environment.path(file));
     }
 
+    /** Keeps other runs away from the backup. Empty if this run cannot write it. */
+    Optional<BackupLock> lock(Environment environment, boolean dryRun) {
+        return file(environment)
+                .filter(target -> !dryRun && isInWritableDirectory(target))
+                .map(BackupLock::acquire);
+    }
+
+    private static boolean isInWritableDirectory(Path target) {
+        Path directory = target.getParent();
+        return directory != null && Files.isDirectory(directory) && Files.isWritable(directory);
+    }
+
     /** The key of an interrupted run, or else a new one, which is fsynced before it is returned. The caller closes it. */
     SecretSeed newKey(Environment environment, String id, KeyType type, boolean dryRun, Consumer<String> say) {
         if (file == null) {
@@ -74,13 +91,14 @@ final class KeyBackup {
         if (Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
             throw exists(target);
         }
-        if (!Files.isDirectory(target.getParent()) || !Files.isWritable(target.getParent())) {
+        if (!isInWritableDirectory(target)) {
             throw new CommandException(
                     MessageCode.FILE_NOT_WRITTEN,
                     "the backup cannot be written to " + target + "; nothing was changed",
                     "Give --backup with a file in a directory that this user can write to.");
         }
         Path unfinished = unfinished(environment, id);
+        keyIsUnfinished = !dryRun;
         if (Files.exists(unfinished)) {
             say.accept("Continuing with the key that an earlier run wrote to " + unfinished + ".");
             return read(environment, unfinished);
@@ -104,13 +122,13 @@ final class KeyBackup {
             return Optional.empty();
         }
         Path target = environment.path(file);
-        Path found = Files.exists(target) ? target : unfinished(environment, pending.chainId());
-        if (Files.exists(found)) {
-            SecretSeed seed = read(environment, found);
-            if (seed.publicKey().equals(pending.publicKey())) {
-                return Optional.of(seed);
-            }
-            seed.destroy();
+        Optional<SecretSeed> seed = keyIn(environment, target, pending);
+        if (seed.isEmpty()) {
+            seed = keyIn(environment, unfinished(environment, pending.chainId()), pending);
+            keyIsUnfinished = seed.isPresent();
+        }
+        if (seed.isPresent()) {
+            return seed;
         }
         throw new CommandException(
                 MessageCode.ROTATION_REFUSED,
@@ -121,15 +139,45 @@ final class KeyBackup {
                         + " the rotation with --cancel.");
     }
 
+    private Optional<SecretSeed> keyIn(Environment environment, Path from, KeyId wanted) {
+        if (Files.exists(from)) {
+            SecretSeed seed = read(environment, from);
+            if (seed.publicKey().equals(wanted.publicKey())) {
+                return Optional.of(seed);
+            }
+            seed.destroy();
+        }
+        return Optional.empty();
+    }
+
+    /** Gives the backup its name if the run that wrote it was interrupted, and the chain has switched to its key since. */
+    void finishAfterSwitch(Environment environment, KeyId key, Consumer<String> say) {
+        if (file == null) {
+            return;
+        }
+        keyIn(environment, unfinished(environment, key.chainId()), key).ifPresent(seed -> {
+            seed.destroy();
+            keyIsUnfinished = true;
+            finish(environment, key.chainId());
+            say.accept("The backup is " + environment.path(file) + ". Move it off this host.");
+        });
+    }
+
     /** Gives the backup its name. Call it when the chain's definition names the key. */
     void finish(Environment environment, String id) {
-        if (file == null || !Files.exists(unfinished(environment, id))) {
+        if (!keyIsUnfinished) {
             return;
         }
         Path target = environment.path(file);
         try {
             Files.move(unfinished(environment, id), target);
             DurableFiles.forceDirectory(target.getParent());
+        } catch (FileAlreadyExistsException e) {
+            throw new CommandException(
+                    MessageCode.FILE_EXISTS,
+                    "the backup of the new key is still " + unfinished(environment, id) + ", because " + target
+                            + " already exists",
+                    "Move " + target + " to another place, and repeat the command.");
         } catch (IOException e) {
             throw new CommandException(
                     MessageCode.FILE_NOT_WRITTEN,

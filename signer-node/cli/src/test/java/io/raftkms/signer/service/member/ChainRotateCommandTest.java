@@ -113,6 +113,9 @@ class ChainRotateCommandTest {
                 .contains(address(next()));
         assertThat(transaction(works(down, ROTATE + " --backup new.json"))).isEqualTo(transaction);
         refused("a", ROTATE + " --backup another.json", "is not its backup");
+        Files.copy(directory.resolve("given.key"), directory.resolve("new.json." + CHAIN + ".unfinished"));
+        works("a", ROTATE + " --backup new.json");
+        assertThat(directory.resolve("new.json")).hasBinaryContent(backup);
         refused("a", ROTATE + " --threshold 2", "already has a pending rotation");
         return definition();
     }
