@@ -107,7 +107,9 @@ final class HorcruxChains implements OldSigner {
         movedNote.ifPresent(notes::add);
         if (shards) {
             notes.add("The shard is stored only on this member. Run the same command on the host of every"
-                    + " other cosigner. Never copy a shard to another host.");
+                    + " other cosigner. Never copy a shard to another cosigner's host.");
+            notes.add("Keep an offline backup: the whole key, or as many shards as the threshold, each in a different"
+                    + " place. Without a backup, the key is lost if too few members remain.");
             notes.add("Keep Horcrux running until `"
                     + Remedy.local("chain show").with(id) + "` says that the threshold is verified.");
             notes.add("After Horcrux has stopped, pass the state files of all cosigners to `chain take-over`"

@@ -3,6 +3,7 @@ package io.raftkms.signer.cli.keys;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.KeyType;
+import io.raftkms.protocol.files.ExpandedKey;
 import io.raftkms.protocol.files.Passphrase;
 import io.raftkms.protocol.files.SecretSeed;
 import io.raftkms.protocol.files.ShareFile;
@@ -56,14 +57,30 @@ public final class NewShares {
                     "Omit --threshold, and give every member the whole key.");
         }
         byte[] seed = key.copy();
-        try (Passphrase passphrase = passphrase()) {
-            // Each file has a salt of its own, so that the key in one member's memory opens no other file.
-            return Shares.split(seed, threshold, count, random).stream()
-                    .map(share -> ShareFile.of(
-                            share.publicKey(), threshold, List.of(share), lock(passphrase, random), random))
-                    .toList();
+        try {
+            return files(Shares.split(seed, threshold, count, random), random);
         } finally {
             Arrays.fill(seed, (byte) 0);
+        }
+    }
+
+    /** The same for a key without a seed, such as one that was combined from Horcrux shards. */
+    List<ShareFile> split(ExpandedKey key, int threshold, int count, SecureRandom random) throws KeyFaultException {
+        byte[] scalar = key.scalar();
+        try {
+            return files(Shares.splitScalar(scalar, threshold, count, random), random);
+        } finally {
+            Arrays.fill(scalar, (byte) 0);
+        }
+    }
+
+    private List<ShareFile> files(List<KeyShare> shares, SecureRandom random) throws KeyFaultException {
+        try (Passphrase passphrase = passphrase()) {
+            // Each file has a salt of its own, so that the key in one member's memory opens no other file.
+            return shares.stream()
+                    .map(share -> ShareFile.of(
+                            share.publicKey(), share.threshold(), List.of(share), lock(passphrase, random), random))
+                    .toList();
         }
     }
 

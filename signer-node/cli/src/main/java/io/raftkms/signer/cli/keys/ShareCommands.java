@@ -115,7 +115,7 @@ final class ShareCommands {
         @Parameters(
                 index = "0",
                 paramLabel = "IN",
-                description = "The key file, in any format that `softsign import` accepts.")
+                description = "The key file, in any format that `softsign import` accepts, or an expanded key.")
         private Path in;
 
         @Parameters(index = "1", paramLabel = "DIR", description = "The output directory, which must be new or empty.")
@@ -133,18 +133,30 @@ final class ShareCommands {
                     "--shares must be from 2 to " + KeyShare.HIGHEST_INDEX);
             require(threshold >= 2 && threshold <= count, "--threshold must be from 2 to the value of --shares");
             Optional<String> exposure = SecretFile.ofThisProcess().accessProblem(in);
-            try (SecretSeed key = SoftsignCommand.files().readToImport(in, false)) {
-                write(shares.split(key, threshold, count, environment.random()));
-                output.print(
-                        "split " + in + " into " + count + " shares in " + directory + "; any " + threshold
-                                + " of them can sign. Give each member one share. Then shred the directory,"
-                                + " because the shares together reveal the whole key. Keep the original key file"
-                                + " offline",
-                        directory,
-                        key.publicKey());
-            }
+            List<ShareFile> files = split();
+            write(files);
+            output.print(
+                    "split " + in + " into " + count + " shares in " + directory + "; any " + threshold
+                            + " of them can sign. Give each member one share. Then shred the directory,"
+                            + " because the shares together reveal the whole key. Keep an offline backup: the original"
+                            + " key file, or " + threshold + " of these shares, each in a different place",
+                    directory,
+                    files.get(0).publicKey());
             exposure.ifPresent(sentence -> output.warn(sentence + "; other users may have copied the key"));
             return 0;
+        }
+
+        private List<ShareFile> split() throws KeyFaultException {
+            Optional<ExpandedKey> expanded = SecretFile.ofThisProcess()
+                    .readUnchecked(in, FileKind.CONSENSUS_KEY, content -> ExpandedKey.parse(content, false));
+            if (expanded.isPresent()) {
+                try (ExpandedKey key = expanded.get()) {
+                    return shares.split(key, threshold, count, environment.random());
+                }
+            }
+            try (SecretSeed key = SoftsignCommand.files().readToImport(in, false)) {
+                return shares.split(key, threshold, count, environment.random());
+            }
         }
 
         private void write(List<ShareFile> files) throws KeyFaultException {
@@ -349,7 +361,7 @@ final class ShareCommands {
                 defaultValue = "json",
                 description = {
                     "Write the key in this format: ${DEFAULT-VALUE} (priv_validator_key.json, the default), base64"
-                            + " (softsign key file) or expanded (a format that only tmkms reads).",
+                            + " (softsign key file) or expanded (a format that tmkms reads, and that raftkms can split again).",
                     "If the shares come from Horcrux, you must choose `expanded`."
                 })
         private Form format;
@@ -399,7 +411,7 @@ final class ShareCommands {
             output.print(
                     "combined " + given.size() + " shares into " + out
                             + (format == Form.EXPANDED
-                                    ? ". Only tmkms can read this file, with key_format = \"base64\""
+                                    ? ". raftkms can split this file again, and tmkms can read it with key_format = \"base64\""
                                     : "")
                             + ". Two signers with the same key can double-sign. Before another signer uses"
                             + " the key, run " + Remedy.local("chain remove").with(Placeholder.CHAIN_ID)
@@ -480,12 +492,13 @@ final class ShareCommands {
                                 "this key was not generated from a seed, so tmkms would read it as a different key"));
             }
             byte[] bytes = key.seed()
-                    .orElseThrow(() -> new CommandException(
-                            MessageCode.SHARES_NOT_COMBINED,
-                            "a standard key file needs the key's seed, but shares from Horcrux contain"
-                                    + " only the scalar. Nothing was written",
-                            "Use your backup of priv_validator_key.json. If you have no backup, use -f"
-                                    + " expanded to write a key that only tmkms can read."));
+                    .orElseThrow(
+                            () -> new CommandException(
+                                    MessageCode.SHARES_NOT_COMBINED,
+                                    "a standard key file needs the key's seed, but shares from Horcrux contain"
+                                            + " only the scalar. Nothing was written",
+                                    "Use your backup of priv_validator_key.json. If you have no backup, use -f"
+                                            + " expanded to write a key that tmkms can read, and that raftkms can split again."));
             try (SecretSeed seed = SecretSeed.copyOf(bytes)) {
                 return format == Form.JSON ? new PrivValidatorKeyFile(seed).encode() : SoftsignKey.encode(seed);
             }

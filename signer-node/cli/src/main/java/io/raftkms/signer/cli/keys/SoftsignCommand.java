@@ -263,7 +263,8 @@ public final class SoftsignCommand extends CommandGroup {
             }
             output.print(
                     "imported " + in + " into " + out + ", for [[providers.threshold]]; shred the original once the"
-                            + " cluster signs",
+                            + " cluster signs and you have an offline backup: the whole key, or as many shares of one generation"
+                            + " as the threshold, each in a different place",
                     out,
                     ShareCommands.importShare(in, out, known, shares, output, environment.random()));
         }

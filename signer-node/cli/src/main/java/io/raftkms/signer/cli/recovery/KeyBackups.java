@@ -3,7 +3,10 @@ package io.raftkms.signer.cli.recovery;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.protocol.ConsensusPublicKey;
+import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.protocol.files.EncryptedKeyFile;
+import io.raftkms.protocol.files.ExpandedKey;
+import io.raftkms.protocol.files.FileKind;
 import io.raftkms.protocol.files.Passphrase;
 import io.raftkms.protocol.files.PrivValidatorKeyFile;
 import io.raftkms.protocol.files.SecretSeed;
@@ -33,12 +36,18 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** The whole keys in a directory of backups, found by their public keys. Closing wipes them. */
+/**
+ * The keys in a directory of backups, found by their public keys. A backup is a whole key, an expanded key, or enough
+ * shares or Horcrux shards of one generation. Closing wipes the keys.
+ */
 final class KeyBackups implements AutoCloseable {
     /** Enough for {@code CHAIN/config/priv_validator_key.json}. */
     private static final int DEPTH = 3;
 
     private final Map<ConsensusPublicKey, SecretSeed> keys = new HashMap<>();
+    /** The keys whose backups have no seed. They can only be split. */
+    private final Map<ConsensusPublicKey, byte[]> scalars = new HashMap<>();
+
     private final Passphrases passphrases = Passphrases.stored(SecretFile.ofThisProcess());
     private final Optional<Path> passphraseFile;
     private final SecureRandom random;
@@ -55,11 +64,11 @@ final class KeyBackups implements AutoCloseable {
     void read(Path directory, Consumer<String> say) {
         SoftsignKeyFile reader = new SoftsignKeyFile(
                 SecretFile.ofThisProcess(), (file, key, none) -> passphrases.open(file, key, passphraseFile));
+        ShareBackups shares = new ShareBackups(passphrases, passphraseFile);
         for (Path file : filesIn(directory)) {
             try {
-                SecretSeed key = reader.readToImport(file, false);
-                if (keys.putIfAbsent(key.publicKey(), key) != null) {
-                    key.destroy();
+                if (!shares.read(file) && !readExpanded(file)) {
+                    keep(reader.readToImport(file, false));
                 }
             } catch (KeyFaultException e) {
                 if (e.fault() == MessageCode.KEY_PASSPHRASE_MISSING) {
@@ -68,6 +77,44 @@ final class KeyBackups implements AutoCloseable {
                 say.accept("note: skipped in --keys: " + e.failure().detail());
             }
         }
+        for (ConsensusPublicKey key : shares.keys()) {
+            if (!keys.containsKey(key)) {
+                shares.combine(key).ifPresent(combined -> keep(key, combined));
+            }
+            if (!has(key)) {
+                shares.encryptedFile(key).ifPresent(file -> {
+                    throw needsPassphrase(file + " is encrypted");
+                });
+                say.accept("warning: the shares of key " + ConsensusAddress.of(key) + " in --keys do not form the key:"
+                        + " there are too few from the same split and generation");
+            }
+        }
+    }
+
+    private boolean readExpanded(Path file) throws KeyFaultException {
+        Optional<ExpandedKey> found = SecretFile.ofThisProcess()
+                .readUnchecked(file, FileKind.CONSENSUS_KEY, content -> ExpandedKey.parse(content, false));
+        found.ifPresent(key -> {
+            try (key) {
+                scalars.computeIfAbsent(key.publicKey(), any -> key.scalar());
+            }
+        });
+        return found.isPresent();
+    }
+
+    private void keep(SecretSeed key) {
+        if (keys.putIfAbsent(key.publicKey(), key) != null) {
+            key.destroy();
+        }
+    }
+
+    private void keep(ConsensusPublicKey key, Shares.Combined combined) {
+        combined.seed().ifPresent(seed -> {
+            keep(SecretSeed.copyOf(seed));
+            Arrays.fill(seed, (byte) 0);
+        });
+        scalars.computeIfAbsent(key, any -> combined.scalar().clone());
+        Arrays.fill(combined.scalar(), (byte) 0);
     }
 
     private static List<Path> filesIn(Path directory) {
@@ -86,7 +133,7 @@ final class KeyBackups implements AutoCloseable {
     }
 
     boolean has(ConsensusPublicKey key) {
-        return keys.containsKey(key);
+        return keys.containsKey(key) || scalars.containsKey(key);
     }
 
     boolean encrypts() {
@@ -96,6 +143,14 @@ final class KeyBackups implements AutoCloseable {
     /** The content of a key file for each member. */
     List<byte[]> copies(ConsensusPublicKey key, SoftsignFormat format, int members) throws KeyFaultException {
         SecretSeed seed = keys.get(key);
+        if (seed == null) {
+            throw new KeyFaultException(
+                    MessageCode.SHARES_NOT_COMBINED,
+                    "the members need key " + ConsensusAddress.of(key) + " as a whole key, but its backup in --keys has"
+                            + " no seed: it comes from Horcrux shards or an expanded key",
+                    "Add the key's priv_validator_key.json to the directory. To recover without this key, take its"
+                            + " backup out of the directory.");
+        }
         List<byte[]> files = new ArrayList<>();
         for (int member = 0; member < members; member++) {
             files.add(lock("keys " + member)
@@ -109,15 +164,18 @@ final class KeyBackups implements AutoCloseable {
 
     /** The content of a share file for each member. No share of the lost cluster fits this new split. */
     List<byte[]> shares(ConsensusPublicKey key, int threshold, int members) throws KeyFaultException {
-        byte[] seed = keys.get(key).copy();
+        boolean hasSeed = keys.containsKey(key);
+        byte[] secret = hasSeed ? keys.get(key).copy() : scalars.get(key).clone();
         try {
             List<byte[]> files = new ArrayList<>();
-            for (KeyShare share : Shares.split(seed, threshold, members, random)) {
+            for (KeyShare share : hasSeed
+                    ? Shares.split(secret, threshold, members, random)
+                    : Shares.splitScalar(secret, threshold, members, random)) {
                 files.add(shareFile(key, threshold, List.of(share), files.size()));
             }
             return files;
         } finally {
-            Arrays.fill(seed, (byte) 0);
+            Arrays.fill(secret, (byte) 0);
         }
     }
 
@@ -140,5 +198,6 @@ final class KeyBackups implements AutoCloseable {
     @Override
     public void close() {
         keys.values().forEach(SecretSeed::destroy);
+        scalars.values().forEach(scalar -> Arrays.fill(scalar, (byte) 0));
     }
 }

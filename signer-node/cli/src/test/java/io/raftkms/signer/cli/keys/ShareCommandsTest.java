@@ -182,6 +182,18 @@ class ShareCommandsTest {
     }
 
     @Test
+    void aBackupOfShardsIsCombinedAndSplitAgain() throws Exception {
+        scene.works("softsign combine -f expanded --out @/expanded " + shard(1) + " " + shard(3));
+
+        assertThat(scene.works("softsign split --threshold 3 --shares 4 @/expanded @/new"))
+                .contains(ShareScene.HORCRUX_ADDRESS);
+
+        scene.works(
+                "softsign combine -f expanded --out @/again @/new/share-1.json @/new/share-2.json @/new/share-4.json");
+        assertThat(scene.file("again")).hasSameBinaryContentAs(scene.file("expanded"));
+    }
+
+    @Test
     void shardsGiveNoOrdinaryKeyFile() {
         assertThat(scene.fails(12, "softsign combine --out @/again " + shard(1) + " " + shard(2)))
                 .contains("RK-1213", "seed", "-f expanded");

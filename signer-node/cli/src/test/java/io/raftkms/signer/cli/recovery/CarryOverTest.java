@@ -123,6 +123,40 @@ class CarryOverTest {
         assertThat(share("new/c").publicKey()).isEqualTo(share("old/a").publicKey());
     }
 
+    @Test
+    void aBackupOfSharesNeedsEnoughFromOneSplit() throws Exception {
+        lose(" --threshold 2");
+        works("softsign split --threshold 2 --shares 3 " + at("backups/key") + " " + at("other"));
+        Files.createDirectory(at("kept"));
+        Files.copy(at("old/b" + SHARE), at("kept/1"));
+        Files.copy(at("other/share-1.json"), at("kept/2"));
+
+        assertThat(works(RECOVER + "few/new --keys kept --json"))
+                .containsPattern("missing_keys\" : \\[\\s*\"chain-1\"");
+
+        Files.copy(at("other/share-3.json"), at("kept/3"));
+        works(RECOVER + "enough/new --keys kept");
+
+        works("softsign combine -f base64 --out " + at("again") + " " + at("enough/new/a" + SHARE) + " "
+                + at("enough/new/c" + SHARE));
+        assertThat(at("again")).hasSameBinaryContentAs(at("backups/key"));
+    }
+
+    @Test
+    void aBackupOfEncryptedSharesNeedsItsPassphrase() throws Exception {
+        NewFiles.writeSecret(at("pass"), "a long passphrase".getBytes(StandardCharsets.UTF_8));
+        lose(" --threshold 2");
+        works("softsign split --threshold 2 --shares 2 --passphrase-file " + at("pass") + " " + at("backups/key") + " "
+                + at("kept"));
+
+        assertThat(CommandRun.line(directory, RECOVER + "new --keys kept").err())
+                .contains(MessageCode.KEY_PASSPHRASE_MISSING.code());
+        works(RECOVER + "new --keys kept --keys-passphrase-file pass");
+
+        assertThat(share("new/c").index()).isEqualTo(3);
+        assertThat(share("new/c").publicKey()).isEqualTo(share("old/a").publicKey());
+    }
+
     /** Creates the homes of a cluster, in which a has a snapshot with the key at height 90. */
     private void lose(String options) throws IOException {
         Files.createDirectory(at("backups"));
