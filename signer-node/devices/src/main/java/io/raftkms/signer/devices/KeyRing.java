@@ -45,17 +45,7 @@ public final class KeyRing implements AutoCloseable {
      *     that were opened before are closed
      */
     public static KeyRing load(List<KeySettings> all, KeyStores store) throws KeyFaultException {
-        return load(all, store, settings -> false, Waiting.NOBODY);
-    }
-
-    /** Who waits for the devices. A device whose public key is known can also be opened later. */
-    public enum Waiting {
-        /** No vote waits, as in a reload. Each device gets its full time. */
-        NOBODY,
-        /** The member is starting. Once one key is ready, the devices get only half a second more. */
-        OTHER_KEYS,
-        /** The member is starting, and may have keys outside this ring. The devices get only half a second. */
-        OTHER_CHAINS
+        return load(all, store, settings -> false, WaitingForDevices.NOBODY);
     }
 
     /**
@@ -64,7 +54,7 @@ public final class KeyRing implements AutoCloseable {
      * @param dispensable the keys whose faults are only listed in {@link #unopened}
      */
     public static KeyRing load(
-            List<KeySettings> all, KeyStores store, Predicate<KeySettings> dispensable, Waiting waiting)
+            List<KeySettings> all, KeyStores store, Predicate<KeySettings> dispensable, WaitingForDevices waiting)
             throws KeyFaultException {
         KeyRing ring = new KeyRing();
         Map<Integer, DeviceConsensusKey.Opening> devices = new HashMap<>();
@@ -108,15 +98,15 @@ public final class KeyRing implements AutoCloseable {
 
     /** Completes when the devices have kept other keys waiting for long enough. */
     private static CompletableFuture<Void> impatience(
-            Waiting waiting, boolean hasFiles, Collection<DeviceConsensusKey.Opening> devices) {
+            WaitingForDevices waiting, boolean hasFiles, Collection<DeviceConsensusKey.Opening> devices) {
         CompletableFuture<Void> impatient = new CompletableFuture<>();
         Runnable hurry = () -> {
             CompletableFuture<Void> unused = impatient.completeOnTimeout(null, GRACE.toNanos(), TimeUnit.NANOSECONDS);
         };
-        if (waiting == Waiting.NOBODY || devices.isEmpty()) {
+        if (waiting == WaitingForDevices.NOBODY || devices.isEmpty()) {
             return impatient;
         }
-        if (waiting == Waiting.OTHER_CHAINS || hasFiles) {
+        if (waiting == WaitingForDevices.OTHER_CHAINS || hasFiles) {
             hurry.run();
         } else {
             devices.forEach(device -> device.whenOpen(hurry));

@@ -16,6 +16,7 @@ import io.raftkms.signer.config.KeySettings;
 import io.raftkms.signer.config.ValidatorSettings;
 import io.raftkms.signer.devices.KeyRing;
 import io.raftkms.signer.devices.KeyStores;
+import io.raftkms.signer.devices.WaitingForDevices;
 import io.raftkms.signer.service.api.ChainDefinition;
 import io.raftkms.signer.service.definitions.DefinedChains;
 import io.raftkms.signer.service.definitions.ResolvedChain;
@@ -93,7 +94,7 @@ final class ChainLoader {
      */
     LoadedChains first(Configuration file, SortedMap<String, ChainDefinition> definitions, KeyStores stores)
             throws KeyFaultException {
-        KeyRing.Waiting waiting = definitions.isEmpty() ? KeyRing.Waiting.OTHER_KEYS : KeyRing.Waiting.OTHER_CHAINS;
+        WaitingForDevices waiting = definitions.isEmpty() ? WaitingForDevices.OTHER_KEYS : WaitingForDevices.OTHER_CHAINS;
         return new Assembly(read(file, definitions.keySet(), stores, waiting), Optional.empty(), true, stores)
                 .of(definitions, Set.of());
     }
@@ -101,7 +102,7 @@ final class ChainLoader {
     /** @throws KeyFaultException as {@link #first} */
     LoadedChains reloaded(LoadedChains before, Configuration file, KeyStores stores) throws KeyFaultException {
         return new Assembly(
-                        read(file, before.definitions().keySet(), stores, KeyRing.Waiting.NOBODY),
+                        read(file, before.definitions().keySet(), stores, WaitingForDevices.NOBODY),
                         Optional.of(before),
                         true,
                         stores)
@@ -122,7 +123,7 @@ final class ChainLoader {
         return new Assembly(before.file(), Optional.of(before), pushed, stores).of(definitions, dialled);
     }
 
-    private OfFile read(Configuration file, Set<String> defined, KeyStores stores, KeyRing.Waiting waiting)
+    private OfFile read(Configuration file, Set<String> defined, KeyStores stores, WaitingForDevices waiting)
             throws KeyFaultException {
         if (keyless && !(file.keys().isEmpty() && file.validators().isEmpty())) {
             LOG.warn(
