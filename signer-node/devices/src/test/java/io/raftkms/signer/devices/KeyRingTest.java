@@ -180,7 +180,8 @@ class KeyRingTest {
 
             // One after the other, each key would take at least a second.
             KeyRing loaded = assertTimeout(
-                    Duration.ofSeconds(30), () -> KeyRing.load(all, stores, key -> false, WaitingForDevices.OTHER_KEYS));
+                    Duration.ofSeconds(30),
+                    () -> KeyRing.load(all, stores, key -> false, WaitingForDevices.OTHER_KEYS));
 
             try (KeyRing ring = loaded) {
                 assertThat(ring.only("healthy")

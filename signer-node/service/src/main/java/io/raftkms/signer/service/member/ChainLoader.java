@@ -94,7 +94,8 @@ final class ChainLoader {
      */
     LoadedChains first(Configuration file, SortedMap<String, ChainDefinition> definitions, KeyStores stores)
             throws KeyFaultException {
-        WaitingForDevices waiting = definitions.isEmpty() ? WaitingForDevices.OTHER_KEYS : WaitingForDevices.OTHER_CHAINS;
+        WaitingForDevices waiting =
+                definitions.isEmpty() ? WaitingForDevices.OTHER_KEYS : WaitingForDevices.OTHER_CHAINS;
         return new Assembly(read(file, definitions.keySet(), stores, waiting), Optional.empty(), true, stores)
                 .of(definitions, Set.of());
     }

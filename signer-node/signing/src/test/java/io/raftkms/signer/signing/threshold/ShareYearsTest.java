@@ -166,7 +166,7 @@ class ShareYearsTest {
             command(runningBut(name), on -> operator.repair(name, on));
         } catch (CompletionException e) {
             assertThat(e).hasMessageContaining("missed that generation");
-            String behind = e.getMessage().substring(e.getMessage().lastIndexOf(' ') + 1);
+            String behind = e.getMessage().replaceFirst("(?s).*cluster shares repair ([a-z0-9-]+).*", "$1");
             operator.untilDone(runningBut(behind), on -> operator.repair(behind, on));
         }
     }
