@@ -34,7 +34,8 @@ import org.junit.jupiter.api.io.TempDir;
 class CarriedKeysTest {
     private static final String MEMBERS =
             " --member a=127.0.0.1:21000 --member b=127.0.0.1:21010 --member c=127.0.0.1:21020";
-    private static final String RECOVER = "cluster recover --survivor old/a --fenced a=retired --out new" + MEMBERS;
+    private static final String RECOVER =
+            "cluster recover --survivor old/a --fenced a=retired-by-ops --out new" + MEMBERS;
 
     private final SecureRandom random = new SecureRandom();
     private final SecretSeed unused = SecretSeed.random(random);
@@ -74,7 +75,7 @@ class CarriedKeysTest {
     void enoughSharesGoToDifferentMembers() throws Exception {
         storeShares();
 
-        works(RECOVER + " --survivor old/b --fenced b=retired");
+        works(RECOVER + " --survivor old/b --fenced b=retired-by-ops");
 
         assertThat(file("new/a", true)).hasSameBinaryContentAs(file("old/a", true));
         assertThat(file("new/b", true)).hasSameBinaryContentAs(file("old/b", true));
