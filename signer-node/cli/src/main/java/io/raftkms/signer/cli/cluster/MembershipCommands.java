@@ -36,7 +36,6 @@ import io.raftkms.signer.service.api.GroupReport;
 import io.raftkms.signer.service.calls.AdminRoute;
 import io.raftkms.signer.service.definitions.AcceptedDefinitions;
 import io.raftkms.signer.service.keys.KeyInventory;
-import io.raftkms.signer.service.keys.StoredKey;
 import io.raftkms.signer.service.report.ClusterReport;
 import io.raftkms.signer.signing.keys.SecretFile;
 import java.io.IOException;
@@ -143,7 +142,7 @@ final class MembershipCommands {
                     && (AcceptedDefinitions.read(new DataDirectory(own.dataDirectory())).chains().values().stream()
                                     .anyMatch(chain -> !chain.removed())
                             || KeyInventory.read(own, SecretFile.ofThisProcess()).files().stream()
-                                    .anyMatch(file -> file.origin() != StoredKey.Origin.CONFIGURED));
+                                    .anyMatch(file -> !file.isConfigured()));
             String file =
                     own.isKeyless() ? HomeLayout.ANY_CONFIGURATION : own.file().toString();
             return Optional.of(Remedy.run("chain push").at(file)).filter(any -> needed);

@@ -114,7 +114,7 @@ public final class ConfiguredFiles {
         KeyInventory inventory = KeyInventory.read(configuration, secrets);
         List<Failure> found = new ArrayList<>(inventory.unlisted().stream().toList());
         for (StoredKey file : inventory.files()) {
-            if (file.origin() != StoredKey.Origin.CONFIGURED) {
+            if (!file.isConfigured()) {
                 KeyInventory.trouble(file).or(() -> decryptionFault(file)).ifPresent(found::add);
             }
         }

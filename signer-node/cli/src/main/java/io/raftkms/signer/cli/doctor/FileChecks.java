@@ -25,7 +25,6 @@ import io.raftkms.signer.devices.KeyStores;
 import io.raftkms.signer.service.api.KeyReport;
 import io.raftkms.signer.service.definitions.AcceptedDefinitions;
 import io.raftkms.signer.service.keys.KeyInventory;
-import io.raftkms.signer.service.keys.StoredKey;
 import io.raftkms.signer.service.origin.FirstMarks;
 import io.raftkms.signer.service.report.ChainStatus;
 import io.raftkms.signer.service.report.ClusterReport;
@@ -78,7 +77,7 @@ final class FileChecks {
         configured.storedKeyFaults().forEach(fault -> findings.add(Finding.fail(KEYS, fault)));
         long keys = configuration.keys().size()
                 + KeyInventory.read(configuration, SecretFile.ofThisProcess()).files().stream()
-                        .filter(file -> file.origin() != StoredKey.Origin.CONFIGURED)
+                        .filter(file -> !file.isConfigured())
                         .count();
         files.faults().forEach(fault -> findings.add(Finding.fail(subject(fault), fault)));
         files.warnings().forEach(warning -> findings.add(Finding.warn(KEYS, warning.text(), warning.toDo())));

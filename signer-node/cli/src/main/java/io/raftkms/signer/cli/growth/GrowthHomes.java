@@ -169,10 +169,10 @@ final class GrowthHomes {
             List<Path> files = new ArrayList<>();
             for (StoredKey key :
                     KeyInventory.read(like, SecretFile.ofThisProcess()).files()) {
-                if (key.origin() == StoredKey.Origin.FORMERLY_CONFIGURED) {
+                if (!key.isConfigured() && !key.isPushed()) {
                     say.accept("No table names " + key.path() + " any longer, so the new homes do not get this key."
                             + " Keep the file if you need the key.");
-                } else if (key.origin() == StoredKey.Origin.PUSHED && !key.isShare() && !key.isMissing()) {
+                } else if (key.isPushed() && !key.isShare() && !key.isMissing()) {
                     files.add(key.path());
                 }
             }

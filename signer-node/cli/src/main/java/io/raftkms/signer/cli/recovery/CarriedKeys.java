@@ -183,11 +183,10 @@ final class CarriedKeys implements AutoCloseable {
         for (Configuration survivor : survivors) {
             for (StoredKey file :
                     KeyInventory.read(survivor, SecretFile.ofThisProcess()).keys()) {
-                if (file.origin() != StoredKey.Origin.CONFIGURED
-                        && file.publicKey().isPresent()) {
+                if (!file.isConfigured() && file.publicKey().isPresent()) {
                     byKey.computeIfAbsent(file.publicKey().get(), any -> new ArrayList<>())
                             .add(file);
-                } else if (file.origin() != StoredKey.Origin.CONFIGURED) {
+                } else if (!file.isConfigured()) {
                     file.fault().ifPresent(fault -> say.accept("warning: not copied: " + fault.detail()));
                 }
             }

@@ -49,6 +49,14 @@ public record StoredKey(
         FORMERLY_CONFIGURED
     }
 
+    public boolean isPushed() {
+        return origin == Origin.PUSHED;
+    }
+
+    public boolean isConfigured() {
+        return origin == Origin.CONFIGURED;
+    }
+
     public boolean isShare() {
         return settings instanceof ThresholdSettings;
     }
