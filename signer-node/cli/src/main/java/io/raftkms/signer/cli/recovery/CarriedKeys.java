@@ -183,7 +183,10 @@ final class CarriedKeys implements AutoCloseable {
         for (Configuration survivor : survivors) {
             for (StoredKey file :
                     KeyInventory.read(survivor, SecretFile.ofThisProcess()).keys()) {
-                if (!file.isConfigured() && file.publicKey().isPresent()) {
+                if (hasOwnPassphrase(file, survivor)) {
+                    say.accept("warning: not copied: " + file.path() + ", which no chain uses, has a passphrase of"
+                            + " its own. If you need the key, keep that file and its passphrase.");
+                } else if (!file.isConfigured() && file.publicKey().isPresent()) {
                     byKey.computeIfAbsent(file.publicKey().get(), any -> new ArrayList<>())
                             .add(file);
                 } else if (!file.isConfigured()) {
@@ -202,6 +205,15 @@ final class CarriedKeys implements AutoCloseable {
         for (Map.Entry<ConsensusPublicKey, List<StoredKey>> stored : byKey.entrySet()) {
             carryUnused(stored.getKey(), stored.getValue());
         }
+    }
+
+    /** Among the pushed keys, a file that their passphrase does not open would block every later push. */
+    private static boolean hasOwnPassphrase(StoredKey file, Configuration survivor) {
+        Optional<Path> ofPushedKeys = survivor.pushedKeys().passphraseFile();
+        return !file.isConfigured()
+                && !file.isPushed()
+                && file.encrypted()
+                && (ofPushedKeys.isEmpty() || !ofPushedKeys.equals(file.passphraseFile()));
     }
 
     private void carryUnused(ConsensusPublicKey key, List<StoredKey> stored) throws KeyFaultException {

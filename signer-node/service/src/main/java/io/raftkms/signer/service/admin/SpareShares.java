@@ -10,6 +10,7 @@ import io.raftkms.signer.service.report.FittingShares;
 import io.raftkms.signer.service.report.StoredKeyHolders;
 import io.raftkms.signer.service.report.Tolerance;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Whether the stored keys can do without a member for good. The first row that matches decides, for each key.
@@ -37,7 +38,32 @@ public final class SpareShares {
                 tolerance.shares().stream()
                         .filter(key -> !tolerance.lacksShare(leaving.name(), key) && mayHaveShare(leaving, key))
                         .forEach(key -> require(key, request));
+                requireOpenShares(report, tolerance, leaving, request);
                 requireWholeKeys(report, leaving, request);
+            }
+        }
+    }
+
+    /** A share that is stored but not open, for example without its passphrase, may be one that the key needs. */
+    private static void requireOpenShares(
+            ClusterReport report, Tolerance tolerance, ClusterReport.Member leaving, RemoveMemberRequest request) {
+        for (StoredKeyHolders key : StoredKeyHolders.all(report)) {
+            if (!key.shared() || (leaving.facts() != null && !key.holders().contains(leaving.name()))) {
+                continue;
+            }
+            Optional<FittingShares> open = tolerance.shares().stream()
+                    .filter(shares -> shares.address().equals(key.address()))
+                    .findFirst();
+            boolean counted = open.filter(shares -> mayHaveShare(leaving, shares) || shares.spare() > 0)
+                    .isPresent();
+            if (!counted && !request.allowNoSpare()) {
+                throw new CommandException(
+                        MessageCode.SHARES_TOO_FEW,
+                        leaving.name() + " cannot be removed: the shares of key " + key.address()
+                                + " are stored but not open, so it is unknown whether enough would remain",
+                        "Fix the cause that `" + Remedy.named("cluster status")
+                                + "` shows, or delete the key on every member with `" + Remedy.named("key delete")
+                                + "`. To accept the risk, repeat this command with --allow-no-spare.");
             }
         }
     }

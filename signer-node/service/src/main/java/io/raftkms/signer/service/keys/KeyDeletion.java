@@ -54,7 +54,7 @@ public final class KeyDeletion {
         requireNoTable(address, KeyInventory.read(next, secrets), next);
         for (StoredKey file : deletion.inventory.of(address)) {
             requireNoOtherKey(file, address, secrets);
-            deletion.add(file.path(), running.home());
+            deletion.add(file, running.home());
         }
         return deletion;
     }
@@ -98,8 +98,11 @@ public final class KeyDeletion {
                 .findFirst();
     }
 
-    private void add(Path file, Path home) {
-        if (!file.startsWith(home)) {
+    private void add(StoredKey stored, Path home) {
+        Path file = stored.path();
+        // The directory of the pushed keys is the member's own, even if it is a link to another volume.
+        if (stored.origin() != StoredKey.Origin.PUSHED
+                && !KeyFileRemoval.real(file.getParent()).startsWith(KeyFileRemoval.real(home))) {
             kept.add(file);
             return;
         }

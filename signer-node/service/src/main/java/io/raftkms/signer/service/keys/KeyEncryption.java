@@ -108,9 +108,9 @@ public final class KeyEncryption {
         if (KeyFileRemoval.isIdentity(file.path(), configuration)) {
             return Optional.of(file.path() + " is also the secret_key of a link, which cannot be encrypted");
         }
-        if (file.origin() == StoredKey.Origin.FORMERLY_CONFIGURED
+        if (file.origin() != StoredKey.Origin.PUSHED
                 && !KeyFileRemoval.real(file.path()).startsWith(KeyFileRemoval.real(configuration.home()))) {
-            return Optional.of(file.path() + " is outside the home and no table names it, so it was left alone");
+            return Optional.of(file.path() + " was left alone: it is outside the home, so another program may need it");
         }
         return Optional.empty();
     }

@@ -13,6 +13,7 @@ import io.raftkms.signer.service.keys.StoredKey.Origin;
 import io.raftkms.signer.signing.keys.KeyFaultException;
 import io.raftkms.signer.signing.keys.SecretFile;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -24,6 +25,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Every key file and share file of a home, whether a chain uses its key or not. Reading needs no passphrase, changes
@@ -184,13 +186,17 @@ public final class KeyInventory {
     }
 
     private void save(List<StoredKey> kept, Set<String> deleted) throws IOException {
-        InventoryRecord next = new InventoryRecord(
-                kept.stream()
-                        .filter(file -> file.address().isPresent())
-                        .filter(file -> file.hasSecret() || file.fault().isPresent() || file.origin() != Origin.PUSHED)
-                        .map(file -> Seen.of(file, configuration.home()))
-                        .toList(),
-                List.copyOf(deleted));
+        Path home = configuration.home();
+        Stream<Seen> listed = kept.stream()
+                .filter(file -> file.address().isPresent())
+                .filter(file -> file.hasSecret() || file.fault().isPresent() || file.origin() != Origin.PUSHED)
+                .map(file -> Seen.of(file, home));
+        // A file without a table may be on a volume that is not mounted now.
+        Stream<Seen> absent = record.files().stream()
+                .filter(one -> !one.pushed() && !deleted.contains(one.address()))
+                .filter(one -> files.stream().noneMatch(file -> file.path().equals(home.resolve(one.path()))))
+                .filter(one -> Files.notExists(home.resolve(one.path())));
+        InventoryRecord next = new InventoryRecord(Stream.concat(listed, absent).toList(), List.copyOf(deleted));
         if (!next.equals(record)) {
             next.write(configuration);
         }

@@ -11,7 +11,7 @@ import java.util.function.LongSupplier;
 
 /**
  * Runs the self-tests of a member's threshold keys, one at a time. So their cost depends neither on the number of keys nor
- * on how long the other members take. Keys whose last signature failed come first. Otherwise the keys take turns.
+ * on how long the other members take. All keys take turns, and those whose last signature failed are also tested in between.
  * Thread-safe.
  */
 final class JointTests {
@@ -29,11 +29,14 @@ final class JointTests {
     private long tests;
     private boolean running;
     private boolean failed;
+    private boolean routine;
     private long endedNanos;
+    private long routineEndedNanos;
 
     JointTests(LongSupplier nanoTime) {
         this.nanoTime = nanoTime;
         this.endedNanos = nanoTime.getAsLong();
+        this.routineEndedNanos = endedNanos;
     }
 
     /** Starts the next test if it is due. */
@@ -46,11 +49,10 @@ final class JointTests {
         if (running || (failed && paused < FAILURE_PAUSE.toNanos())) {
             return Optional.empty();
         }
-        boolean routine = paused >= ROUTINE_PAUSE.toNanos();
+        routine = nanoTime.getAsLong() - routineEndedNanos >= ROUTINE_PAUSE.toNanos();
         Optional<VerifiedKey> next = keys.stream()
                 .filter(key -> (routine || key.needsSignature()) && key.hasPartners())
-                .min(Comparator.comparing((VerifiedKey key) -> !key.needsSignature())
-                        .thenComparing(key -> turns.getOrDefault(key, 0L)));
+                .min(Comparator.comparing(key -> turns.getOrDefault(key, 0L)));
         next.ifPresent(key -> turns.put(key, ++tests));
         running = next.isPresent();
         return next;
@@ -60,5 +62,8 @@ final class JointTests {
         running = false;
         failed = stillFails;
         endedNanos = nanoTime.getAsLong();
+        if (routine) {
+            routineEndedNanos = endedNanos;
+        }
     }
 }

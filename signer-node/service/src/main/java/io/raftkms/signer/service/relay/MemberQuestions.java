@@ -2,6 +2,7 @@ package io.raftkms.signer.service.relay;
 
 import io.raftkms.consensus.names.SocketAddressText;
 import io.raftkms.consensus.peer.RelayChannel;
+import io.raftkms.signer.service.rpc.AnswerLease;
 import io.raftkms.signer.service.rpc.AnswerMemory;
 import io.raftkms.signer.service.rpc.RelayMessages;
 import io.raftkms.signer.service.rpc.RelayMessages.Asked;
@@ -125,12 +126,12 @@ final class MemberQuestions implements AutoCloseable {
 
         /** An answer that is lost is a question that times out on the member. */
         private void answer(Asked asked) {
-            AnswerMemory.Lease room = unsent.lease(asked.chainId());
+            AnswerLease room = unsent.lease(asked.chainId());
             CompletableFuture<byte[]> unused = nodes.answer(asked, timer)
                     .handle((reply, failure) -> failure == null && room.resize(reply.body().length)
                             ? RelayMessages.answer(number, asked.id(), reply)
                             : RelayMessages.failure(
-                                    number, asked.id(), failure == null ? AnswerMemory.Lease.FULL : why(failure)))
+                                    number, asked.id(), failure == null ? AnswerLease.FULL : why(failure)))
                     .thenCompose(answer -> channel.status(answer, ANSWER))
                     .whenComplete((nothing, lost) -> room.close());
         }

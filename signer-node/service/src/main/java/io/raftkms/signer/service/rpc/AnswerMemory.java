@@ -19,11 +19,11 @@ public final class AnswerMemory {
     private int borrowed;
 
     /** Room for one answer, empty at first. */
-    public Lease lease(String source) {
-        return new Lease(source);
+    public AnswerLease lease(String source) {
+        return new AnswerLease(this, source);
     }
 
-    private boolean change(String source, int bytes) {
+    synchronized boolean change(String source, int bytes) {
         int before = held.getOrDefault(source, 0);
         int after = before + bytes;
         int reserve = borrowed + Math.max(0, after - OWN) - Math.max(0, before - OWN);
@@ -37,38 +37,5 @@ public final class AnswerMemory {
             held.put(source, after);
         }
         return true;
-    }
-
-    /** The room of one answer. */
-    public final class Lease implements AutoCloseable {
-        /** Why an answer is dropped if there is no room. */
-        public static final String FULL = "too many large responses are under way";
-
-        private final String source;
-        private int size;
-        private boolean closed;
-
-        private Lease(String source) {
-            this.source = source;
-        }
-
-        /** Returns false if there is no room for so many bytes, or the lease is closed. */
-        public boolean resize(int bytes) {
-            synchronized (AnswerMemory.this) {
-                if (closed || !change(source, bytes - size)) {
-                    return false;
-                }
-                size = bytes;
-                return true;
-            }
-        }
-
-        @Override
-        public void close() {
-            synchronized (AnswerMemory.this) {
-                resize(0);
-                closed = true;
-            }
-        }
     }
 }

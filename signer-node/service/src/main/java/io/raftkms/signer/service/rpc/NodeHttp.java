@@ -58,7 +58,7 @@ final class NodeHttp {
     /** Completes within the limit. Fails with an {@link IOException} whose message has nothing of the answer. */
     static CompletableFuture<RpcReply> get(HttpClient http, URI base, RpcQuestion question, Duration limit) {
         long deadline = System.nanoTime() + limit.toNanos();
-        AnswerMemory.Lease room = MEMORY.lease(base.toString());
+        AnswerLease room = MEMORY.lease(base.toString());
         CompletableFuture<RpcReply> givenUp = new CompletableFuture<>();
         return reachable(base, limit)
                 .thenCompose(root -> BoundedCall.sendAsync(
@@ -104,13 +104,13 @@ final class NodeHttp {
     /** Asks for more bytes only when it has filtered the last ones, so a fast node waits in its own socket. */
     private static final class FilteredBody implements HttpResponse.BodySubscriber<RpcReply> {
         private final int status;
-        private final AnswerMemory.Lease room;
+        private final AnswerLease room;
         private final CompletableFuture<RpcReply> givenUp;
         private final CompletableFuture<RpcReply> body = new CompletableFuture<>();
         private final AnswerFilter filter = new AnswerFilter();
         private Flow.Subscription subscription;
 
-        FilteredBody(int status, AnswerMemory.Lease room, CompletableFuture<RpcReply> givenUp) {
+        FilteredBody(int status, AnswerLease room, CompletableFuture<RpcReply> givenUp) {
             this.status = status;
             this.room = room;
             this.givenUp = givenUp;
@@ -135,7 +135,7 @@ final class NodeHttp {
             try {
                 for (ByteBuffer bytes : buffers) {
                     if (!LargeAnswers.inTurnIf(filter.received() > LargeAnswers.BYTES, () -> fits(bytes))) {
-                        throw new UnusableAnswerException(AnswerMemory.Lease.FULL);
+                        throw new UnusableAnswerException(AnswerLease.FULL);
                     }
                 }
                 if (!filter.isMalformed()) {

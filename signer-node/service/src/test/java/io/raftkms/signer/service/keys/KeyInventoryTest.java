@@ -160,8 +160,12 @@ class KeyInventoryTest {
                 .extracting(StoredKey::origin, StoredKey::hasSecret)
                 .containsExactly(tuple(Origin.FORMERLY_CONFIGURED, true));
 
-        Files.delete(home.resolve("own.key"));
+        Files.move(home.resolve("own.key"), directory.resolve("away"));
+        store.inventory().save();
         assertThat(store.inventory().files()).isEmpty();
+
+        Files.move(directory.resolve("away"), home.resolve("own.key"));
+        assertThat(store.inventory().of(address)).hasSize(1);
     }
 
     @Test

@@ -166,6 +166,19 @@ class StoredKeyFilesTest {
     }
 
     @Test
+    void aFileInALinkedDirectoryIsNeitherEncryptedNorDeleted() throws Exception {
+        byte[] content = Files.readAllBytes(keyFile(outside));
+        Path linked = Files.createSymbolicLink(home.resolve("node"), outside).resolve("own.key");
+        configure(table(linked) + "passphrase_file = \"pass\"\n");
+
+        assertThat(encrypt().encrypted()).isEmpty();
+        configureAndDrop(linked);
+        deletion(configuration).carryOut();
+
+        assertThat(linked).hasBinaryContent(content);
+    }
+
+    @Test
     void aFileThatTheNextStartNeedsIsNotDeleted() throws Exception {
         Path file = keyFile(home);
         configureAndDrop(file);

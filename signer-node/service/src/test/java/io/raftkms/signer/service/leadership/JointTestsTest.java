@@ -66,6 +66,24 @@ class JointTestsTest {
         assertThat(keys.get(7).trouble(Duration.ZERO)).isEmpty();
     }
 
+    @Test
+    void keyThatAlwaysFailsDoesNotTakeTheTurnsOfTheOthers() {
+        CompletableFuture<ByteString> vote = keys.get(7).sign(ByteString.copyFromUtf8("vote"), Duration.ofSeconds(3));
+        refuseLast();
+        assertThat(vote).isCompletedExceptionally();
+
+        for (int i = 0; i < 30; i++) {
+            pass(JointTests.FAILURE_PAUSE);
+            if (asked.get(asked.size() - 1).key() == 7) {
+                refuseLast();
+            } else {
+                signLast();
+            }
+        }
+
+        assertThat(asked.stream().map(Asked::key).distinct()).containsExactly(7, 0, 1, 2);
+    }
+
     private void pass(Duration time) {
         nanos.addAndGet(time.toNanos());
         tests.check(keys);

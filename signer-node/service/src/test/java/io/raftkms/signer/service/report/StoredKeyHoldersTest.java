@@ -52,6 +52,25 @@ class StoredKeyHoldersTest {
         assertThat(refusals).isEqualTo(allowed ? List.of() : List.of(MessageCode.KEY_NOT_STORED));
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            share share share   | false | false
+            share share down    | false | false
+            share share share   | true  | true
+            share share nothing | false | true
+            share share deleted | false | true
+            """)
+    void keepsAMemberWhoseShareIsStoredButNotOpen(String held, boolean allowNoSpare, boolean allowed) {
+        List<MessageCode> refusals = new ArrayList<>();
+        try {
+            SpareShares.require(report(held), new RemoveMemberRequest("c", "b", allowNoSpare));
+        } catch (CommandException refused) {
+            refused.failures().forEach(failure -> refusals.add(failure.code()));
+        }
+
+        assertThat(refusals).isEqualTo(allowed ? List.of() : List.of(MessageCode.SHARES_TOO_FEW));
+    }
+
     /** @param held {@link StoredKeyFacts#held}, or {@code none}, {@code down} or {@code released} (an older program) */
     private static ClusterReport report(String held) {
         List<ClusterReport.Member> members = new ArrayList<>();

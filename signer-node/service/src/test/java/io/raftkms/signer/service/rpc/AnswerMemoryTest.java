@@ -2,7 +2,6 @@ package io.raftkms.signer.service.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkms.signer.service.rpc.AnswerMemory.Lease;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -12,11 +11,11 @@ class AnswerMemoryTest {
 
     @Test
     void otherSourcesCanTakeTheReserveButNotASourcesOwnRoom() {
-        List<Lease> sick =
+        List<AnswerLease> sick =
                 IntStream.range(0, 8).mapToObj(i -> memory.lease("sick-" + i)).toList();
         sick.forEach(lease -> assertThat(lease.resize(AnswerMemory.OWN + AnswerMemory.RESERVE / 8))
                 .isTrue());
-        Lease healthy = memory.lease("healthy");
+        AnswerLease healthy = memory.lease("healthy");
 
         assertThat(healthy.resize(AnswerMemory.OWN)).isTrue();
         assertThat(healthy.resize(AnswerMemory.OWN + 1)).isFalse();
@@ -26,7 +25,7 @@ class AnswerMemoryTest {
 
     @Test
     void answersOfOneSourceShareALimit() {
-        Lease first = memory.lease("a");
+        AnswerLease first = memory.lease("a");
         assertThat(first.resize(AnswerMemory.MOST_OF_ONE)).isTrue();
         assertThat(memory.lease("a").resize(1)).isFalse();
 
