@@ -82,7 +82,9 @@ class StoredKeyCommandsTest {
                 "rotating", SecretSeed.random(random).publicKey().hex(), null, new NextKey(whole.publicKey(), null));
         new ChainClient(a, false).define(null, rotating);
         assertRefused("c", delete(whole), "chain rotating");
-        new ChainClient(a, false).define(rotating, chain(rotating.id(), rotating.publicKey(), null, null));
+        ChainDefinition canceled = chain(rotating.id(), rotating.publicKey(), null, null);
+        new ChainClient(a, false).define(rotating, canceled);
+        new ChainClient(a, false).define(canceled, canceled.withRemoved(true));
         new ChainClient(a, false).define(shared, shared.withRemoved(true));
 
         assertRefused("b", "key delete " + address(whole), "--backup-exists");
