@@ -18,7 +18,6 @@ import io.raftkms.signer.service.api.ChainDefinition;
 import io.raftkms.signer.service.api.KeyDeletionReport;
 import io.raftkms.signer.service.api.KeyDeletionRequest;
 import io.raftkms.signer.service.api.KeyEncryptionReport;
-import io.raftkms.signer.service.api.ReloadReport;
 import io.raftkms.signer.service.calls.PeerCalls;
 import io.raftkms.signer.service.keys.KeyDeletion;
 import io.raftkms.signer.service.keys.KeyEncryption;
@@ -49,16 +48,12 @@ final class StoredKeyCommands {
     private final MemberKeys keys;
     private final ClusterParts cluster;
     private final ChainUpdates updates;
-    private final Supplier<ReloadReport> reload;
+    private final Runnable reload;
     private final SecureRandom random;
     private final CurrentChains current;
 
     private StoredKeyCommands(
-            KeyParts loaded,
-            ClusterParts cluster,
-            ChainUpdates updates,
-            Supplier<ReloadReport> reload,
-            SecureRandom random) {
+            KeyParts loaded, ClusterParts cluster, ChainUpdates updates, Runnable reload, SecureRandom random) {
         this.loaded = loaded;
         this.keys = loaded.keys();
         this.cluster = cluster;
@@ -70,7 +65,7 @@ final class StoredKeyCommands {
 
     /** @return all routes about keys, also those of {@link KeyPushParts} */
     static RouteGroup serve(
-            Startup startup, KeyParts loaded, MemberParts parts, ChainUpdates updates, Supplier<ReloadReport> reload) {
+            Startup startup, KeyParts loaded, MemberParts parts, ChainUpdates updates, Runnable reload) {
         StoredKeyCommands commands = new StoredKeyCommands(loaded, parts.cluster(), updates, reload, startup.random());
         parts.cluster().calls().serve(PeerCalls.READ_INDEX, commands.current::readIndex);
         RouteGroup push = KeyPushParts.serve(startup, loaded, parts);
@@ -162,11 +157,11 @@ final class StoredKeyCommands {
     private KeyEncryptionReport encrypt() {
         return withoutOtherChanges(() -> {
             List<ShareKeyFile> before = keys.shareFiles();
-            reload.get();
+            reload.run();
             KeyEncryptionReport report = withFilesLocked(
                     before, () -> new KeyEncryption(running(), loaded.secrets(), random).run(this::recordEncrypted));
             if (!report.encrypted().isEmpty()) {
-                reload.get();
+                reload.run();
             }
             return report;
         });
