@@ -199,8 +199,10 @@ final class Replay {
 
     private void signFromGenesis(Validator validator) throws Exception {
         if (!validator.inFile) {
-            prepare("chain add " + validator.id() + operator.giving(validator.key)
-                    + operator.links().options(validator));
+            String add = "chain add " + validator.id() + operator.giving(validator.key)
+                    + operator.links().options(validator);
+            // On a busy machine a member may answer too late. The command then asks to be repeated.
+            Patience.within(Patience.LONG, () -> !prepare(add).text().contains("did not receive a key"));
             operator.keys().add(validator, validator.key);
         }
         // A takeover waits some seconds for a block of a chain that has not begun, so only one chain gets one.
@@ -213,10 +215,9 @@ final class Replay {
     }
 
     /** Runs a command of the set-up. It gets the checks and repetitions of a step only if it fails. */
-    private void prepare(String line) throws Exception {
-        if (!operator.shell().run(operator.anyMember(), line).ok()) {
-            operator.change(line).required();
-        }
+    private Reply prepare(String line) throws Exception {
+        Reply reply = operator.shell().run(operator.anyMember(), line);
+        return reply.ok() ? reply : operator.change(line).required();
     }
 
     private void run(Step step) throws Exception {

@@ -5,8 +5,10 @@ import io.raftkms.consensus.cluster.Submission;
 import io.raftkms.consensus.ledger.Answer;
 import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.ledger.KeySelection;
+import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
@@ -370,6 +372,14 @@ public final class LedgerCommands implements RouteGroup {
             throw new CommandException(
                     MessageCode.CONFIGURATION_NO_KEY,
                     "member " + member.self().name() + " has no key " + publicKey + " on chain " + chainId);
+        }
+        if (fitting.isEmpty() && DefinedChain.isIn(member.ledger(), chainId)) {
+            throw new CommandException(
+                    MessageCode.CHAIN_NOT_CONFIGURED,
+                    "member " + member.self().name() + " has no key for chain " + chainId,
+                    Advice.of(
+                            "The chain was removed, or its key has not reached this member. See: ",
+                            Remedy.run("cluster status")));
         }
         if (fitting.isEmpty()) {
             throw new CommandException(

@@ -74,7 +74,7 @@ public record DefinedChain(
     }
 
     /** Whether the ledger has a definition of the chain. Only for reports: this does not verify its signature. */
-    static boolean isIn(LedgerState ledger, String chainId) {
+    public static boolean isIn(LedgerState ledger, String chainId) {
         return ledger.definitions().containsKey("chain." + chainId);
     }
 
