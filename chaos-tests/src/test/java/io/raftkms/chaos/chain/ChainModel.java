@@ -299,9 +299,10 @@ public final class ChainModel {
         rounds.forEach(round -> round.ours.clear());
     }
 
-    /** Returns our validator to the set, two heights above the newest block. */
+    /** Returns our validator to the set, two heights above the newest block, and forgives its misses. */
     public void unjail() {
         jailed = false;
+        recentMisses.clear();
     }
 
     /** Gives our validator another key, two heights above the newest block. */

@@ -239,14 +239,12 @@ public final class LiveChain implements AutoCloseable {
         return sickMoves.get() + rpc.sickAnswers();
     }
 
-    /** Ends the sickness, and unjails the validator if its node was sick for too long. */
+    /** Ends the sickness, and forgives the blocks that a sick node has missed. */
     public synchronized void heal() {
         rpc.setSickness(Optional.empty());
         if (sickNode.isPresent()) {
             restartNodes(false);
-            if (jailed()) {
-                unjail();
-            }
+            unjail();
         }
     }
 
