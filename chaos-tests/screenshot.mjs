@@ -8,7 +8,7 @@ const browser = await launchBrowser();
 try {
   const page = await browser.newPage({ viewport: { width: WIDTH, height: 800 }, colorScheme: 'light' });
   await page.goto(url);
-  await page.locator('h1', { hasText: /^SIGNING: / }).waitFor();
+  await page.locator('h1', { hasText: /^(OK|DEGRADED): / }).waitFor();
   await page.locator('#latency canvas').waitFor();
   // Warnings can contain paths of this machine, and the picture should show a healthy cluster.
   if (await page.locator('#warnings').isVisible()) {

@@ -120,7 +120,9 @@ async function answer(change) {
 
 try {
   await page.goto(origin);
-  await check('begins with the state and the last position', () => shows('h1', /^SIGNING: demo-1 at \d+\/0\/\w+$/));
+  await check('begins with the verdict and the last position', () =>
+    shows('h1', /^(OK|DEGRADED): demo-1 signs at \d+\/0\/\w+$/),
+  );
   await check('the position rises', async () => {
     const before = await page.locator('h1').textContent();
     return until('later position', FAILOVER_MS, async () =>
@@ -146,9 +148,9 @@ try {
   await check('shows the next leader in the time line', () =>
     shows('#leaders li:first-child', new RegExp(`(?!${killed})\\w leads in term`)),
   );
-  await check('signs again', () => shows('h1', /^SIGNING: /));
+  await check('signs again, but is not OK', () => shows('h1', /^DEGRADED: demo-1 signs /));
   console.log(`    ${Date.now() - begun} ms after the kill`);
-  await check('says what to do about it', () => shows('#warnings li', /does not answer.*raftkms start/));
+  await check('says what to do about it', () => shows('#warnings li', /no answer from.*systemctl start raftkms/));
 
   mkdirSync(screenshots, { recursive: true });
   for (const colorScheme of ['light', 'dark']) {
@@ -169,11 +171,11 @@ try {
     const members = ['a', 'b', 'c'].map(name => `${name} (${name}.example.org:26670)`).join(', ');
     const cause = `no leader: a majority of ${members} must run`;
     await answer(status => {
-      status.summary = { signing: 0, total: 1, headline: 'NOT SIGNING: no leader' };
+      status.overview = { ...status.overview, verdict: 'DOWN', headline: 'DOWN: demo-1 does not sign' };
       status.health = { healthy: false, cause, next: 'raftkms start' };
     });
     await page.setViewportSize({ width: PHONE, height: 800 });
-    await shows('h1', /^NOT SIGNING: no leader$/);
+    await shows('h1', /^DOWN: demo-1 does not sign$/);
     await shows('#cause', /a majority of a .* must run$/);
     await shows('#next', /raftkms start$/);
     return ((await page.locator('h1').boundingBox())?.height ?? 800) < 100;

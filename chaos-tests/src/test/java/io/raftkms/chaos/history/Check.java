@@ -13,7 +13,7 @@ enum Check {
     REPEATS,
     /** The manual's procedures work, and the status's advice brings every chain back into the commits. */
     LIVENESS,
-    /** The status says "signing" only if votes arrive, and "may fail" only if that is true. */
+    /** The status says "signing" only if votes arrive, "OK" only if all members run too, and "may fail" only if that is true. */
     TRUTH,
     /** While no member has a fault, neither a command on one chain nor a sick chain costs the untouched chain a vote. */
     ISOLATION

@@ -17,6 +17,8 @@ final class StatusClaims {
     /** A vote is recent for two of its chain's blocks and this long. */
     private static final Duration RECENT = Duration.ofSeconds(2);
 
+    private static final Map<String, Integer> EXIT_CODES = Map.of("OK", 0, "DEGRADED", 26, "DOWN", 25);
+
     private StatusClaims() {}
 
     /** The status gets time to notice that votes have stopped. */
@@ -26,8 +28,7 @@ final class StatusClaims {
             Instant recently = Instant.now().minus(RECENT);
             JsonNode status = operator.site().status();
             silent.set(operator.validators().stream()
-                    .filter(validator ->
-                            Site.line(status, validator).path("signs").asBoolean())
+                    .filter(validator -> isSaidToSign(status, validator))
                     .filter(validator -> validator
                             .chain
                             .lastRemoteSignature()
@@ -43,6 +44,33 @@ final class StatusClaims {
         }
     }
 
+    /**
+     * Runs {@code status} while a member is dead. The newest build judges older members too. Only claims that no timing can
+     * excuse are checked: an election makes any verdict but OK true for a moment.
+     */
+    private static void checkVerdictWithout(Operator operator, Member dead) throws Exception {
+        Shell shell = new Shell(operator.newest(), operator.site(), operator.journal());
+        for (Member asked : operator.site().running().stream().limit(1).toList()) {
+            Reply reply = shell.run(asked, "status");
+            String verdict = reply.all("(?m)^(OK|DEGRADED|DOWN)(?=: )").stream()
+                    .findFirst()
+                    .orElse("");
+            // A member that answers too late gives no verdict, and the command fails.
+            if (reply.ok() || (!verdict.isEmpty() && reply.exitCode() != EXIT_CODES.get(verdict))) {
+                throw new Finding.Fatal(
+                        Check.TRUTH, "wrong verdict without a member", "without " + dead.name() + ": " + reply.text());
+            }
+            operator.journal().count("verdicts without a member");
+        }
+    }
+
+    /** The verdict OK says so of every chain that the operator expects to sign. Members of older builds report no verdict. */
+    private static boolean isSaidToSign(JsonNode status, Validator validator) {
+        boolean ok = status.path("overview").path("verdict").asText().equals("OK");
+        return (ok && validator.custody == Custody.INSIDE)
+                || Site.line(status, validator).path("signs").asBoolean();
+    }
+
     static Result crashMember(Operator operator) throws Exception {
         crash(operator, operator.anyMember());
         return Result.DONE;
@@ -51,7 +79,8 @@ final class StatusClaims {
     /** Kills a member. If the status said that one may fail, every chain that voted before must go on. */
     static void crash(Operator operator, Member member) throws Exception {
         List<Validator> voting = voting(operator.validators(), Patience.SHORT);
-        JsonNode tolerance = operator.site().status().path("tolerance");
+        JsonNode status = operator.site().status();
+        JsonNode tolerance = status.path("tolerance");
         member.process().kill9();
         operator.journal()
                 .note("killed " + member.name() + "; the status said: "
@@ -66,6 +95,10 @@ final class StatusClaims {
                         "a member may not fail",
                         "without " + member.name() + ": " + stopped.get(0).chain.describe());
             }
+        }
+        if (Site.each(status.path("members"))
+                .anyMatch(one -> one.path("name").asText().equals(member.name()))) {
+            checkVerdictWithout(operator, member);
         }
         operator.site().startAll();
     }

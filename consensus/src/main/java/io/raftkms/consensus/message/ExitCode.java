@@ -29,6 +29,7 @@ public enum ExitCode {
     DISK(23, "a disk operation failed"),
     UNSAFE(24, "continuing would be unsafe"),
     FOUND(25, "the command completed and found a problem"),
+    DEGRADED(26, "`status` found something that needs attention, but no outage"),
     FAIL_STOP(30, "the member exited after an internal failure"),
     OUT_OF_MEMORY(31, "the member ran out of memory"),
     NO_LEADER(32, "no leader or majority was available in time");

@@ -61,7 +61,7 @@ final class CommandIndex {
                 task(
                         "Set up",
                         new Entry("demo", "Show a failover with three members on this machine"),
-                        new Entry("cluster", "Create a cluster, show its status, manage members and relays"),
+                        new Entry("cluster", "Create a cluster, and manage its members and relays"),
                         new Entry("init", "Create the home directory of a single member"),
                         new Entry("config", "Check or show a configuration file"),
                         new Entry("doctor", "Check this host and a member's files")),
@@ -84,6 +84,7 @@ final class CommandIndex {
                         new Entry("ledger", "Set up a Ledger hardware wallet")),
                 task(
                         "Monitor and inspect",
+                        new Entry("status", "Show whether every chain signs, and what to fix"),
                         new Entry("top", "Watch the cluster's status live"),
                         new Entry("audit", "Verify and read a member's audit log"),
                         new Entry("log", "Inspect a member's Raft log"),
@@ -105,7 +106,7 @@ final class CommandIndex {
                         new Entry("recover", "Rebuild a cluster that has lost its majority")),
                 task(
                         "Check and maintain",
-                        new Entry("status", "Show whether the cluster is healthy and signing"),
+                        new Entry("status", "List all chains, members, links and keys"),
                         new Entry("transfer", "Transfer leadership to another member"),
                         new Entry("drain", "Prepare this member for maintenance"),
                         new Entry("undrain", "Let a drained member become the leader again"),

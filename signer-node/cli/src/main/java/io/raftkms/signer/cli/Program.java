@@ -24,6 +24,7 @@ import io.raftkms.signer.cli.start.StartCommand;
 import io.raftkms.signer.cli.state.PauseCommand;
 import io.raftkms.signer.cli.state.ResumeCommand;
 import io.raftkms.signer.cli.state.StateCommand;
+import io.raftkms.signer.cli.status.StatusCommand;
 import io.raftkms.signer.cli.status.TopCommand;
 import java.util.List;
 import picocli.CommandLine;
@@ -42,6 +43,7 @@ public final class Program {
             StartCommand.class,
             ReloadCommand.class,
             RelayCommand.class,
+            StatusCommand.class,
             TopCommand.class,
             ChainCommand.class,
             StateCommand.class,

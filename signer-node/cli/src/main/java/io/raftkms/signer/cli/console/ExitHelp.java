@@ -27,6 +27,7 @@ public final class ExitHelp {
     public static final String REFUSED = "REFUSED:";
     public static final String UNSAFE = "UNSAFE:";
     public static final String FOUND = "FOUND:";
+    public static final String DEGRADED = "DEGRADED:";
     public static final String NO_LEADER = "NO_LEADER:";
 
     // Lines that many commands share.

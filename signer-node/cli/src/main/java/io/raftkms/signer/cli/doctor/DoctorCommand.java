@@ -24,15 +24,19 @@ import io.raftkms.signer.cli.doctor.PeerChecks.WrongHostCheck;
 import io.raftkms.signer.config.ClusterSettings;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.config.RelayConfiguration;
+import io.raftkms.signer.service.api.ChainDefinition;
 import io.raftkms.signer.service.calls.AdminRoute;
 import io.raftkms.signer.service.definitions.AcceptedDefinitions;
+import io.raftkms.signer.service.definitions.DefinedChains;
 import io.raftkms.signer.service.report.ClusterReport;
 import java.io.PrintWriter;
+import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -100,8 +104,13 @@ public final class DoctorCommand extends BaseCommand {
             findings.add(DataDirectoryCheck.of(data));
             findings.addAll(DiskChecks.of(data, configuration.disk()));
         }
-        findings.addAll(SecondSignerCheck.findings(
-                configuration, AcceptedDefinitions.read(new DataDirectory(data)).chains()));
+        Map<String, ChainDefinition> defined =
+                AcceptedDefinitions.read(new DataDirectory(data)).chains();
+        findings.addAll(SecondSignerCheck.findings(configuration, defined));
+        if (!configuration.isKeyless()) {
+            findings.addAll(
+                    NodeNameCheck.ofMember(DefinedChains.addTo(configuration, defined), InetAddress::getAllByName));
+        }
         Optional<RunningMember> running = running(configuration, findings);
         running.ifPresent(member -> findings.addAll(new EnrolmentChecks(configuration).against(member.status())));
         // The tables in the file are those of the first start; members may have come and gone since.

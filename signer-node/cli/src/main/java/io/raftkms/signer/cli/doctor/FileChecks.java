@@ -26,9 +26,9 @@ import io.raftkms.signer.service.api.KeyReport;
 import io.raftkms.signer.service.definitions.AcceptedDefinitions;
 import io.raftkms.signer.service.keys.KeyInventory;
 import io.raftkms.signer.service.origin.FirstMarks;
-import io.raftkms.signer.service.report.ChainStatus;
+import io.raftkms.signer.service.report.ChainState;
 import io.raftkms.signer.service.report.ClusterReport;
-import io.raftkms.signer.service.report.MemberFacts;
+import io.raftkms.signer.service.report.KeyJudge;
 import io.raftkms.signer.service.report.NotReady;
 import io.raftkms.signer.service.report.SigningVerdict;
 import io.raftkms.signer.signing.keys.ConsensusKey;
@@ -336,13 +336,13 @@ final class FileChecks {
         List<Finding> against(ClusterReport status) {
             List<Finding> findings = new ArrayList<>();
             findings.add(signing(status));
-            String showStatus =
-                    Remedy.run("cluster status").at(configuration.file()).toString();
+            String showStatus = Remedy.run("status").at(configuration.file()).toString();
             status.verdict().warnings().forEach(warning -> findings.add(Finding.warn("cluster", warning, showStatus)));
             // The status covers the chains that the cluster defines. For them, a sealed key can be as intended.
             AcceptedDefinitions defined = AcceptedDefinitions.read(new DataDirectory(configuration.dataDirectory()));
+            KeyJudge judge = new KeyJudge(status, Optional.empty(), FirstMarks.of(configuration.home())::advice);
             keys().filter(key -> defined.chain(key.chainId()).isEmpty())
-                    .map(key -> compare(key, status))
+                    .map(key -> compare(key, status, judge))
                     .forEach(findings::add);
             return findings;
         }
@@ -361,65 +361,44 @@ final class FileChecks {
                     : Finding.warn("cluster", runs + ", but " + verdict.cause(), verdict.next());
         }
 
-        private Finding compare(MemberFacts.Key own, ClusterReport status) {
-            List<KeyReport> ofChain = status.keys().stream()
-                    .filter(key -> key.chainId().equals(own.chainId()))
-                    .toList();
-            Optional<KeyReport> same = ofChain.stream()
-                    .filter(key -> key.publicKey().equals(own.publicKey()))
-                    .findFirst();
-
-            if (same.isPresent()) {
-                return enrolled(same.get(), status);
-            }
-            if (ofChain.stream().anyMatch(key -> !key.state().equals("sealed"))) {
-                String detail = "the file holds key " + ConsensusPublicKey.brief(own.publicKey()) + " for chain "
-                        + own.chainId() + ", but a different key is enrolled";
+        private Finding compare(KeyId own, ClusterReport status, KeyJudge judge) {
+            Optional<KeyReport> enrolled = status.key(own);
+            // The file may have changed since the member read it, so the status cannot know this.
+            if (enrolled.isEmpty()
+                    && status.keys().stream()
+                            .anyMatch(key -> key.chainId().equals(own.chainId())
+                                    && !key.state().equals(KeyReport.SEALED))) {
+                String detail = "the file holds key "
+                        + ConsensusPublicKey.brief(own.publicKey().hex()) + " for chain " + own.chainId()
+                        + ", but a different key is enrolled";
                 return Finding.fail(CHECK, Failure.of(MessageCode.KEY_NOT_ENROLLED, detail));
             }
-            return Finding.warn(
-                    CHECK,
-                    "key " + ConsensusPublicKey.brief(own.publicKey()) + " is not enrolled on chain " + own.chainId()
-                            + " yet",
-                    FirstMarks.of(configuration.home())
-                            .command(new KeyId(own.chainId(), ConsensusPublicKey.ofHex(own.publicKey())))
-                            .replace("-c FILE", "-c " + Text.shellWord(configuration.file())));
+            return judge.find(own).map(EnrolmentChecks::finding).orElseGet(() -> {
+                KeyReport key = enrolled.orElseThrow();
+                return Finding.pass(
+                        CHECK,
+                        "key " + key.address() + " is " + key.state() + " on chain " + key.chainId()
+                                + ", last position " + Text.mark(key.mark()));
+            });
         }
 
-        private Finding enrolled(KeyReport key, ClusterReport status) {
-            String text = "key " + key.address() + " is " + key.state() + " on chain " + key.chainId()
-                    + ", last position " + Text.mark(key.mark());
-            return switch (key.state()) {
-                case "sealed" ->
-                    Finding.fail(CHECK, text, "to use a sealed key again, see docs/operate/chains/move-out.md");
-                // The status knows the cause. A pause for a second signer needs more than a resume.
-                case "paused" ->
-                    Finding.warn(
-                            CHECK,
-                            text,
-                            status.chain(key.chainId())
-                                    .map(ChainStatus::next)
-                                    .orElseGet(() -> Remedy.run("chain show")
-                                            .with(key.chainId())
-                                            .at(configuration.file())
-                                            .toString()));
-                default -> Finding.pass(CHECK, text);
-            };
+        private static Finding finding(KeyJudge.Fault fault) {
+            NotReady why = fault.why();
+            return fault.state() == ChainState.MOVED_OUT
+                    ? Finding.fail(CHECK, why.cause(), why.next())
+                    : Finding.warn(CHECK, why.cause(), why.next());
         }
 
         /** Keys that cannot be used are left out; {@link FileChecks} reports them. */
-        private Stream<MemberFacts.Key> keys() {
+        private Stream<KeyId> keys() {
             KeyStores store =
                     KeyStores.forCommands(new SecretFile(ProcessGroups.ofThisProcess()), configuration.dataDirectory());
             return configuration.keys().stream().flatMap(key -> keys(key, store));
         }
 
-        private static Stream<MemberFacts.Key> keys(KeySettings settings, KeyStores store) {
+        private static Stream<KeyId> keys(KeySettings settings, KeyStores store) {
             try (ConsensusKey key = store.open(settings)) {
-                return settings.chainIds().stream()
-                        .map(chain -> MemberFacts.Key.of(new KeyId(chain, key.publicKey()), true))
-                        .toList()
-                        .stream();
+                return settings.chainIds().stream().map(chain -> new KeyId(chain, key.publicKey())).toList().stream();
             } catch (KeyFaultException unusable) {
                 return Stream.empty();
             }

@@ -18,6 +18,7 @@ import io.raftkms.signer.service.admin.RelayRoutes;
 import io.raftkms.signer.service.api.RelayState;
 import io.raftkms.signer.service.relay.RelayProcess;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.security.cert.CertificateException;
 import java.time.Clock;
 import java.time.Duration;
@@ -54,6 +55,7 @@ final class RelayChecks {
                 .forEach(mistake -> findings.add(Finding.fail("configuration", mistake)));
         files.faults().forEach(fault -> findings.add(Finding.fail("files", fault)));
         files.warnings().forEach(warning -> findings.add(Finding.warn("nodes", warning, null)));
+        findings.addAll(NodeNameCheck.ofRelay(files.nodes(), InetAddress::getAllByName));
         files.tls()
                 .map(RelayTls::identity)
                 .ifPresent(own -> findings.add(

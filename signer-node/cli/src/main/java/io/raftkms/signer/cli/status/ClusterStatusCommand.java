@@ -24,7 +24,8 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "status",
         description = {
-            "Show the status of the cluster. Run this command on any running member.",
+            "List all chains, members, links and keys. Run this command on any running member. For a short verdict,"
+                    + " use `raftkms status`.",
             "The first line is READY if the cluster is healthy and at least one chain can sign."
                     + " Otherwise it is NOT READY, with the cause and the command to run next. The second"
                     + " line says how many chains are signing. The third line says whether the cluster is"

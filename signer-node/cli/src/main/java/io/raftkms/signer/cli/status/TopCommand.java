@@ -22,7 +22,7 @@ import picocli.CommandLine.Mixin;
         description = {
             "Show the live status of the cluster. Run this command on a running member. The screen is refreshed"
                     + " every second until you press Ctrl-C.",
-            "The first line is SIGNING or NOT SIGNING. Chains that do not sign are listed first."
+            "The page begins like `status`, with OK, DEGRADED or DOWN. Tables of chains, members and links follow."
                     + " If the output is not a terminal, the command prints one page and exits."
         },
         exitCodeList = {

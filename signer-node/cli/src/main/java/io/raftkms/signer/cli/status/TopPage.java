@@ -4,83 +4,42 @@ import io.raftkms.consensus.message.Remedy;
 import io.raftkms.signer.cli.console.Table;
 import io.raftkms.signer.service.api.AnswersReport;
 import io.raftkms.signer.service.report.ChainStatus;
-import io.raftkms.signer.service.report.ChainSummary;
 import io.raftkms.signer.service.report.ClusterReport;
-import io.raftkms.signer.service.report.NotReady;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
- * One page of {@code top}. A terminal cuts long pages and lines, so what matters most comes first, causes are wrapped, and
- * each part is limited to a few rows however many chains there are.
+ * One page of {@code top}: the text of {@code status}, and then tables. A terminal cuts long pages and lines, so each
+ * part is limited to a few rows however many chains there are.
  */
 final class TopPage {
-    /** Of an ordinary terminal, without the last column: erasing the rest of a line also erases that one. */
-    private static final int WIDTH = 79;
-
-    private static final int MOST_WARNINGS = 3;
+    private static final int PROBLEM_ROWS = 12;
     private static final int MOST_CHAINS = 10;
-    private static final int MOST_EXPLAINED = 3;
     private static final int MOST_LINKS = 12;
 
     private TopPage() {}
 
     static List<String> of(ClusterReport report, AnswersReport answers) {
-        List<String> page = new ArrayList<>();
-        ChainSummary summary = report.summary();
-        List<ChainStatus> chains = report.chains();
-        page.add(summary.headline());
-        report.health()
-                .fault()
-                .ifPresentOrElse(
-                        why -> {
-                            page.add("NOT HEALTHY: " + why.headline());
-                            page.addAll(explained(why));
-                        },
-                        () -> page.add(StatusText.health(report)));
+        OverviewText overview = new OverviewText(report, report.overview(), false);
+        List<String> page = new ArrayList<>(overview.head());
         page.add(lastMinute(answers));
+        page.addAll(overview.problems(PROBLEM_ROWS));
+        List<ChainStatus> chains = report.chains();
         List<ChainStatus> shown = chains.stream().limit(MOST_CHAINS).toList();
-        Set<ChainStatus> explained = shown.stream().limit(MOST_EXPLAINED).collect(Collectors.toSet());
         page.add("");
-        page.addAll(ChainTable.lines(shown, chain -> explained.contains(chain) ? explained(chain.why()) : List.of()));
+        page.addAll(ChainTable.lines(shown, chain -> List.of()));
         if (chains.size() > shown.size()) {
             page.add(rest(chains.subList(shown.size(), chains.size())));
-        }
-        List<String> warnings = StatusText.warnings(report);
-        if (!warnings.isEmpty()) {
-            page.add("");
-            page.addAll(limited(warnings, MOST_WARNINGS, "warnings"));
         }
         page.add("");
         page.addAll(StatusText.members(report));
         page.add("");
         page.addAll(limited(links(chains), MOST_LINKS + 1, "links"));
         return page;
-    }
-
-    private static List<String> explained(NotReady why) {
-        List<String> lines = new ArrayList<>(wrapped(why.cause()));
-        lines.addAll(wrapped("to do: " + why.next()));
-        return lines;
-    }
-
-    private static List<String> wrapped(String text) {
-        List<String> lines = new ArrayList<>();
-        StringBuilder line = new StringBuilder(" ");
-        for (String word : text.split(" ", -1)) {
-            if (line.length() + 1 + word.length() > WIDTH && !line.toString().isBlank()) {
-                lines.add(line.toString());
-                line = new StringBuilder("   ");
-            }
-            line.append(' ').append(word);
-        }
-        lines.add(line.toString());
-        return lines;
     }
 
     /** {@code and 190 more: 2 paused, 188 signing}. */

@@ -1,2 +1,2 @@
-/** {@code raftkms cluster status} and {@code top}. */
+/** {@code raftkms status}, {@code top} and {@code cluster status}. */
 package io.raftkms.signer.cli.status;

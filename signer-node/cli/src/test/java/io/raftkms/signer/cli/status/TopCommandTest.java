@@ -7,6 +7,7 @@ import io.raftkms.signer.cli.CommandRun;
 import io.raftkms.signer.cli.Home;
 import io.raftkms.signer.cli.console.TerminalScreen;
 import io.raftkms.signer.service.api.AnswersReport;
+import io.raftkms.signer.service.report.SampleCluster;
 import io.raftkms.signer.service.report.SampleStatus;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -45,7 +46,7 @@ class TopCommandTest {
             assertThat(run.exitCode()).as(run.err()).isZero();
             assertThat(run.out())
                     .startsWith(
-                            "SIGNING: chain-1 at 7/0/precommit\nHEALTHY: a leads, and 1 of 3 members answer\nlast minute: 1 signed, 0 without an answer, p50 7.8 ms, p99 7.8 ms\n")
+                            "DEGRADED: chain-1 signs at 7/0/precommit\nmember a leads, 1 of 3 members answer, none may fail\nlast minute: 1 signed, 0 without an answer, p50 7.8 ms, p99 7.8 ms\n")
                     .doesNotContain("\u001b");
         }
     }
@@ -76,17 +77,13 @@ class TopCommandTest {
     private static final AnswersReport NONE = new AnswersReport(List.of());
 
     @Test
-    void firstLineIsOneSentenceOnWhetherTheValidatorSigns() {
-        assertThat(TopPage.of(SampleStatus.ready("00", "admitted"), NONE).get(0))
-                .isEqualTo("SIGNING: chain-1 at 7/0/precommit");
+    void beginsWithTheVerdictOfTheStatus() {
+        assertThat(TopPage.of(new SampleCluster(1).report(), NONE).get(0)).startsWith("OK: chain-1 ");
+        assertThat(TopPage.of(new SampleCluster(1).lose("c").report(), NONE).get(0))
+                .startsWith("DEGRADED: ");
+        assertThat(TopPage.of(SampleStatus.ready("00", "dialing"), NONE).get(0)).startsWith("DOWN: ");
         assertThat(TopPage.of(SampleStatus.notReady("no leader", "raftkms start -c FILE"), NONE))
-                .startsWith(
-                        "NOT SIGNING: no leader",
-                        "NOT HEALTHY: no leader",
-                        "  no leader",
-                        "  to do: raftkms start -c FILE");
-        assertThat(TopPage.of(SampleStatus.ready("00", "dialing"), NONE).get(0))
-                .startsWith("NOT SIGNING: no node of chain-1");
+                .containsSubsequence("DOWN: chain-1 does not sign", "no leader", "  to do: raftkms start -c FILE");
     }
 
     @Test
@@ -113,9 +110,9 @@ class TopCommandTest {
 
         List<String> page = TopPage.of(SampleStatus.withChains(chains, List.of("chain-250")), NONE);
 
-        assertThat(page.get(0)).isEqualTo("NOT SIGNING on chain-250: 199 of 200 chains sign");
-        assertThat(page.get(5)).matches("chain-250 +paused .*");
-        assertThat(page.get(7)).isEqualTo("  to do: raftkms resume -c FILE --chain-id chain-250");
+        assertThat(page.get(0)).isEqualTo("DEGRADED: 199 of 200 chains sign");
+        assertThat(page.get(9)).matches("chain-250 +paused .*");
+        assertThat(page.get(6)).isEqualTo("  to do: raftkms resume -c FILE --chain-id chain-250");
         assertThat(page).contains("and 190 more: 190 signing").hasSizeLessThan(40);
         assertThat(page).allSatisfy(line -> assertThat(line).hasSizeLessThanOrEqualTo(80));
     }

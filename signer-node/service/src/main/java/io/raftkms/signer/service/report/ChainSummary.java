@@ -57,7 +57,7 @@ public record ChainSummary(long signing, long total, String headline, String cau
                 .or(() -> report.hasDefinedChains()
                         ? Optional.of(new NotReady("all chains were removed", NotReady.ADD_A_CHAIN))
                         : Optional.empty())
-                .orElseGet(() -> new NotReady("no key is configured", NotReady.ADD_A_CHAIN));
+                .orElseGet(NotReady::noKey);
     }
 
     /** The headline, or {@code NOT SIGNING: CAUSE: COMMAND} if there is one cause. */

@@ -2,12 +2,14 @@ package io.raftkms.signer.service.report;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.raftkms.consensus.MemberId;
+import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.signer.service.api.KeyReport;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * What {@code cluster status} shows.
+ * Everything that a member knows about the cluster. {@code cluster status} shows all of it, and {@code status} its {@link
+ * Overview}.
  *
  * @param ready whether a vote that arrived now would be signed, on every chain of the member that was asked
  * @param cause why it would not be, null when ready
@@ -99,6 +101,21 @@ public record ClusterReport(
                 .filter(chain -> chain.id().equals(id))
                 .findFirst()
                 .map(chain -> new ChainJudge(this, chain).status());
+    }
+
+    /** The ledger's entry for a key; empty if the key is not enrolled. */
+    public Optional<KeyReport> key(KeyId id) {
+        String publicKey = id.publicKey().hex();
+        return keys.stream()
+                .filter(key ->
+                        key.chainId().equals(id.chainId()) && key.publicKey().equals(publicKey))
+                .findFirst();
+    }
+
+    /** OK, DEGRADED or DOWN, and what is wrong; in the JSON too. */
+    @JsonProperty(value = "overview", access = JsonProperty.Access.READ_ONLY)
+    public Overview overview() {
+        return Overview.of(this);
     }
 
     /** How many chains sign; in the JSON too. */

@@ -60,12 +60,19 @@ final class KeyTroubles {
             return Optional.of(chain.unsealed().isEmpty() ? notEnrolled() : missing());
         }
         List<ChainTrouble> stopped = chain.inUse().stream()
-                .flatMap(key -> paused(key).or(() -> unusable(key)).or(() -> lowered(key)).stream())
+                .flatMap(key -> ofKey(key, report.leading()).or(() -> lowered(key)).stream())
                 .toList();
         boolean anotherSigns = stopped.size() < chain.inUse().size();
         return stopped.stream()
                 .findFirst()
                 .map(first -> new ChainTrouble(first.state(), anotherSigns, first.reason(), first.why()));
+    }
+
+    /** @param signer the member on which the key must work; empty if it is not known */
+    Optional<ChainTrouble> ofKey(KeyReport key, Optional<ClusterReport.Member> signer) {
+        return key.state().equals(KeyReport.SEALED)
+                ? Optional.of(ChainTrouble.blocking(ChainState.MOVED_OUT, movedOut()))
+                : paused(key).or(() -> unusable(key, signer));
     }
 
     private ChainTrouble notEnrolled() {
@@ -115,16 +122,26 @@ final class KeyTroubles {
 
     private Optional<ChainTrouble> paused(KeyReport key) {
         ChainState state = key.recovering() == null ? ChainState.PAUSED : ChainState.MARK_UNCONFIRMED;
-        return NotReady.ofState(key)
-                .map(why -> ChainTrouble.blocking(
+        String cause = key.secondSigner() != null
+                ? " is paused, because another signer has used it"
+                : key.recovering() != null ? " has not returned since the recovery" : " is paused";
+        return isPausedNow(key)
+                ? Optional.of(ChainTrouble.blocking(
                         state,
                         new NotReady(
-                                why.cause(),
-                                new RequestTroubles(report, chain).nextStep(key).paused())));
+                                "key of chain " + chain.id() + cause,
+                                new RequestTroubles(report, chain).nextStep(key).paused())))
+                : Optional.empty();
     }
 
-    private Optional<ChainTrouble> unusable(KeyReport key) {
-        return report.leading().flatMap(leader -> {
+    /** A pause that begins at a later height does not hold anything back yet. */
+    static boolean isPausedNow(KeyReport key) {
+        return key.state().equals("paused")
+                && (key.pausedFrom() == null || key.pausedFrom() <= key.mark().height() + 1);
+    }
+
+    private Optional<ChainTrouble> unusable(KeyReport key, Optional<ClusterReport.Member> signer) {
+        return signer.flatMap(leader -> {
             Optional<MemberFacts.Key> own = chain.heldBy(leader.name(), key.publicKey());
             if (own.filter(MemberFacts.Key::usable).isPresent()) {
                 return Optional.empty();

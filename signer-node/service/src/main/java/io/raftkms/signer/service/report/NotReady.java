@@ -10,8 +10,6 @@ import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.names.SocketAddressText;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
-import io.raftkms.signer.service.api.KeyReport;
-import io.raftkms.signer.service.plan.NextStep;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -27,7 +25,6 @@ import java.util.stream.Collectors;
  */
 public record NotReady(String headline, String cause, Advice advice) {
     public static final String ADD_A_CHAIN = "to add a chain, see: " + Remedy.named("chain add --help");
-    private static final String PAUSED = "paused";
     private static final String NO_LEADER = "no leader";
     private static final Advice START = Advice.of(
             "start the stopped members (systemctl start raftkms, or ",
@@ -93,28 +90,8 @@ public record NotReady(String headline, String cause, Advice advice) {
                 failure.adviceOrGeneral());
     }
 
-    /**
-     * Why the first of a member's keys would not sign.
-     *
-     * @param enrolling the command that enrols a key
-     */
-    public static Optional<NotReady> ofKeys(
-            LedgerState ledger,
-            List<KeyId> configured,
-            Optional<MemberFacts> ofLeader,
-            Function<KeyId, Advice> enrolling) {
-        // A cluster whose chains are all prepared or removed has nothing to fix.
-        if (configured.isEmpty() && ledger.definitions().isEmpty()) {
-            return Optional.of(new NotReady("no key is configured", ADD_A_CHAIN));
-        }
-        Optional<Set<MemberFacts.Key>> leaderKeys = ofLeader.map(facts -> Set.copyOf(facts.keys()));
-        for (KeyId key : configured) {
-            Optional<NotReady> one = ofKey(key, ledger.key(key), leaderKeys, enrolling);
-            if (one.isPresent()) {
-                return one;
-            }
-        }
-        return Optional.empty();
+    public static NotReady noKey() {
+        return new NotReady("no key is configured", ADD_A_CHAIN);
     }
 
     public static NotReady silent(MemberFacts.Drill drill) {
@@ -194,21 +171,6 @@ public record NotReady(String headline, String cause, Advice advice) {
                                 + restart);
     }
 
-    private static Optional<NotReady> ofKey(
-            KeyId key,
-            Optional<KeyState> state,
-            Optional<Set<MemberFacts.Key>> ofLeader,
-            Function<KeyId, Advice> enrolling) {
-        String chain = key.chainId();
-        if (state.isEmpty()) {
-            return Optional.of(notEnrolled(chain, enrolling.apply(key)));
-        }
-        Optional<NotReady> stopped = ofState(KeyReport.of(state.get()));
-        return stopped.or(() -> ofLeader.filter(keys -> !keys.contains(MemberFacts.Key.of(key, true)))
-                .map(keys -> new NotReady(
-                        "key of chain " + chain + " does not sign on the leader", "check the leader's log")));
-    }
-
     /** @param command enrols the key */
     static NotReady notEnrolled(String chain, Advice command) {
         return new NotReady("key of chain " + chain + " is not enrolled", command);
@@ -244,28 +206,5 @@ public record NotReady(String headline, String cause, Advice advice) {
             }
         }
         return Optional.empty();
-    }
-
-    private static String pause(KeyReport key) {
-        if (key.secondSigner() != null) {
-            return " is paused, because another signer has used it";
-        }
-        return key.recovering() != null ? " has not returned since the recovery" : " is paused";
-    }
-
-    /** Why an enrolled key signs nothing now; empty if it does. */
-    static Optional<NotReady> ofState(KeyReport key) {
-        String chain = key.chainId();
-        if (key.state().equals(KeyReport.SEALED)) {
-            return Optional.of(new NotReady(
-                    "key of chain " + chain + " is sealed",
-                    Advice.of(Remedy.run("state show").asOptional())));
-        }
-        // A pause that begins at a later height does not hold anything back yet.
-        boolean paused = key.state().equals(PAUSED)
-                && (key.pausedFrom() == null || key.pausedFrom() <= key.mark().height() + 1);
-        return paused
-                ? Optional.of(new NotReady("key of chain " + chain + pause(key), NextStep.afterPause(key)))
-                : Optional.empty();
     }
 }

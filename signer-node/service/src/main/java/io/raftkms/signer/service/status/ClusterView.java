@@ -250,6 +250,7 @@ public final class ClusterView {
         boolean listens = member.group().listeners().contains(member.self());
         // Votes that are refused or lost now would be so again.
         return faults.vote()
+                .apply(report)
                 .map(why -> why.on(own.configuration()))
                 .or(() -> listens ? Optional.empty() : SigningVerdict.lost(report))
                 .map(report::notReadyFor)

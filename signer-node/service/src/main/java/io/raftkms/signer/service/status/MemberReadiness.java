@@ -12,6 +12,7 @@ import io.raftkms.consensus.message.CommandException.Failure;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.signer.service.report.ClusterReport;
 import io.raftkms.signer.service.report.DefinedChain;
+import io.raftkms.signer.service.report.KeyJudge;
 import io.raftkms.signer.service.report.LackingKey;
 import io.raftkms.signer.service.report.MemberFacts;
 import io.raftkms.signer.service.report.NotReady;
@@ -38,9 +39,9 @@ record MemberReadiness(
         Function<KeyId, Advice> enrolling) {
     /**
      * @param health why the cluster is not healthy
-     * @param vote why a vote on one of the chains would not be signed
+     * @param vote why a vote on one of the chains would not be signed, given the report that has this health
      */
-    record Faults(Optional<NotReady> health, Optional<NotReady> vote) {}
+    record Faults(Optional<NotReady> health, Function<ClusterReport, Optional<NotReady>> vote) {}
 
     /**
      * @param leader the leader that this member hears
@@ -55,7 +56,7 @@ record MemberReadiness(
             boolean othersAsked) {
         Optional<NotReady> apart = apart(own, leader);
         if (apart.isPresent()) {
-            return new Faults(apart, apart);
+            return new Faults(apart, report -> apart);
         }
         Optional<NotReady> leaderless = leader.isEmpty()
                 ? Optional.of(NotReady.noLeader(member.self().name(), members, othersAsked))
@@ -64,7 +65,7 @@ record MemberReadiness(
                         : Optional.empty();
         // A listener or a witness signs nothing; it is ready while it follows a leader.
         if (member.self().isWitness() || member.group().listeners().contains(member.self())) {
-            return new Faults(leaderless, leaderless);
+            return new Faults(leaderless, report -> leaderless);
         }
         LedgerState ledger = member.ledger();
         List<KeyId> configured = configuredKeys.get().stream()
@@ -78,14 +79,24 @@ record MemberReadiness(
                 replaced.or(() -> worse ? LackingKey.firstInUse(ledger, configured) : Optional.empty());
         Optional<NotReady> mistyped = NotReady.mistyped(ledger, configured, enrolling);
         // Another member leads if it can sign with more keys. Otherwise the leader signs no better than this one.
-        Optional<MemberFacts> ofLeader =
-                leader.flatMap(id -> factsOf(id, members)).or(() -> worse ? Optional.empty() : Optional.of(own));
+        Optional<ClusterReport.Member> signer = leader.flatMap(id -> answering(id, members))
+                .or(() -> worse ? Optional.empty() : answering(member.self(), members));
+        // A cluster whose chains are all prepared or removed has nothing to fix.
+        boolean keyless = configured.isEmpty() && ledger.definitions().isEmpty();
         return new Faults(
                 needed.map(failure -> mistyped.orElseGet(() -> NotReady.lacking(failure)))
                         .or(() -> leaderless),
-                mistyped.or(() -> lacking.map(NotReady::lacking))
+                report -> mistyped.or(() -> lacking.map(NotReady::lacking))
                         .or(() -> leaderless)
-                        .or(() -> NotReady.ofKeys(ledger, configured, ofLeader, enrolling)));
+                        .or(() -> keyless ? Optional.of(NotReady.noKey()) : ofKeys(report, signer, configured)));
+    }
+
+    private Optional<NotReady> ofKeys(ClusterReport report, Optional<ClusterReport.Member> signer, List<KeyId> keys) {
+        KeyJudge judge = new KeyJudge(report, signer, enrolling);
+        return keys.stream()
+                .flatMap(key -> judge.find(key).stream())
+                .findFirst()
+                .map(KeyJudge.Fault::why);
     }
 
     /** Why this member takes no part in signing, whatever its keys are. */
@@ -104,10 +115,9 @@ record MemberReadiness(
         return group.index() >= 0 && group.ids().contains(member.self());
     }
 
-    private static Optional<MemberFacts> factsOf(MemberId id, List<ClusterReport.Member> members) {
+    private static Optional<ClusterReport.Member> answering(MemberId id, List<ClusterReport.Member> members) {
         return members.stream()
-                .filter(one -> one.name().equals(id.name()))
-                .findFirst()
-                .map(ClusterReport.Member::facts);
+                .filter(one -> one.name().equals(id.name()) && one.facts() != null)
+                .findFirst();
     }
 }

@@ -2,7 +2,7 @@
  * Puts text into the page. Text of members is only ever set as text, never as HTML. What has not changed is left alone,
  * so that a reader can select and copy it.
  *
- * @typedef {'good' | 'idle' | 'bad'} Shade colours a text that says the same
+ * @typedef {'good' | 'idle' | 'warn' | 'bad'} Shade colours a text that says the same
  * @typedef {string | {text: string, shade: Shade}} Cell
  */
 

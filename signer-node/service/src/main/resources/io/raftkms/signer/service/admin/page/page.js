@@ -10,6 +10,7 @@ import { showWarnings } from './warnings.js';
 /** The page of the cluster: asks the member that serves it again and again, and shows what it answers. */
 
 const PAUSE_MS = 2000;
+const SHADES = /** @type {const} */ ({ OK: 'good', DEGRADED: 'warn', DOWN: 'bad' });
 
 const chains = new ChainTable(showLinks);
 const latency = new LatencyPlot(find('#latency'));
@@ -22,13 +23,12 @@ let answeredAt = /** @type {number | null} */ (null);
  * @param {import('./reports.js').Live} live
  */
 function show(status, live) {
-  const { summary, health } = status;
-  const signing = summary.total > 0 && summary.signing === summary.total;
-  say(summary.headline, signing ? 'SIGNING' : summary.headline, signing ? 'good' : 'bad');
+  const { overview, health } = status;
+  say(overview.headline, overview.verdict, SHADES[overview.verdict]);
   // The cause of a chain is below its row.
   explain(health.cause, health.next);
-  write(find('#health'), health.healthy ? healthy(status) : { text: 'The cluster is not healthy.', shade: 'bad' });
-  document.title = `${signing ? 'SIGNING' : `${summary.signing} of ${summary.total} sign`} ${status.cluster_id}`;
+  write(find('#health'), overview.cluster);
+  document.title = `${overview.verdict} ${status.cluster_id}`;
   write(
     find('#source'),
     `Cluster ${status.cluster_id}, reported by member ${status.self} at ${clock(0)}, Raft term ${status.term}`,
@@ -40,12 +40,6 @@ function show(status, live) {
   showTolerance(status);
   showLeaders(status, live);
   latency.show(live);
-}
-
-/** @param {import('./reports.js').Status} status */
-function healthy(status) {
-  const answering = status.members.filter(member => member.reachable).length;
-  return `The cluster is healthy: ${status.leader} leads, and ${answering} of ${status.members.length} members answer.`;
 }
 
 /** The old facts stay on the page, with the time at which they were true. */

@@ -1,6 +1,6 @@
 /**
  * What a member reports. Names and meanings are those of the Java records ClusterReport, ChainStatus,
- * ChainSummary, ClusterHealth, Tolerance.Summary, MemberFacts, LedgerReport and LiveReport.
+ * Overview, ClusterHealth, Tolerance.Summary, MemberFacts, LedgerReport and LiveReport.
  *
  * @typedef {{height: number, round: number, step: string}} Mark
  * @typedef {{chain_id: string, public_key: string, address: string, mark: Mark, state: string,
@@ -22,11 +22,12 @@
  *     behind: number | null, witness: boolean, facts: Facts | null}} Member
  * @typedef {{title: string, address: string, version: string | null, heard_ms: number, reachable: boolean}} Relay
  * @typedef {{healthy: boolean, cause: string | null, next: string | null}} Health
- * @typedef {{signing: number, total: number, headline: string}} Summary
+ * @typedef {{chain_id: string | null, member: string | null, cause: string, next: string | null}} Problem
+ * @typedef {{verdict: 'OK' | 'DEGRADED' | 'DOWN', headline: string, cluster: string, problems: Problem[]}} Overview
  * @typedef {{address: string, chains: string[], threshold: number, generation: number, fitting: string[],
  *     unfinished: string[]}} Shares
  * @typedef {{may_fail: number, sentence: string, needed_sites: string[], shares: Shares[]}} Tolerance
- * @typedef {{health: Health, summary: Summary, chains: Chain[], verdict: {warnings: string[]}, cluster_id: string,
+ * @typedef {{health: Health, overview: Overview, chains: Chain[], cluster_id: string,
  *     self: string, leader: string | null, term: number, members: Member[], relays: Relay[],
  *     keys: EnrolledKey[], tolerance: Tolerance}} Status
  *

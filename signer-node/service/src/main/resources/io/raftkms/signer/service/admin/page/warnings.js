@@ -8,16 +8,15 @@ import { fillList, find } from './dom.js';
 
 /** @param {import('./reports.js').Status} status */
 export function showWarnings(status) {
-  // A member that is silent for a drill needs no help; the verdict warns of the drill.
-  const silent = status.members.flatMap(member => member.facts?.place?.drill?.members ?? []);
+  // The cause of a chain is below its row, and a fault of the cluster is below the heading.
+  const problems = status.overview.problems.filter(one => one.chain_id === null && one.cause !== status.health.cause);
   const warnings = [
-    ...status.verdict.warnings.map(what => ({ what: sentence(what), help: '' })),
-    ...status.members.filter(member => member.reachable || !silent.includes(member.name)).flatMap(ofMember),
+    ...problems.map(ofProblem),
     ...status.keys.filter(key => key.paused_from !== null && key.paused_from > key.mark.height + 1).map(ofComingPause),
   ];
   fillList(
     find('#warnings ul'),
-    warnings.map(warning => [{ text: warning.what, shade: 'bad' }, warning.help]),
+    warnings.map(warning => [{ text: warning.what, shade: 'warn' }, warning.help]),
   );
   find('#warnings').hidden = warnings.length === 0;
 }
@@ -32,52 +31,14 @@ function sentence(text) {
 }
 
 /**
- * @param {import('./reports.js').Member} member
- * @returns {Warning[]}
+ * @param {import('./reports.js').Problem} problem
+ * @returns {Warning}
  */
-function ofMember(member) {
-  const on = `Member ${member.name}`;
-  const facts = member.facts;
-  if (facts === null) {
-    return [
-      {
-        what: `${on} does not answer.`,
-        help:
-          "Start the member on its host: run systemctl start raftkms, or raftkms start as the member's user." +
-          ` If the member is already running, check the connection to ${member.address}.`,
-      },
-    ];
-  }
-  const file = facts.configuration ?? 'raftkms.toml';
-  /** @type {Warning[]} */
-  const warnings = [];
-  if (facts.certificate?.warning) {
-    warnings.push({
-      what: `${on}: ${facts.certificate.warning}.`,
-      help:
-        `To renew the member's certificate, first run raftkms cluster cert request -c ${file} on its host.` +
-        ' To renew the CA certificate, use raftkms cluster cert new-ca.',
-    });
-  }
-  if (facts.disk?.warning) {
-    warnings.push({ what: `${on}: ${facts.disk.warning}.`, help: 'Free up space for its data directory.' });
-  }
-  if (facts.place?.drained) {
-    warnings.push({
-      what: `${on} is drained and does not lead.`,
-      help: `When maintenance is finished, run this on its host: raftkms cluster undrain -c ${file}`,
-    });
-  }
-  for (const drift of facts.place?.drift ?? []) {
-    warnings.push({ what: `${on}: ${drift}.`, help: 'Correct its raftkms.toml. Changes apply at the next start.' });
-  }
-  for (const line of facts.commits ?? []) {
-    warnings.push({ what: sentence(line), help: '' });
-  }
-  for (const warning of facts.warnings ?? []) {
-    warnings.push({ what: sentence(`${on}: ${warning}`), help: '' });
-  }
-  return warnings;
+function ofProblem(problem) {
+  return {
+    what: sentence(problem.member === null ? problem.cause : `Member ${problem.member}: ${problem.cause}`),
+    help: problem.next === null ? '' : sentence(`To do: ${problem.next}`),
+  };
 }
 
 /**

@@ -1,0 +1,214 @@
+package io.raftkms.signer.cli.status;
+
+import io.raftkms.consensus.message.Remedy;
+import io.raftkms.signer.service.api.RemedyReport;
+import io.raftkms.signer.service.report.ChainState;
+import io.raftkms.signer.service.report.ChainStatus;
+import io.raftkms.signer.service.report.ClusterReport;
+import io.raftkms.signer.service.report.Overview;
+import io.raftkms.signer.service.report.Problem;
+import io.raftkms.signer.service.report.RelayReport;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * The text of {@code status}, which is also the top of {@code top}. It fits a given number of rows, however many problems
+ * there are. Problems that differ only in names and numbers form a group, of which the first is shown. Groups that do not
+ * fit are cut to one row, and then only counted.
+ */
+final class OverviewText {
+    /** Of an ordinary terminal, without the last column: erasing the rest of a line also erases that one. */
+    private static final int WIDTH = 79;
+
+    private static final String INDENT = "  ";
+    /** Stands for a space at which no line may end. */
+    private static final char GLUE = '\u00a0';
+    /** Older members and some warnings send a command only as the end of a sentence. */
+    private static final Pattern LAST_COMMAND = Pattern.compile("(?:^|(?<=: ))raftkms [a-z](?:(?![.,;:] ).)*$");
+
+    private static final Pattern PUNCTUATION = Pattern.compile("^[(`'\"]+|[)`'\".,;:]+$");
+    private static final Pattern DIGIT = Pattern.compile("[0-9]");
+
+    private final Overview overview;
+    private final Set<String> chains;
+    private final Set<String> relays;
+    private final boolean wholeCommands;
+
+    /** @param wholeCommands whether a long command stays on one line, so that it can be pasted; {@code top} cuts long lines */
+    OverviewText(ClusterReport report, Overview overview, boolean wholeCommands) {
+        this.overview = overview;
+        this.chains = report.chains().stream().map(ChainStatus::chainId).collect(Collectors.toSet());
+        this.relays = report.relays().stream().map(RelayReport::name).collect(Collectors.toSet());
+        this.wholeCommands = wholeCommands;
+    }
+
+    List<String> head() {
+        return List.of(overview.headline(), overview.cluster());
+    }
+
+    /** Begins with an empty line, unless nothing is wrong. The worst problem is shown in full, even if it is longer. */
+    List<String> problems(int mostRows) {
+        List<List<Problem>> groups = groups();
+        List<String> lines = new ArrayList<>();
+        int shown = 0;
+        for (; shown < groups.size(); shown++) {
+            List<String> block = block(groups.get(shown));
+            int left = groups.size() - shown - 1;
+            int reserved = left == 0 ? 0 : Math.min(left, 3) + 2;
+            if (shown > 0 && rows(lines) + rows(block) + reserved > mostRows) {
+                break;
+            }
+            lines.addAll(block);
+        }
+        if (shown < groups.size()) {
+            lines.add("");
+            for (; shown < groups.size() && rows(lines) + 1 < mostRows; shown++) {
+                lines.add(brief(groups.get(shown)));
+            }
+            int hidden = groups.stream().skip(shown).mapToInt(List::size).sum();
+            lines.add((hidden == 0 ? "" : "And " + hidden + " more. ") + "For all problems and advice, run "
+                    + Remedy.named("status --json"));
+        }
+        return lines;
+    }
+
+    private static int rows(List<String> lines) {
+        return lines.stream()
+                .mapToInt(line -> 1 + Math.max(0, line.length() - 1) / (WIDTH + 1))
+                .sum();
+    }
+
+    private List<List<Problem>> groups() {
+        Map<List<String>, List<Problem>> groups = new LinkedHashMap<>();
+        for (Problem problem : overview.problems()) {
+            String shape = words(problem).stream()
+                    .map(word -> isName(word) || DIGIT.matcher(word).find() ? "*" : word)
+                    .collect(Collectors.joining(" "));
+            groups.computeIfAbsent(
+                            List.of(problem.verdict(), Objects.toString(problem.state(), ""), shape),
+                            key -> new ArrayList<>())
+                    .add(problem);
+        }
+        return List.copyOf(groups.values());
+    }
+
+    private boolean isName(String word) {
+        return chains.contains(word) || relays.contains(word);
+    }
+
+    private static List<String> words(Problem problem) {
+        return Stream.of(problem.cause().split(" ", -1))
+                .map(word -> PUNCTUATION.matcher(word).replaceAll(""))
+                .toList();
+    }
+
+    private List<String> block(List<Problem> group) {
+        Problem first = group.get(0);
+        List<String> lines = new ArrayList<>(List.of(""));
+        if (first.chainId() == null) {
+            lines.addAll(wrapped("", title(first), first));
+        } else {
+            lines.add(title(first));
+            lines.addAll(wrapped(INDENT, first.cause(), first));
+        }
+        if (first.next() != null) {
+            lines.addAll(wrapped(INDENT, "to do: " + first.next(), first));
+        }
+        if (group.size() > 1) {
+            lines.add(others(group));
+        }
+        return lines;
+    }
+
+    private static String title(Problem problem) {
+        if (problem.chainId() != null) {
+            return problem.chainId() + ": " + ChainState.ofWord(problem.state()).label();
+        }
+        return (problem.member() == null ? "" : "member " + problem.member() + ": ") + problem.cause();
+    }
+
+    private static String brief(List<Problem> group) {
+        String more = group.size() == 1 ? "" : " (and " + (group.size() - 1) + " more)";
+        String title = title(group.get(0));
+        int room = WIDTH - more.length();
+        return (title.length() <= room ? title : title.substring(0, room - 3) + "...") + more;
+    }
+
+    /** {@code likewise 39 more: juno-1, osmosis-1, ...} in one row. */
+    private String others(List<Problem> group) {
+        StringBuilder line = new StringBuilder(INDENT + "likewise " + (group.size() - 1) + " more");
+        String separator = ": ";
+        List<String> names = group.stream()
+                .skip(1)
+                .flatMap(other -> name(other, group.get(0)).stream())
+                .distinct()
+                .toList();
+        for (String name : names) {
+            if (line.length() + name.length() + ", , ...".length() > WIDTH) {
+                return line + separator + "...";
+            }
+            line.append(separator).append(name);
+            separator = ", ";
+        }
+        return line.toString();
+    }
+
+    /** What tells a problem from the first of its group. Both have the same number of words. */
+    private Optional<String> name(Problem problem, Problem first) {
+        if (problem.chainId() != null) {
+            return Optional.of(problem.chainId());
+        }
+        List<String> own = words(problem);
+        List<String> shown = words(first);
+        List<String> different = IntStream.range(0, own.size())
+                .filter(i -> !own.get(i).equals(shown.get(i)))
+                .mapToObj(own::get)
+                .toList();
+        return different.stream()
+                .filter(this::isName)
+                .findFirst()
+                .or(() -> Optional.ofNullable(problem.member())
+                        .filter(member -> !member.equals(first.member()))
+                        .map(member -> "member " + member))
+                .or(() -> different.stream().findFirst());
+    }
+
+    private List<String> wrapped(String indent, String text, Problem problem) {
+        List<String> lines = new ArrayList<>();
+        StringBuilder line = new StringBuilder(indent);
+        String separator = "";
+        for (String word : (wholeCommands ? glued(text, problem) : text).split(" ", -1)) {
+            if (!separator.isEmpty() && line.length() + 1 + word.length() > WIDTH) {
+                lines.add(line.toString());
+                line = new StringBuilder(indent + INDENT);
+                separator = "";
+            }
+            line.append(separator).append(word.replace(GLUE, ' '));
+            separator = " ";
+        }
+        lines.add(line.toString());
+        return lines;
+    }
+
+    private static String glued(String text, Problem problem) {
+        String glued = LAST_COMMAND
+                .matcher(text)
+                .replaceAll(command -> Matcher.quoteReplacement(command.group().replace(' ', GLUE)));
+        for (RemedyReport remedy : problem.remedies()) {
+            if (!remedy.command().isEmpty()) {
+                glued = glued.replace(remedy.line(), remedy.line().replace(' ', GLUE));
+            }
+        }
+        return glued;
+    }
+}

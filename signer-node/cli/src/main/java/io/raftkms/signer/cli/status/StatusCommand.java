@@ -1,0 +1,76 @@
+package io.raftkms.signer.cli.status;
+
+import io.raftkms.consensus.message.ExitCode;
+import io.raftkms.signer.cli.connection.ConfigurationOption;
+import io.raftkms.signer.cli.connection.MemberConnection;
+import io.raftkms.signer.cli.console.BaseCommand;
+import io.raftkms.signer.cli.console.Environment;
+import io.raftkms.signer.cli.console.ExitHelp;
+import io.raftkms.signer.cli.console.ResultOption;
+import io.raftkms.signer.config.Configuration;
+import io.raftkms.signer.service.report.ClusterReport;
+import io.raftkms.signer.service.report.ConfigurationPaths;
+import io.raftkms.signer.service.report.Overview;
+import java.util.ArrayList;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** {@code raftkms status}. */
+@Command(
+        name = "status",
+        description = {
+            "Show whether every chain signs, and what needs attention. Run this command on any running member.",
+            "The first word is OK, DEGRADED or DOWN. Below it are only the problems, each with what to do. Similar"
+                    + " problems are grouped, so that the output fits on one screen. With --json, every problem is"
+                    + " listed."
+        },
+        exitCodeList = {
+            ExitHelp.OK + "OK: every chain that should sign is signing, and nothing needs attention",
+            ExitHelp.WRONG_USAGE,
+            ExitHelp.BAD_CONFIGURATION,
+            ExitHelp.NOT_RUNNING,
+            ExitHelp.FOUND + "DOWN: there is no leader, or at least one chain should sign and does not",
+            ExitHelp.DEGRADED + "DEGRADED: something needs attention, such as an unreachable member or a paused chain"
+        })
+public final class StatusCommand extends BaseCommand {
+    /** A terminal of 24 rows, without the command and the next prompt. */
+    private static final int ROWS = 22;
+
+    @Mixin
+    private ConfigurationOption config;
+
+    @Mixin
+    private ResultOption result;
+
+    StatusCommand(Environment environment) {
+        super(environment);
+    }
+
+    @Override
+    public Integer call() {
+        Configuration configuration = config.configuration();
+        ClusterReport report;
+        try (MemberConnection connection = new MemberConnection(configuration, err())) {
+            report = connection.status();
+        }
+        Overview overview = report.overview();
+        String file = configuration.file().toString();
+        result.print(
+                overview,
+                out -> lines(report, overview).forEach(line -> out.println(ConfigurationPaths.fill(line, file))));
+        ExitCode exit = switch (overview.severity()) {
+            case OK -> ExitCode.OK;
+            case DEGRADED -> ExitCode.DEGRADED;
+            case DOWN -> ExitCode.FOUND;
+        };
+        return exit.code();
+    }
+
+    static List<String> lines(ClusterReport report, Overview overview) {
+        OverviewText text = new OverviewText(report, overview, true);
+        List<String> lines = new ArrayList<>(text.head());
+        lines.addAll(text.problems(ROWS - lines.size()));
+        return lines;
+    }
+}
