@@ -87,7 +87,7 @@ public final class MemberConnection implements AutoCloseable {
             throw new CommandException(
                     first.code(),
                     first.detail(),
-                    "the member's process may be stuck. Run `" + Remedy.named("cluster status")
+                    "the member's process may be stuck. Run `" + Remedy.named("status")
                             + "` on another member. If the"
                             + " status shows no answer from this member, restart this member.");
         }

@@ -289,7 +289,7 @@ final class FailoverDrill {
                                 ? "; the service manager should have restarted the killed member. Check"
                                         + " that member's host, and start the member with systemctl start raftkms or "
                                         + Remedy.named("start")
-                                : "; check the members' logs and " + Remedy.named("cluster status")))
+                                : "; check the members' logs and " + Remedy.named("status")))
                 .orElse("all members are ready now; check that the validator node is requesting votes");
     }
 

@@ -329,8 +329,8 @@ public final class ClusterGrowCommand extends BaseCommand {
                 out.println("     The first import also defines the old cluster's chains. You must admit the"
                         + " relays again.");
             }
-            out.println("  5. Check that the cluster is READY: "
-                    + Remedy.run("cluster status").at(file));
+            out.println("  5. Check that the status says OK: "
+                    + Remedy.run("status").at(file));
             out.println("  6. Shred the old member's home directory and " + Text.shellWord(directory)
                     + " on this host. Keep the new ca directory, every home directory that a new member uses, and"
                     + " every key file that a new raftkms.toml refers to.");

@@ -191,8 +191,8 @@ public record NewClusterReport(
         }
         steps.add(startStep());
         MemberPlan first = firstWithKeys();
-        steps.add("On member " + first.id().name() + ", check that the third line of the status starts with HEALTHY:"
-                + "\n  " + Remedy.run("cluster status").at(configuration(first))
+        steps.add("On member " + first.id().name() + ", check that a member leads, and that all members answer:"
+                + "\n  " + Remedy.run("status").at(configuration(first))
                 + (scripts ? "\nIf you used install.sh, omit -c and run commands with `sudo -u raftkms`." : ""));
         return steps;
     }
