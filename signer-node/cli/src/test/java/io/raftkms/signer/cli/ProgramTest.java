@@ -57,7 +57,7 @@ class ProgramTest {
 
     @ParameterizedTest
     @CsvSource({
-        "status, Did you mean `raftkms cluster status`?",
+        "drain, Did you mean `raftkms cluster drain`?",
         "lead, --help",
         "clutser, Did you mean `raftkms cluster`?",
         "cluster statsu, Did you mean `raftkms cluster status`?",
