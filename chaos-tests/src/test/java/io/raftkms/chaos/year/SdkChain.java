@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -30,6 +31,8 @@ final class SdkChain extends TestChain {
      */
     record Standing(long missed, Instant jailedUntil, boolean tombstoned, List<String> evidence) {}
 
+    private static final String NODE_SETTINGS = "log_no_color = true\n";
+
     private final Path directory;
     private String consensusAddress;
     private String operatorAddress;
@@ -51,7 +54,7 @@ final class SdkChain extends TestChain {
                 .put("signed_blocks_window", String.valueOf(WINDOW))
                 .put("min_signed_per_window", "0.5")
                 .put("downtime_jail_duration", "1s");
-        connect(genesis, blockTime, other.run("comet", "show-node-id"), "log_no_color = true\n");
+        connect(genesis, blockTime, other.run("comet", "show-node-id"), NODE_SETTINGS);
         for (ChainNode node : List.of(ours, other)) {
             Files.writeString(node.applicationSettings(), """
                     minimum-gas-prices = "0stake"
@@ -64,6 +67,14 @@ final class SdkChain extends TestChain {
         }
         consensusAddress = ours.run("comet", "show-address");
         operatorAddress = ours.run("keys", "show", "operator", "--address", "--bech=val", KEYRING);
+    }
+
+    /** Makes the home of one more node, which dials the other validator. Its own key file validates nothing. */
+    void addNode(ChainNode node, Duration blockTime) throws IOException, InterruptedException {
+        node.run("init", "node", "--chain-id", id);
+        Files.copy(ours.genesis(), node.genesis(), StandardCopyOption.REPLACE_EXISTING);
+        Files.copy(ours.applicationSettings(), node.applicationSettings(), StandardCopyOption.REPLACE_EXISTING);
+        node.configure(blockTime, other.peerAddress(other.run("comet", "show-node-id")), NODE_SETTINGS);
     }
 
     private void addValidator(ChainNode node, int power, Path transaction) throws IOException, InterruptedException {

@@ -42,7 +42,10 @@ final class Signers implements AutoCloseable {
      */
     record Line(String state, String cause, String next, boolean healthy) {
         static Line of(String status, String chainId) throws IOException {
-            JsonNode all = JSON.readTree(status);
+            return of(JSON.readTree(status), chainId);
+        }
+
+        static Line of(JsonNode all, String chainId) {
             for (JsonNode chain : all.path("chains")) {
                 if (chain.path("chain_id").asText().equals(chainId)) {
                     return new Line(
