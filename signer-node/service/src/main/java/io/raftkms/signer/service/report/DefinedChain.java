@@ -1,5 +1,6 @@
 package io.raftkms.signer.service.report;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.raftkms.consensus.ledger.LedgerState;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.ConsensusPublicKey;
@@ -21,6 +22,7 @@ import java.util.stream.Collectors;
  * @param address of the chain's key, upper-case hex
  * @param nextAddress of the key of a pending rotation; null if there is none
  * @param threshold how many shares sign; null for a whole key, and from older releases
+ * @param relays the names of the relays that the definition lists; empty from older releases
  */
 public record DefinedChain(
         String chainId,
@@ -29,7 +31,24 @@ public record DefinedChain(
         String noiseIdentity,
         String address,
         String nextAddress,
-        Integer threshold) {
+        Integer threshold,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> relays) {
+    public DefinedChain {
+        relays = relays == null ? List.of() : relays;
+    }
+
+    /** As an older release reports it. */
+    public DefinedChain(
+            String chainId,
+            boolean removed,
+            String fault,
+            String noiseIdentity,
+            String address,
+            String nextAddress,
+            Integer threshold) {
+        this(chainId, removed, fault, noiseIdentity, address, nextAddress, threshold, null);
+    }
+
     public static DefinedChain of(ChainDefinition chain, String fault, String noiseIdentity) {
         return new DefinedChain(
                 chain.id(),
@@ -38,7 +57,11 @@ public record DefinedChain(
                 noiseIdentity,
                 address(chain.publicKey()),
                 chain.next() == null ? null : address(chain.next().publicKey()),
-                chain.threshold());
+                chain.threshold(),
+                chain.relays().stream()
+                        .map(ChainDefinition.RelayNode::relay)
+                        .distinct()
+                        .toList());
     }
 
     /** Whether a rotation to this key, in hex, is pending. */

@@ -36,6 +36,7 @@ final class StatusWarnings {
         StatusWarnings found = new StatusWarnings(report, chains);
         report.answering().forEach(found::ofMember);
         report.relays().forEach(found::ofRelay);
+        found.warnings.addAll(StandbyNodes.warnings(report, chains));
         chains.forEach(found::ofChain);
         StoredKeyHolders.all(report).forEach(key -> key.warning().ifPresent(found.warnings::add));
         SiteWarnings.of(report).forEach(warning -> found.warnings.add(Advice.of(warning)));
