@@ -18,7 +18,8 @@ import java.util.regex.Pattern;
 
 /** Runs the commands that change something, lets one of them meet the step's fault, and checks {@link Check#REPEATS}. */
 final class Changes {
-    private static final Pattern HAS_DRY_RUN = Pattern.compile("chain .*|state import|cluster relay admit");
+    private static final Pattern HAS_DRY_RUN =
+            Pattern.compile("chain .*|state import|cluster relay (admit|standby|retire)");
     private static final Duration PARTITION = Duration.ofSeconds(3);
 
     private static final int REFUSALS = 3;

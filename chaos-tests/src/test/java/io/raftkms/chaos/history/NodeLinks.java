@@ -85,13 +85,17 @@ final class NodeLinks implements AutoCloseable {
     void replaceFirst(Operator operator) throws Exception {
         String old = admitted.set(0, "relay-" + homes.size());
         admit(operator, admitted.get(0), "");
-        for (Validator validator : operator.validators()) {
-            if (!validator.inFile && validator.custody != Custody.OUTSIDE) {
-                operator.change("chain set " + validator.id() + options(validator))
-                        .required();
-            }
+        if (operator.validators().stream().anyMatch(one -> !one.inFile && one.custody != Custody.OUTSIDE)) {
+            operator.change("cluster relay standby " + admitted.get(0) + " --for " + old)
+                    .required();
         }
+        // Both relays dial the same nodes here, and a node serves the new one only when the old one has gone.
         processes.remove(old).close();
+        String retire = "cluster relay retire " + old;
+        Patience.within(
+                Patience.LONG,
+                () -> shell.run(site.leader(), retire + " --dry-run").ok());
+        operator.change(retire).required();
         operator.change("cluster relay revoke " + old).required();
     }
 

@@ -9,11 +9,11 @@ import io.raftkms.signer.service.api.ChainDefinition;
 import io.raftkms.signer.service.api.ChainDefinition.RelayNode;
 import io.raftkms.signer.service.api.ChainDraft;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.ToIntFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -38,7 +38,8 @@ final class ChainOptions {
             paramLabel = "NAME[:PORT]",
             description = "Reach the node through this relay. PORT is the loopback port of the node's"
                     + " signer address. By default, PORT is the port that this relay already uses for the"
-                    + " chain. If the chain is new to the relay, raftkms picks a port that no other chain uses."
+                    + " chain. A relay that is new to the chain inherits the signer port and the RPC port of the chain's"
+                    + " present relay. If there is none, or the port is taken, raftkms picks a free port."
                     + " Repeat the option for several nodes. To give one node its own RPC port, append the port, as"
                     + " in `--relay val-1:27101,rpc=36657`. To turn RPC off for one node, write `rpc=off` instead.")
     private List<String> relays;
@@ -209,9 +210,7 @@ final class ChainOptions {
 
     /** The name of the first relay that is given. */
     Optional<String> firstRelay() {
-        return orEmpty(relays).stream()
-                .map(relay -> relay.replaceFirst("[:,].*", ""))
-                .findFirst();
+        return orEmpty(relays).stream().map(ChainOptions::nameOf).findFirst();
     }
 
     /** Whether an option names the address of a node, which only one chain can have. */
@@ -228,7 +227,7 @@ final class ChainOptions {
      * @param defaultPort by name, for relays that are given without a port, and that the chain does not name yet
      * @throws IllegalArgumentException with a sentence for operators
      */
-    ChainDefinition applyTo(ChainDefinition chain, ToIntFunction<String> defaultPort) {
+    ChainDefinition applyTo(ChainDefinition chain, RelayPorts defaultPort) {
         List<RelayNode> relayNodes = relays == null && !noRelay
                 ? chain.relays().stream()
                         .map(node -> new RelayNode(
@@ -346,19 +345,40 @@ final class ChainOptions {
     }
 
     /** A relay that is given twice has two nodes. Each takes a different node of the chain, so a repetition changes nothing. */
-    private List<RelayNode> givenRelays(ChainDefinition chain, ToIntFunction<String> defaultPort) {
+    private List<RelayNode> givenRelays(ChainDefinition chain, RelayPorts defaultPort) {
         List<RelayNode> present = new ArrayList<>(chain.relays());
+        List<String> names = orEmpty(relays).stream().map(ChainOptions::nameOf).toList();
+        // A new relay takes the place of one that is left out, if there is any.
+        List<RelayNode> models = new ArrayList<>(chain.relays());
+        models.sort(Comparator.comparing(node -> names.contains(node.relay())));
         List<RelayNode> given = new ArrayList<>();
         for (String text : orEmpty(relays)) {
-            RelayNode node = relayNode(text, present, defaultPort);
+            String name = nameOf(text);
+            boolean isNew = present.stream().noneMatch(one -> one.relay().equals(name));
+            Optional<RelayNode> model = models.stream()
+                    .filter(other -> isNew
+                            && given.stream().noneMatch(one -> one.relay().equals(name) && one.port() == other.port()))
+                    .findFirst();
+            RelayNode node = relayNode(text, present, model, defaultPort);
             given.add(node);
+            if (model.isPresent()) {
+                Collections.rotate(models, -1);
+            }
             present.sort(Comparator.comparing(one -> one.relay().equals(node.relay()) && one.port() == node.port()));
         }
         return given;
     }
 
-    /** What the text and the options leave out stays as the chain has it for this relay. */
-    private RelayNode relayNode(String text, List<RelayNode> nodes, ToIntFunction<String> defaultPort) {
+    private static String nameOf(String relay) {
+        return relay.replaceFirst("[:,].*", "");
+    }
+
+    /**
+     * What the text and the options leave out stays as the chain has it for this relay.
+     *
+     * @param model the node from which a new relay inherits its ports
+     */
+    private RelayNode relayNode(String text, List<RelayNode> nodes, Optional<RelayNode> model, RelayPorts defaultPort) {
         Matcher parts = RELAY.matcher(text);
         if (!parts.matches()) {
             throw new IllegalArgumentException(RELAY_FORM);
@@ -373,10 +393,11 @@ final class ChainOptions {
                 .or(() -> named.stream().findFirst());
         return new RelayNode(
                 name,
-                port.or(() -> present.map(RelayNode::port)).orElseGet(() -> defaultPort.applyAsInt(name)),
+                port.or(() -> present.map(RelayNode::port))
+                        .orElseGet(() -> defaultPort.choose(name, model.map(RelayNode::port))),
                 rpcPort(parts)
                         .or(this::givenRpcPort)
-                        .or(() -> present.map(RelayNode::rpcPort))
+                        .or(() -> present.or(() -> model).map(RelayNode::rpcPort))
                         .orElse(null));
     }
 

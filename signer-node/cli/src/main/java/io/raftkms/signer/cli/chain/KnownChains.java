@@ -38,7 +38,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.ToIntFunction;
 import java.util.stream.IntStream;
 
 /**
@@ -207,11 +206,22 @@ final class KnownChains {
 
     /**
      * The port for each relay that is named without one: the port that it dials for this chain now, so that it keeps its
-     * link, or else a free one. The function throws {@link CommandException} if no single port stands for its links.
+     * link, or else the inherited one, or else a free one. The function throws {@link CommandException} if no single port
+     * stands for its links.
      */
-    ToIntFunction<String> defaultPorts(String id) {
+    RelayPorts defaultPorts(String id) {
         Iterator<Integer> free = freePorts();
-        return relay -> presentPort(relay, id).or(() -> formerPort(relay, id)).orElseGet(free::next);
+        return (relay, inherited) -> presentPort(relay, id)
+                .or(() -> formerPort(relay, id))
+                .or(() -> inherited.filter(port -> isFree(relay, port)))
+                .orElseGet(free::next);
+    }
+
+    private boolean isFree(String relay, int port) {
+        String node = ChainChanges.node(relay, port);
+        return !nodesInFiles.containsKey(node)
+                && planned.values().stream()
+                        .noneMatch(chain -> ChainChanges.nodes(chain).contains(node));
     }
 
     /** A free port for advice. No other chain of this command gets it. */
@@ -230,8 +240,7 @@ final class KnownChains {
                 .toList();
         return ports.stream()
                 .filter(port -> ports.size() == 1)
-                .filter(port -> planned.values().stream()
-                        .noneMatch(chain -> ChainChanges.nodes(chain).contains(ChainChanges.node(relay, port))))
+                .filter(port -> isFree(relay, port))
                 .findFirst();
     }
 

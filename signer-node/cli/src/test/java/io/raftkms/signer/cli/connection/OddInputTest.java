@@ -77,6 +77,8 @@ class OddInputTest {
             "cluster relay admit node --fingerprint " + "ab".repeat(32) + " -c HOME/raftkms.toml",
             "cluster relay invite node -c HOME/raftkms.toml",
             "cluster relay renew node --ca CLUSTER/ca --chain-id chain-1 --out NEW",
+            "cluster relay retire node -c HOME/raftkms.toml",
+            "cluster relay standby other --for node -c HOME/raftkms.toml",
             "cluster relay revoke node -c HOME/raftkms.toml",
             "softsign timing --samples 1",
             "cluster shares refresh -c HOME/raftkms.toml",

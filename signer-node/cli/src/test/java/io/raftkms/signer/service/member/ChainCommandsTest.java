@@ -158,6 +158,70 @@ class ChainCommandsTest {
     }
 
     @Test
+    void aNewRelayInheritsThePortsUnlessTheyAreGivenOrTaken() throws Exception {
+        scene = new StatusScene(directory, 1, "").start();
+        giveBothKeys();
+        works("chain add one --public-key " + KEY_1 + " --relay r:1 --relay-rpc 2");
+        works("chain add two --public-key " + KEY_2 + " --relay busy:5");
+
+        assertThat(relaysAfter("--relay s")).isEqualTo("s:1,rpc=2");
+        assertThat(relaysAfter("--relay s --relay t")).isEqualTo("s:1,rpc=2 t:1,rpc=2");
+        assertThat(relaysAfter("--relay s --relay u:5,rpc=off")).isEqualTo("s:1,rpc=2 u:5,rpc=off");
+        assertThat(relaysAfter("--relay s --relay v")).isEqualTo("s:1,rpc=2 v:5,rpc=off");
+        assertThat(relaysAfter("--relay w --relay x")).isEqualTo("w:1,rpc=2 x:5,rpc=off");
+        assertThat(relaysAfter("--relay w --relay busy")).isEqualTo("w:1,rpc=2 busy:27101,rpc=off");
+    }
+
+    private String relaysAfter(String options) {
+        works("chain set one " + options);
+        return relaysOf("one");
+    }
+
+    private String relaysOf(String id) {
+        try (MemberConnection member = new MemberConnection(scene.configuration("a"), new PrintWriter(System.err))) {
+            return String.join(
+                    " ",
+                    new ChainClient(member, false)
+                            .inUse(id).relays().stream()
+                                    .map(ChainDefinition.RelayNode::text)
+                                    .toList());
+        }
+    }
+
+    @Test
+    void aStandbyJoinsAllChainsOfAHostWhichCanThenRetire() throws Exception {
+        scene = new StatusScene(directory, 3, "").signing();
+        giveBothKeys();
+        works("chain add one --public-key " + KEY_1 + " --relay old:1 --relay-rpc 2");
+        works("chain add two --public-key " + KEY_2 + " --relay old:3");
+        String standby = "cluster relay standby new --for old";
+        assertThat(refused(standby, 22)).contains("cluster relay invite new");
+        works("cluster relay admit old --fingerprint " + "ab".repeat(32));
+        works("cluster relay admit new --fingerprint " + "cd".repeat(32));
+        refused("cluster relay standby old --for old", 2);
+        assertThat(refused("cluster relay standby new --for olt", 22)).contains("did you mean old?");
+        refused("cluster relay retire olt", 22);
+
+        // As after an interruption, only one chain has the standby.
+        works("chain set two --relay old --relay new:4");
+        String before = works("chain export");
+        assertThat(refused("cluster relay retire old", 22)).contains("only node of one");
+        assertThat(works(standby + " --dry-run")).contains("new:1,rpc=2");
+        assertThat(works("chain export")).isEqualTo(before);
+
+        assertThat(works(standby)).contains("tcp://127.0.0.1:1", "Changed 1 chain.");
+        assertThat(works(standby + " --json")).containsPattern("\"changes\" : \\[ *]");
+        works("cluster relay retire old --dry-run");
+        assertThat(relaysOf("one")).isEqualTo("old:1,rpc=2 new:1,rpc=2");
+        assertThat(relaysOf("two")).isEqualTo("old:3 new:4");
+
+        assertThat(works("cluster relay retire old")).contains("Changed 2 chains.");
+        works("cluster relay retire old");
+        assertThat(relaysOf("one")).isEqualTo("new:1,rpc=2");
+        assertThat(relaysOf("two")).isEqualTo("new:4");
+    }
+
+    @Test
     void aChainMovesIntoTheClusterWhileItSignsAndItsTablesCanGo() throws Exception {
         scene = new StatusScene(directory, 3, "").signing();
         String ofB = Files.readString(scene.file("b"));
