@@ -14,7 +14,7 @@ scrape_configs:
       # Prometheus can reach. There is no authentication, so block other clients with a firewall.
       - targets: ["raftkms-a:26680", "raftkms-b:26680", "raftkms-c:26680"]
 
-  # Relays, if you have any. The job name must begin with relay.
+  # Relays, if you have any. Name the job relay, or begin its name with relay-.
   # Set `http` under [relay] in relay.toml to an address that Prometheus can reach.
   # - job_name: relay
   #   static_configs:

@@ -26,17 +26,69 @@ groups:
           or
           max by (job, chain) (raftkms:chain_in_use) and on (job) max by (job) (up{job=~"raftkms.*"}) == 0
 
+      # The chains that an operator has stopped. A pause counts for an hour: after that, it may have been forgotten.
+      - record: raftkms:chain_stopped
+        expr: >-
+          max by (job, chain) (raftkms_chain_state{state=~"prepared|not_configured|moved_out"})
+          or
+          max by (job, chain) (raftkms_chain_state{state="paused"})
+          unless on (job, chain) raftkms_chain_state{state="paused"} offset 1h
+          unless on (job, chain) raftkms_key_second_signer == 1
+
       # Rounds count too: a chain that cannot agree stays at its height, while its validators keep voting.
       - alert: RaftkmsNotSigning
         expr: >-
           max by (job, chain) (raftkms:chain_in_use)
           unless
           max by (job, chain) (changes(raftkms_last_signed_height[2m]) + changes(raftkms_last_signed_round[2m])) > 0
+          unless on (job, chain) raftkms:chain_stopped
         for: 1m
         labels:
           severity: critical
         annotations:
           summary: "{{ $labels.chain }}: nothing has been signed for 3 minutes. Run `raftkms cluster status --chain-id {{ $labels.chain }} -c /var/lib/raftkms/raftkms.toml` to see the cause and the fix."
+
+      # The position can advance while votes are lost: a key may fail after the reservation, or one of two keys may be idle.
+      # The last two states have their own alerts. One member that is cut off does not count, and neither does a change of the cause.
+      - alert: RaftkmsChainDown
+        expr: >-
+          raftkms:chain_in_use and on (job, chain) raftkms_chain_state
+          unless on (job, chain) raftkms_chain_state{state=~"signing|missing_from_commits|network_mismatch"}
+          unless on (job, chain) raftkms:chain_stopped
+          unless on (job, chain) ALERTS{alertname="RaftkmsNotSigning", alertstate="firing"}
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.chain }}: votes have been getting lost for 5 minutes. Run `raftkms cluster status --chain-id {{ $labels.chain }} -c /var/lib/raftkms/raftkms.toml` to see the cause and the fix."
+
+      # Needs RPC. Chains jail by the ratio of missed blocks, the Cosmos SDK by default at a half. The status has the same limit.
+      # A single outage of less than two minutes leaves the range before the alert fires.
+      - alert: RaftkmsMissingBlocks
+        expr: >-
+          (sum by (job, chain) (increase(raftkms_commits_total{result=~"late|missing"}[5m])) > 2)
+          / sum by (job, chain) (increase(raftkms_commits_total{result=~"in_time|late|missing"}[5m])) >= 0.2
+          and on (job, chain) raftkms:chain_in_use
+          unless on (job, chain) raftkms:chain_stopped
+          unless on (job, chain) ALERTS{alertname="RaftkmsNotSigning", alertstate="firing"}
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.chain }}: the validator is missing {{ $value | humanizePercentage }} of the blocks, and can be jailed. Check the node's peers, clock and load. Run `raftkms cluster status --chain-id {{ $labels.chain }} -c /var/lib/raftkms/raftkms.toml` to see whether the missing votes were signed."
+
+      # The range bridges a change of the leader, and the moments in which a failing node answers.
+      - alert: RaftkmsRpcFailing
+        expr: >-
+          max by (job, chain) (avg_over_time(raftkms_chain_rpc_failing[2m])) > 0.5
+          and on (job, chain) raftkms:chain_in_use
+          unless on (job, chain) raftkms:chain_stopped
+          unless on (job, chain) ALERTS{alertname="RaftkmsNotSigning", alertstate="firing"}
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.chain }}: the cluster cannot read the chain's RPC, so missed blocks and a second signer go unnoticed. Run `raftkms cluster status --chain-id {{ $labels.chain }} -c /var/lib/raftkms/raftkms.toml` to see the error, and how to fix RPC."
 
       # A node that is catching up requests old positions and is refused, but only briefly.
       - alert: RaftkmsVotesRefused
@@ -44,6 +96,7 @@ groups:
           sum by (job, chain) (increase(raftkms_requests_total{kind=~"proposal|prevote|precommit", outcome="refused"}[2m])) > 0
           unless on (job, chain)
           sum by (job, chain) (increase(raftkms_requests_total{kind=~"proposal|prevote|precommit", outcome="signed"}[2m])) > 0
+          unless on (job, chain) raftkms:chain_stopped
         for: 1m
         labels:
           severity: critical
@@ -303,8 +356,9 @@ groups:
 
   - name: raftkms-relays
     rules:
+      # The job is named relay or relays, with any suffix such as -eu. The job of an IBC relayer does not match.
       - alert: RaftkmsRelayDown
-        expr: up{job=~"relay.*"} == 0
+        expr: up{job=~"relays?([^a-z].*)?"} == 0
         for: 30s
         labels:
           severity: critical

@@ -97,7 +97,7 @@ tests:
             exp_annotations:
               summary: "No member of raftkms is reachable, so Prometheus cannot tell whether the cluster is signing. Start the members. If they are running, open their HTTP ports to Prometheus."
 
-  - name: "RaftkmsNotSigning: for a chain that was paused, not for one that is being prepared"
+  - name: "RaftkmsNotSigning: for a paused key that its chain's state does not excuse, not for one that is being prepared"
     interval: 15s
     input_series:
       - series: 'raftkms_last_signed_height{job="raftkms",instance="a:26680",chain="one"}'
@@ -1027,6 +1027,32 @@ tests:
               instance: node:26679
             exp_annotations:
               summary: "Relay node:26679 is unreachable, so its nodes may have no signer. Check `journalctl -u raftkms-relay` on that host."
+
+  - name: "RaftkmsRelayDown: for the jobs of our relays, not for those of IBC relayers"
+    interval: 15s
+    input_series:
+      - series: 'up{job="relay-eu",instance="node:26679"}'
+        values: '0+0x10'
+      - series: 'up{job="relay_2",instance="node:26679"}'
+        values: '0+0x10'
+      - series: 'up{job="relays",instance="node:26679"}'
+        values: '0+0x10'
+      - series: 'up{job="relayer",instance="node:26679"}'
+        values: '0+0x10'
+      - series: 'up{job="relayer-osmosis",instance="node:26679"}'
+        values: '0+0x10'
+      - series: 'up{job="ibc-relay",instance="node:26679"}'
+        values: '0+0x10'
+    promql_expr_test:
+      - expr: count by (job) (ALERTS{alertname="RaftkmsRelayDown", alertstate="firing"})
+        eval_time: 2m
+        exp_samples:
+          - labels: '{job="relay-eu"}'
+            value: 1
+          - labels: '{job="relay_2"}'
+            value: 1
+          - labels: '{job="relays"}'
+            value: 1
 
   - name: "not RaftkmsRelayDown"
     interval: 15s

@@ -105,8 +105,8 @@ final class Stages {
         long halt = chain.height() + SAMPLE;
         chain.restart("--halt-height=" + halt);
         chain.awaitHeight(halt - 1);
-        awaitState(HALTED);
-        signers.restartInTurn(() -> awaitState(HALTED));
+        awaitStandstill();
+        signers.restartInTurn(this::awaitStandstill);
         // The rest of the year, and the key that moves out, then use shares that the members made.
         signers.refreshShares();
         assertThat(chain.height()).as("the height of the halted chain").isLessThanOrEqualTo(halt);
@@ -196,6 +196,11 @@ final class Stages {
         Files.delete(node.keyFile());
         signers.run("state", "import", "--chain-id", chain.id(), "--old-signer-stopped", state.toString());
         node.signBy(signers.address());
+    }
+
+    /** The members read one node, so they cannot tell a halted chain from a stuck node, and send the operator to look. */
+    private Line awaitStandstill() {
+        return signers.await(chain.id(), NO_NODE, "compare that height with a block explorer");
     }
 
     private Line awaitState(String state) {

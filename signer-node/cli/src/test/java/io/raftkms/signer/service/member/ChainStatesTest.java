@@ -307,6 +307,10 @@ class ChainStatesTest {
         assertThat(scene.run(StatusScene.commands(missing.next()).get(0)).out()).contains("cluster");
 
         rpc.haltsAfter(height.get());
+        scene.line(CHAIN, ChainState.WAITING_FOR_NODE, chain -> chain.cause().contains("may be stuck"));
+
+        // Only the votes of other validators begin new rounds.
+        rpc.inRound(1);
         assertThat(scene.line(ChainState.HALTED).cause())
                 .isEqualTo("chain chain-1 is halted at height " + (height.get() + 1));
 

@@ -117,6 +117,14 @@ final class Attendance {
 
     /** @param set the present validators, if they are known */
     KeyObservation observation(Optional<ValidatorSet> set, boolean votesNotCounted, long proposalsLostInARow) {
+        int gaps = 0;
+        int presentInARow = 0;
+        Vote before = Vote.PRESENT;
+        for (Vote vote : window) {
+            gaps += before == Vote.PRESENT && vote != Vote.PRESENT ? 1 : 0;
+            presentInARow = vote == Vote.PRESENT ? presentInARow + 1 : 0;
+            before = vote;
+        }
         return new KeyObservation(
                 address,
                 set.map(known -> known.contains(address)).orElse(null),
@@ -127,6 +135,6 @@ final class Attendance {
                 late + missing,
                 lateInARow,
                 votesNotCounted,
-                proposalsLostInARow);
+                proposalsLostInARow, gaps, presentInARow);
     }
 }

@@ -1,6 +1,9 @@
 package io.raftkms.signer.service.chain;
 
+import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Placeholder;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.signer.service.chain.ChainObservation.KeyObservation;
@@ -65,6 +68,9 @@ final class ChainCommits {
     /** How long one of several addresses may fail before the status says so. */
     private static final long SPARE_PATIENCE_NANOS = Duration.ofMinutes(1).toNanos();
 
+    /** How long a node may show new blocks without giving a final commit for any of them. */
+    private static final long COMMIT_PATIENCE_NANOS = Duration.ofMinutes(1).toNanos();
+
     private static final long NOT_BEGUN = -1;
     private static final Logger LOG = LoggerFactory.getLogger(ChainCommits.class);
 
@@ -91,6 +97,9 @@ final class ChainCommits {
 
     private String failure = "";
     private long allAnsweredNanos;
+    /** When a commit was last compared, or none was waiting. */
+    private long keptUpNanos;
+
     private volatile List<String> warnings = List.of();
     private volatile Optional<Seen> seen = Optional.empty();
 
@@ -114,6 +123,7 @@ final class ChainCommits {
             Optional<Tip> tip,
             Progress progress,
             Optional<Long> haltedAt,
+ boolean corroborated,
             Optional<String> trouble,
             List<KeyObservation> keys) {}
 
@@ -159,7 +169,7 @@ final class ChainCommits {
                             .map(tip -> TimeUnit.NANOSECONDS.toMillis(nanoTime.getAsLong() - tip.appearedNanos()))
                             .orElse(null),
                     known ? halted : null,
-                    last.haltedAt().orElse(null),
+                    last.haltedAt().orElse(null), last.corroborated(),
                     last.trouble().orElse(null),
                     last.keys());
         });
@@ -239,6 +249,9 @@ final class ChainCommits {
         if (next == NOT_BEGUN || node.failures().isEmpty()) {
             allAnsweredNanos = nanoTime.getAsLong();
         }
+        if (next == NOT_BEGUN || next >= newest - 1) {
+            keptUpNanos = nanoTime.getAsLong();
+        }
         boolean restarted = newest < next - MOST_BEHIND;
         if (next == NOT_BEGUN || restarted) {
             keys.values().forEach(WatchedKey::startRow);
@@ -266,7 +279,11 @@ final class ChainCommits {
             validators.followNewest(newest, addresses());
         }
         if (quiet) {
+            Progress before = halt.progress();
             Optional<ConsensusState> votes = halt.judge(validators.set(), signed);
+            if (before != Progress.HALTED && halt.progress() == Progress.HALTED) {
+                LOG.warn("chain {}: RPC shows no block after {}", chainId, newest);
+            }
             keys.values().forEach(key -> key.lookAtOpenHeight(halt.waitsAt(), validators.set(), votes));
         }
     }
@@ -299,6 +316,7 @@ final class ChainCommits {
             }
             compare(next, commit);
             next++;
+            keptUpNanos = nanoTime.getAsLong();
         }
         return next >= end;
     }
@@ -409,9 +427,7 @@ final class ChainCommits {
         if (retry.failures() >= BLIND_FAILURES) {
             halt.interrupt();
         }
-        if (retry.failures() == TOLD_FAILURES && settings.isOptional()) {
-            LOG.info("{}; trying again", notCompared(failure));
-        } else if (retry.failures() == TOLD_FAILURES) {
+        if (retry.failures() == TOLD_FAILURES) {
             LOG.warn("{}; trying again", notCompared(failure));
         }
     }
@@ -421,7 +437,23 @@ final class ChainCommits {
         if (retry.failures() >= afterFailures) {
             return Optional.of(failure);
         }
+        if (next != NOT_BEGUN && retry.failures() == 0 && nanoTime.getAsLong() - keptUpNanos > COMMIT_PATIENCE_NANOS) {
+            return Optional.of("node " + node + ": it has newer blocks, but gives no final commit for block " + next);
+        }
         return halt.tip().filter(tip -> halt.progress() == Progress.NODE_BEHIND).map(tip -> behind(tip.height()));
+    }
+
+    private Advice repair() {
+        String blind = "Missed blocks and a second signer go unnoticed until RPC works. ";
+        if (!settings.usesRelays()) {
+            return Advice.of(blind + "Check the RPC node, or give the chain another rpc address");
+        }
+        return Advice.of(
+                blind + "Check that the node runs and serves RPC on localhost. If it uses another port, run `",
+                Remedy.run("chain set").with(chainId, "--relay-rpc", Placeholder.PORT),
+                "`. To sign without RPC, run `",
+                Remedy.run("chain set").with(chainId, "--no-relay-rpc"),
+                "`");
     }
 
     private String behind(long newest) {
@@ -441,6 +473,7 @@ final class ChainCommits {
                 halt.tip(),
                 progress,
                 haltedAt,
+                haltedAt.isPresent() && halt.isCorroborated(),
                 trouble,
                 keys.values().stream()
                         .map(key -> key.observation(set, haltedAt))
@@ -453,12 +486,8 @@ final class ChainCommits {
                 .forEach(
                         alarm -> lines.add("ALARM: " + alarm.sentence() + ". " + MessageCode.COPIED_KEY.toDo(chainId)));
         keys.values().forEach(key -> key.warnings().forEach(text -> lines.add("WARNING: " + text)));
-        if (settings.isOptional()) {
-            // The observation still says why nothing is read.
-            return List.copyOf(lines);
-        }
         searches.values().forEach(older -> older.warning.ifPresent(text -> lines.add("WARNING: " + text)));
-        trouble(TOLD_FAILURES).ifPresent(why -> lines.add("WARNING: " + notCompared(why)));
+        trouble(TOLD_FAILURES).ifPresent(why -> lines.add("WARNING: " + notCompared(why) + ". " + repair()));
         if (next != NOT_BEGUN
                 && retry.failures() == 0
                 && nanoTime.getAsLong() - allAnsweredNanos > SPARE_PATIENCE_NANOS) {

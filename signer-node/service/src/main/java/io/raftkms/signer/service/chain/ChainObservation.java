@@ -10,10 +10,12 @@ import java.util.Optional;
  *
  * @param height of the newest block that any node has shown; kept while RPC fails
  * @param blockAgeMillis how long ago that block appeared
- * @param halted true if the chain tries to decide a height and makes no block for much longer than usual; false if it
- *     makes blocks, or waits for a transaction; null if RPC fails, shows only nodes that are behind, or was not watched
- *     long enough
+ * @param halted true if the node tries to decide a height and gets no block for much longer than usual, which is also how
+ *     a stuck node looks; false if the chain makes blocks, or waits for a transaction; null if RPC fails, shows only nodes
+ *     that are behind, or was not watched long enough
  * @param waitsAt the height that the chain cannot decide, {@code height + 1} or its first one; null unless {@code halted} is true
+ * @param haltCorroborated whether the halt rests on more than one node's word: a second node has the same newest block, or
+ *     the other validators keep starting new rounds; false from older releases
  * @param trouble why RPC cannot be read, as {@code node HOST:PORT: reason}; null while one address works
  * @param keys the enrolled keys that are not sealed
  */
@@ -23,6 +25,7 @@ public record ChainObservation(
         Long blockAgeMillis,
         Boolean halted,
         Long waitsAt,
+        boolean haltCorroborated,
         String trouble,
         List<KeyObservation> keys) {
     public ChainObservation {
@@ -49,6 +52,8 @@ public record ChainObservation(
      *     does not count, as {@link UncountedVotes} decides
      * @param proposalsLostInARow at how many of the newest heights with a proposal of this cluster another block was
      *     committed; 0 if the last such height is more than 100 blocks ago
+     * @param gaps into how many separate rows the {@code missed} commits fall; 0 from older releases
+     * @param presentInARow how many of the newest commits in a row have the key's vote, at most {@code blocksSeen}
      */
     public record KeyObservation(
             String address,
@@ -60,5 +65,7 @@ public record ChainObservation(
             @JsonProperty("missed_in_a_row") long missedInARow,
             @JsonProperty("signed_but_missing_in_a_row") long signedButMissingInARow,
             boolean votesNotCounted,
-            @JsonProperty("proposals_lost_in_a_row") long proposalsLostInARow) {}
+            @JsonProperty("proposals_lost_in_a_row") long proposalsLostInARow,
+ int gaps,
+ @JsonProperty("present_in_a_row") int presentInARow) {}
 }

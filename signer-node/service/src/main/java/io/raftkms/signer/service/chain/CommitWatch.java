@@ -8,6 +8,7 @@ import io.raftkms.signer.service.metrics.SignerMetrics;
 import io.raftkms.signer.service.rpc.NodeRpc;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +28,8 @@ import java.util.stream.Stream;
  */
 public final class CommitWatch {
     public static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
+
+    private static final String UNUSABLE = "an rpc address cannot be used";
 
     private final ClusterMember member;
     private final ChainReaders configured;
@@ -65,8 +68,7 @@ public final class CommitWatch {
         return Stream.concat(
                         chains.values().stream().flatMap(chain -> chain.warnings().stream()),
                         unwatched.stream()
-                                .map(id -> "WARNING: chain " + id
-                                        + ": an rpc address cannot be used, so the chain is not read"))
+.map(id -> "WARNING: chain " + id + ": " + UNUSABLE + ", so the chain is not read"))
                 .toList();
     }
 
@@ -76,8 +78,9 @@ public final class CommitWatch {
      */
     public List<ChainObservation> observations() {
         return member.leadership().ready()
-                ? chains.values().stream()
-                        .flatMap(chain -> chain.observation().stream())
+                ? Stream.concat(chains.values().stream().flatMap(chain -> chain.observation().stream()),
+ unwatched.stream().map(id -> new ChainObservation(id, null, null, null, null, false, UNUSABLE, List.of())))
+ .sorted(Comparator.comparing(ChainObservation::chainId))
                         .toList()
                 : List.of();
     }

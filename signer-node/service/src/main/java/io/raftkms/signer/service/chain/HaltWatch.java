@@ -30,6 +30,8 @@ import java.util.function.LongSupplier;
  * <tr><td>{@code /consensus_state} cannot be read, and the blocks used to come regularly or the first one is missing<td>halted
  * <tr><td>anything else<td>unknown
  * </table>
+ *
+ * <p>A node that has lost its peers, or whose consensus has failed, shows all of this too. See {@link #isCorroborated}.
  */
 final class HaltWatch {
     static final Duration LEAST_PATIENCE = Duration.ofSeconds(10);
@@ -69,6 +71,10 @@ final class HaltWatch {
     /** The first height below the tip that was answered since the tip itself. */
     private Optional<Long> lower = Optional.empty();
 
+    /** The highest round that was seen at the open height. */
+    private Optional<Integer> round = Optional.empty();
+
+    private Optional<Long> roundRoseAt = Optional.empty();
     private boolean interrupted;
     private long waitsAt;
 
@@ -84,6 +90,16 @@ final class HaltWatch {
 
     Progress progress() {
         return progress;
+    }
+
+    /**
+     * Whether there is a sign of a halt that a lone node cannot give: a second node has the same newest block, or a new
+     * round has begun recently, which takes votes of more than two thirds of the voting power. Votes that the node merely
+     * has prove nothing, since it may have received them before it got stuck.
+     */
+    boolean isCorroborated() {
+        return tip.filter(newest -> rpc.nodesAt(newest.height()) > 1).isPresent()
+                || roundRoseAt.filter(at -> !hasPassed(at, MOST_PATIENCE)).isPresent();
     }
 
     /** The height that the chain was deciding at the last {@link #judge}. */
@@ -133,6 +149,8 @@ final class HaltWatch {
         quietSince = nanoTime.getAsLong();
         askedAt = quietSince;
         decidingSince = Optional.empty();
+        round = Optional.empty();
+        roundRoseAt = Optional.empty();
     }
 
     /**
@@ -171,6 +189,7 @@ final class HaltWatch {
             beginQuiet(Progress.RUNNING);
             return state;
         }
+        state.filter(now -> now.height() == waitsAt).ifPresent(now -> sawRound(now.round()));
         if (state.isPresent() && decidingSince.isEmpty()) {
             decidingSince = Optional.of(askedAt);
         }
@@ -180,6 +199,13 @@ final class HaltWatch {
             conclude(Progress.HALTED);
         }
         return state;
+    }
+
+    private void sawRound(int now) {
+        if (round.filter(before -> now > before).isPresent()) {
+            roundRoseAt = Optional.of(askedAt);
+        }
+        round = Optional.of(Math.max(now, round.orElse(now)));
     }
 
     private void conclude(Progress found) {

@@ -84,7 +84,7 @@ public record RpcSources(
 
     /**
      * Whether nobody has asked for RPC, and the usual port behind a relay is only tried. While it cannot be read, the chain
-     * behaves like one without RPC, and nothing warns of that.
+     * signs like one without RPC, and the status warns of that.
      */
     public boolean isOptional() {
         return triesUsualPort() && !stopOnForeignSignature;

@@ -167,7 +167,7 @@ final class MemberGauges {
         return last;
     }
 
-    /** The two answers of the status: whether the cluster is healthy, and whether each chain signs. */
+    /** The answers of the status: whether the cluster is healthy, and whether each chain signs and can be read. */
     void ofStatus(Supplier<ClusterReport> status) {
         metrics.gauge(
                 MetricFamily.CLUSTER_HEALTHY.series(),
@@ -178,6 +178,11 @@ final class MemberGauges {
                         .chains()
                         .forEach(chain -> readings.add(
                                 1, chain.chainId(), chain.chainState().word())));
+        metrics.gauges(
+                MetricFamily.CHAIN_RPC_FAILING,
+                readings -> status.get().chains().stream()
+                        .filter(chain -> chain.chainState().expected())
+                        .forEach(chain -> readings.add(chain.rpcTrouble() == null ? 0 : 1, chain.chainId())));
     }
 
     /** How many members may fail, as the leader's status says it. */

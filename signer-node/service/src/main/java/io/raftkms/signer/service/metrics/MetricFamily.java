@@ -16,6 +16,11 @@ public enum MetricFamily {
             "1 for the current state of each chain, as shown by `cluster status`",
             "chain",
             "state"),
+    CHAIN_RPC_FAILING(
+            MetricType.GAUGE,
+            "raftkms_chain_rpc_failing",
+            "1 if the leader cannot read the chain's commits through RPC. The value is 0 if RPC works or is turned off",
+            "chain"),
     LAST_SIGNED_HEIGHT(
             MetricType.GAUGE,
             "raftkms_last_signed_height",

@@ -184,11 +184,38 @@ record ChainEvidence(
                 .min(Comparator.comparing(link -> link.unsignedMs().orElseThrow()));
     }
 
-    /** What the commits show about the keys in use. */
+    /** What the commits show about the keys in use; nothing while RPC fails, because the counts are old then. */
     List<KeyObservation> observedKeys() {
         return inUse().stream()
+                .filter(key -> rpcTrouble().isEmpty())
                 .flatMap(key -> observed.flatMap(chain -> chain.key(key.address())).stream())
                 .toList();
+    }
+
+    /** Why the leader cannot read the chain; empty if it can, and for a chain without RPC. */
+    Optional<String> rpcTrouble() {
+        return observed.map(ChainObservation::trouble);
+    }
+
+    /** Whether the newest block that RPC shows can be taken for the chain's newest block. */
+    boolean seesNewestBlock() {
+        return haltedAt().isPresent()
+                ? isHaltProven()
+                : observed.map(ChainObservation::blockAgeMillis)
+                        .filter(age -> age < HeldLink.QUIET_MS)
+                        .isPresent();
+    }
+
+    /**
+     * Whether the chain itself is halted, and not just the node that is read. That takes more than one node's word, unless
+     * the chain cannot go on without this cluster's votes.
+     */
+    boolean isHaltProven() {
+        double share = observedKeys().stream()
+                .flatMap(key -> Stream.ofNullable(key.votingShare()))
+                .mapToDouble(Double::doubleValue)
+                .sum();
+        return haltedAt().isPresent() && (observed.orElseThrow().haltCorroborated() || share >= 1.0 / 3);
     }
 
     /**
@@ -208,7 +235,7 @@ record ChainEvidence(
         return waits ? Remedy.restartNode(id) : Remedy.restartNode(id).asOptional();
     }
 
-    /** The height that the chain cannot decide, if RPC shows a halt. */
+    /** The height that RPC has shown as undecided for too long. Only the node may be stuck: see {@link #isHaltProven}. */
     Optional<Long> haltedAt() {
         return observed.map(ChainObservation::waitsAt);
     }

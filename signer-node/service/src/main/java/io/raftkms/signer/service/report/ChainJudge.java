@@ -30,7 +30,9 @@ import java.util.Optional;
  * <tr><td>the last request was refused, or the last ones got no answer<td>{@link RequestTroubles}
  * <tr><td>no node is connected<td>{@link NodeTroubles#absent}
  * <tr><td>RPC shows no new block, and the node does not count the signed votes<td>missing from the commits
- * <tr><td>RPC shows no new block<td>chain halted
+ * <tr><td>RPC shows no new block, and {@linkplain ChainEvidence#isHaltProven the halt is proven}<td>chain halted
+ * <tr><td>RPC shows no new block<td>waiting for its node, which may be stuck
+ * <tr><td>RPC shows that a fifth of the votes keep going missing<td>as one of the next two rows, by most of these votes
  * <tr><td>RPC shows that signed votes are missing<td>missing from the commits
  * <tr><td>RPC shows that votes are missing which were not signed<td>waiting for its node
  * <tr><td>RPC shows that signed proposals do not become blocks<td>missing from the commits
@@ -42,6 +44,15 @@ import java.util.Optional;
 final class ChainJudge {
     /** Single votes miss their block on every chain. This many in a row have a cause. */
     static final int MISSED_IN_A_ROW = 3;
+
+    /** Chains jail by the ratio of missed blocks, the Cosmos SDK by default at a half. RaftkmsMissingBlocks has the same limit. */
+    private static final int MISSED_PERCENT = 20;
+
+    /** Fewer commits give no ratio, and this many votes in a row show that the losses have ended. */
+    private static final int TELLING_BLOCKS = 20;
+
+    /** A restart or two of the node leave gaps that need no action once they are over. */
+    private static final int RECURRING_GAPS = 3;
 
     private final ClusterReport report;
     private final ChainEvidence chain;
@@ -73,7 +84,7 @@ final class ChainJudge {
         Optional<ChainTrouble> trouble = trouble();
         Optional<NotReady> why = trouble.map(found -> found.why().in(report));
         Optional<KeyObservation> commits = chain.observedKeys().stream()
-                .filter(key -> key.blocksSeen() > 0)
+                .filter(key -> key.blocksSeen() > 0 && chain.seesNewestBlock())
                 .max(Comparator.comparing(KeyObservation::missed));
         return new ChainStatus(
                 chain.id(),
@@ -99,7 +110,8 @@ final class ChainJudge {
                         .toList(),
                 chain.nextKey().orElse(null),
                 networks.configured().orElse(null),
-                addresses());
+                addresses(),
+ chain.rpcTrouble().orElse(null));
     }
 
     /** The asked member's prefix comes first. Older members report none. */
@@ -170,6 +182,7 @@ final class ChainJudge {
                 .or(nodes::absent)
                 .or(this::notCounted)
                 .or(this::halted)
+                .or(this::missesOften)
                 .or(this::missing)
                 .or(this::notAsked)
                 .or(this::proposalsLost)
@@ -215,7 +228,7 @@ final class ChainJudge {
                         ChainState.MISSING_FROM_COMMITS,
                         new NotReady(
                                 headline,
-                                headline + ", and the chain is halted at height " + height,
+                                headline + (chain.isHaltProven() ? ", and the chain is halted at height " : ", and RPC shows no block at height ") + height,
                                 "look for an invalid signature in the node's log; " + ifFork()
                                         + ". Restart the node after the fix")));
     }
@@ -245,7 +258,6 @@ final class ChainJudge {
 
     private Optional<ChainTrouble> halted() {
         return chain.haltedAt().map(height -> {
-            String headline = "chain " + chain.id() + " is halted at height " + height;
             String unsigned = chain.lastUnsigned()
                     .filter(link -> !chain.signs())
                     .map(link -> ", and " + nodes.notRepeated(link).cause())
@@ -253,13 +265,56 @@ final class ChainJudge {
             KeyReport key = chain.inUse().stream()
                     .max(Comparator.comparing(one -> one.unconfirmed() != null))
                     .orElseThrow();
-            return ChainTrouble.outside(
-                    ChainState.HALTED,
-                    new NotReady(
-                            headline,
-                            headline + unsigned,
-                            requests.nextStep(key).halted(chain.isAnswered())));
+            Advice ifHalted = requests.nextStep(key).halted(chain.isAnswered());
+            if (!chain.isHaltProven()) {
+                return mayBeStuck(height, unsigned, ifHalted);
+            }
+            String headline = "chain " + chain.id() + " is halted at height " + height;
+            // The chain may be waiting for this very node, and two nodes can share a fault.
+            Advice next = chain.isAnswered() ? Advice.of(ifHalted, ". Otherwise check the node's peers and its log") : ifHalted;
+            return ChainTrouble.outside(ChainState.HALTED, new NotReady(headline, headline + unsigned, next));
         });
+    }
+
+    private ChainTrouble mayBeStuck(long height, String unsigned, Advice ifHalted) {
+        String headline = "the node of " + chain.id() + " may be stuck at height " + height;
+        Advice look = Advice.of("compare that height with a block explorer. If the chain is ahead, the validator is missing"
+                + " blocks: check the node's peers and its log, and then restart the node. If the chain is at that height too, ");
+        Advice next = chain.isAnswered()
+                ? Advice.of(look, "keep the node running, and upgrade it if the chain has halted for an upgrade")
+                        .then(Remedy.restartNode(chain.id()).asOptional())
+                : Advice.of(look, ifHalted);
+        return ChainTrouble.outside(
+                ChainState.WAITING_FOR_NODE,
+                new NotReady(headline, headline + ": it gets no new block, and no other node confirms a halt" + unsigned, next));
+    }
+
+    private Optional<ChainTrouble> missesOften() {
+        return chain.observedKeys().stream()
+                .filter(key -> chain.signs()
+                        && key.blocksSeen() >= TELLING_BLOCKS
+                        && 100 * key.missed() >= MISSED_PERCENT * key.blocksSeen()
+                        && key.gaps() >= RECURRING_GAPS
+                        && key.presentInARow() < TELLING_BLOCKS)
+                .findFirst()
+                .map(key -> {
+                    String headline = "the validator of " + chain.id() + " keeps missing blocks";
+                    String cause = "the validator of " + chain.id() + " missed " + key.missed() + " of the last "
+                            + key.blocksSeen() + " blocks, and can be jailed; this cluster signed "
+                            + key.signedButMissing() + " of the missing votes";
+                    return 2 * key.signedButMissing() >= key.missed()
+                            ? ChainTrouble.outside(ChainState.MISSING_FROM_COMMITS, new NotReady(headline, cause, lateVotes()))
+                            : ChainTrouble.outside(ChainState.WAITING_FOR_NODE, new NotReady(headline, cause,
+                                    "check the node's peers, load and log, because the node keeps falling behind,"
+                                            + " restarting or losing its signer"));
+                });
+    }
+
+    private Advice lateVotes() {
+        return Advice.of(
+                "check the node's peers, clock and load, because its votes reach other validators too late or not at all; "
+                        + ifFork() + ". To measure the signer's latency, run: ",
+                Remedy.run("doctor").asOptional());
     }
 
     private Optional<ChainTrouble> missing() {
@@ -272,11 +327,7 @@ final class ChainJudge {
                                 "votes of " + chain.id() + " are signed, but missing from the commits",
                                 "the last " + key.signedButMissingInARow() + " votes of " + chain.id()
                                         + " were signed, but are missing from the commits",
-                                Advice.of(
-                                        "check the node's peers, clock and load, because its votes reach other validators"
-                                                + " too late or not at all; " + ifFork()
-                                                + ". To measure the signer's latency, run: ",
-                                        Remedy.run("doctor").asOptional()))));
+lateVotes())));
     }
 
     /** A recent signature proves little while the chain makes blocks without the validator. */

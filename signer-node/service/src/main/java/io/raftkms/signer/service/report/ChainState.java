@@ -21,9 +21,9 @@ public enum ChainState {
     NOT_IN_VALIDATOR_SET("not in the validator set"),
     /** Votes or proposals are signed, and RPC shows that they do not reach the blocks. */
     MISSING_FROM_COMMITS("missing from the commits"),
-    /** No node is connected, or it asks for no votes. */
+    /** No node is connected, or it asks for no votes or too few. It may be stuck. */
     WAITING_FOR_NODE("waiting for its node"),
-    /** RPC shows no new block. */
+    /** RPC shows no new block, and a stuck node does not explain that. */
     HALTED("chain halted"),
     /** The cluster has no leader, so nothing is known about the chain itself. */
     NO_LEADER("no leader"),

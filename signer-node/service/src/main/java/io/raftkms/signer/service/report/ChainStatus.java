@@ -13,7 +13,8 @@ import java.util.Objects;
  * @param canSign whether a vote that arrived now would be signed; also true while no node asks
  * @param position the last position that was signed, or the mark from which signing begins; null if no key is enrolled
  * @param lastSignedMs age of the last signature; null if no running member or relay has sent one since its start
- * @param missedBlocks how many of the last {@code checkedBlocks} commits lack the validator's vote; null without RPC
+ * @param missedBlocks how many of the last {@code checkedBlocks} commits lack the validator's vote; null without RPC,
+ *     and while RPC fails or may be stuck
  * @param nodes the hosts of the chain's validator nodes
  * @param reason the {@link io.raftkms.signer.signing.reason.ReasonCode#word} of the refusal or link error behind the
  *     state; null if there is none
@@ -25,6 +26,7 @@ import java.util.Objects;
  * @param nextKey the address of the key of a pending rotation; else null, and absent from the JSON
  * @param network the name in the chain's setting; else null, and absent from the JSON
  * @param addresses the validator's address for each of the chain's keys
+ * @param rpcTrouble why the leader cannot read the chain's RPC; else null, and absent from the JSON
  */
 public record ChainStatus(
         String chainId,
@@ -43,7 +45,8 @@ public record ChainStatus(
         List<Link> links,
         @JsonInclude(JsonInclude.Include.NON_NULL) String nextKey,
         @JsonInclude(JsonInclude.Include.NON_NULL) String network,
-        List<Address> addresses) {
+        List<Address> addresses,
+ @JsonInclude(JsonInclude.Include.NON_NULL) String rpcTrouble) {
     public ChainStatus {
         addresses = addresses == null ? List.of() : addresses;
         remedies = remedies == null ? List.of() : remedies;

@@ -187,6 +187,14 @@ public final class ChainRpc {
         return addresses.stream().flatMap(address -> address.failure.stream()).toList();
     }
 
+    /** How many addresses answered the last {@link #status} with this newest block, and were not catching up. */
+    public long nodesAt(long height) {
+        return addresses.stream()
+                .flatMap(address -> address.answer.stream())
+                .filter(status -> !status.catchingUp() && status.height() == height)
+                .count();
+    }
+
     /** Hosts and ports of all addresses. */
     @Override
     public String toString() {
@@ -232,6 +240,7 @@ public final class ChainRpc {
     /** One address, and how its last call of {@code /status} ended. */
     private static final class Address {
         private final NodeRpc node;
+        private volatile Optional<NodeStatus> answer = Optional.empty();
         private volatile Optional<String> failure = Optional.empty();
         private volatile Optional<CompletableFuture<NodeStatus>> call = Optional.empty();
 
@@ -249,8 +258,10 @@ public final class ChainRpc {
 
         CompletableFuture<NodeStatus> askStatus(String chainId) {
             CompletableFuture<NodeStatus> asked = node.askStatus(chainId)
-                    .whenComplete((status, failed) ->
-                            failure = Optional.ofNullable(failed).map(wrapped -> describe(wrapped.getCause())));
+                    .whenComplete((status, failed) -> {
+ answer = Optional.ofNullable(status);
+ failure = Optional.ofNullable(failed).map(wrapped -> describe(wrapped.getCause()));
+});
             call = Optional.of(asked);
             return asked;
         }

@@ -99,12 +99,13 @@ class ChainObservationTest {
                 300L,
                 false,
                 null,
+ false,
                 null,
-                List.of(new KeyObservation(address, true, 0.1, 4, 2, 1, 2, 1, false, 0)));
+                List.of(new KeyObservation(address, true, 0.1, 4, 2, 1, 2, 1, false, 0, 1, 0)));
         assertThat(seen()).isEqualTo(expected);
         assertThat(Json.LENIENT.writeValueAsString(seen()))
                 .contains("\"missed_in_a_row\":2,\"signed_but_missing_in_a_row\":1,")
-                .contains("\"votes_not_counted\":false,\"proposals_lost_in_a_row\":0}");
+                .contains("\"votes_not_counted\":false,\"proposals_lost_in_a_row\":0,\"gaps\":1,\"present_in_a_row\":0}");
         assertThat(Json.LENIENT.readValue(Json.LENIENT.writeValueAsBytes(seen()), ChainObservation.class))
                 .isEqualTo(expected);
 
@@ -126,6 +127,64 @@ class ChainObservationTest {
         lookAt(101);
         assertThat(seen().halted()).isFalse();
         assertThat(seen().waitsAt()).isNull();
+    }
+
+    @Test
+    void oneNodeCorroboratesAHaltOnlyWhileNewRoundsBegin() {
+        node.hasVote(FakeNode.OTHER, 101, 0, Step.PREVOTE);
+        lookAt(100);
+        watchFor(30);
+        assertThat(seen().halted()).isTrue();
+        assertThat(seen().haltCorroborated()).as("the node may have got that vote before it lost its peers").isFalse();
+
+        node.inRound(1);
+        watchFor(5);
+        assertThat(seen().haltCorroborated()).isTrue();
+
+        watchFor(120);
+        assertThat(seen().haltCorroborated()).isFalse();
+    }
+
+    @Test
+    void secondNodeCorroboratesAHaltOnlyWhileItAnswersWithTheSameBlock() {
+        addresses.add(other.uri());
+        other.isAt(90);
+        lookAt(100);
+        watchFor(10);
+        assertThat(seen().halted()).isTrue();
+        assertThat(seen().haltCorroborated()).isFalse();
+
+        other.isAt(100);
+        watchFor(5);
+        assertThat(seen().haltCorroborated()).isTrue();
+
+        other.fail();
+        watchFor(5);
+        assertThat(seen().haltCorroborated()).isFalse();
+    }
+
+    @Test
+    void separateRowsOfMissedCommitsAreCounted() {
+        node.signedIn(100L, 103L, 105L, 106L, 108L, 109L, 110L);
+        lookAt(100);
+        lookAt(111);
+
+        assertThat(List.of(own().missed(), own().gaps(), own().presentInARow())).containsExactly(4, 3, 3);
+    }
+
+    @Test
+    void nodeWithNewBlocksButNoFinalCommitIsATroubleUntilItGivesOne() {
+        lookAt(100);
+        node.notFinalFrom(100);
+        for (long height = 101; height <= 115; height++) {
+            node.isAt(height);
+            watchFor(5);
+        }
+        assertThat(seen().trouble()).contains("no final commit for block 100");
+
+        node.notFinalFrom(Long.MAX_VALUE);
+        watchFor(5);
+        assertThat(seen().trouble()).isNull();
     }
 
     @Test
@@ -381,12 +440,12 @@ class ChainObservationTest {
         assertThat(watch.warnings()).singleElement().asString().contains("4 commits in a row");
 
         lookAt(112);
-        assertThat(own()).isEqualTo(new KeyObservation(address, false, 0.0, 4, 4, 0, 0, 0, false, 0));
+        assertThat(own()).isEqualTo(new KeyObservation(address, false, 0.0, 4, 4, 0, 0, 0, false, 0, 1, 0));
         assertThat(watch.warnings()).isEmpty();
         assertThat(metrics.text()).contains("result=\"missing\"} 4");
 
         lookAt(113);
-        assertThat(own()).isEqualTo(new KeyObservation(address, true, 0.25, 5, 5, 0, 1, 0, false, 0));
+        assertThat(own()).isEqualTo(new KeyObservation(address, true, 0.25, 5, 5, 0, 1, 0, false, 0, 1, 0));
         assertThat(Collections.frequency(node.asked, "/validators")).isEqualTo(3);
     }
 
@@ -396,7 +455,7 @@ class ChainObservationTest {
         lookAt(100);
         lookAt(102);
 
-        assertThat(own()).isEqualTo(new KeyObservation(address, null, null, 2, 2, 0, 2, 0, false, 0));
+        assertThat(own()).isEqualTo(new KeyObservation(address, null, null, 2, 2, 0, 2, 0, false, 0, 1, 0));
     }
 
     @Test

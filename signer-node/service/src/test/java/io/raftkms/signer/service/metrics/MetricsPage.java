@@ -26,7 +26,7 @@ final class MetricsPage {
             "raftkms_relay_requests_total", "Relay");
 
     private static final String ABOUT_RELAYS = """
-            A [relay](../concepts/relay.md) serves these metrics. The name of its Prometheus job must begin with `relay`.
+            A [relay](../concepts/relay.md) serves these metrics. The name of its Prometheus job must be `relay`, or begin with `relay-`.
 
             """;
 
