@@ -104,11 +104,17 @@ groups:
           summary: "{{ $labels.chain }}: every vote is being refused. Run `raftkms cluster status --chain-id {{ $labels.chain }} -c /var/lib/raftkms/raftkms.toml` to see the cause and the fix."
 
       # Fires even if votes are being signed. A relay refuses some requests without asking a member.
+      # The last part is for older releases. Their counters include the refusals that are normal with two nodes.
       - alert: RaftkmsProposalRefused
         expr: >-
-          sum by (job, chain) (increase(raftkms_requests_total{kind="proposal", outcome="refused"}[10m])) > 0
+          sum by (job, chain) (increase(raftkms_lost_proposals_total[10m])) > 0
           or on (chain)
-          sum by (job, chain) (increase(raftkms_relay_requests_total{kind="proposal", outcome="refused"}[10m])) > 0
+          sum by (job, chain) (increase(raftkms_relay_lost_proposals_total[10m])) > 0
+          or on (chain)
+          ((sum by (job, chain) (increase(raftkms_requests_total{kind="proposal", outcome="refused"}[10m])) > 0
+          or on (chain)
+          sum by (job, chain) (increase(raftkms_relay_requests_total{kind="proposal", outcome="refused"}[10m])) > 0)
+          unless on (chain) last_over_time(raftkms_lost_proposals_total[10m]))
         labels:
           severity: warning
         annotations:
@@ -279,16 +285,21 @@ groups:
         annotations:
           summary: "{{ $labels.instance }}: the clock is off by {{ $value | humanizeDuration }}. Fix NTP on that host, then check the certificates with `raftkms cluster cert show -c /var/lib/raftkms/raftkms.toml`."
 
-      # In this rule and in RaftkmsWrongChain, the second half is for members on older releases, whose counters have no chain label.
+      # A conflict between two declared nodes is normal. The last part is for clusters in which no member tells them apart yet.
       - alert: RaftkmsConflict
         expr: >-
-          sum by (job, chain) (increase(raftkms_unsigned_total{code="conflict"}[10m])) > 0
+          sum by (job, chain) (increase(raftkms_contradictions_total[10m])) > 0
+          or on (chain)
+          sum by (job, chain) (increase(raftkms_relay_contradictions_total[10m])) > 0
           or on (job)
-          sum by (job) (increase(raftkms_refusals_total{reason="conflict"}[10m])) > 0
+          ((sum by (job, chain) (increase(raftkms_unsigned_total{code="conflict"}[10m])) > 0
+          or on (job)
+          sum by (job) (increase(raftkms_refusals_total{reason="conflict"}[10m])) > 0)
+          unless on (job) last_over_time(raftkms_contradictions_total[10m]))
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.job }} refused to sign twice at one position{{ with $labels.chain }} of {{ . }}{{ end }}. Run `raftkms audit conflicts -c /var/lib/raftkms/raftkms.toml` to see which node sent the request, and look for a second node that uses the key."
+          summary: "{{ $labels.job }} refused to sign twice at one position{{ with $labels.chain }} of {{ . }}{{ end }}. Run `raftkms audit conflicts -c /var/lib/raftkms/raftkms.toml` to see which node sent the request. Either that node contradicted itself, or an undeclared node uses the key."
 
       - alert: RaftkmsCopiedKey
         expr: sum by (job, chain) (increase(raftkms_commits_total{result="foreign"}[1h])) > 0
@@ -305,6 +316,7 @@ groups:
         annotations:
           summary: "{{ $labels.chain }}: key {{ $labels.address }} is paused because another signer used it. Stop that signer permanently, and only then run `raftkms resume --chain-id {{ $labels.chain }} -c /var/lib/raftkms/raftkms.toml`."
 
+      # The second half is for members on older releases, whose counters have no chain label.
       - alert: RaftkmsWrongChain
         expr: >-
           sum by (job, instance, chain) (increase(raftkms_unsigned_total{code="wrong_chain"}[10m])) > 0

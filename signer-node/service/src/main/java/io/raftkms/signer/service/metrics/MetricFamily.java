@@ -47,6 +47,16 @@ public enum MetricFamily {
             "Requests from validator nodes to this member that were refused or got no answer, by reason code",
             "chain",
             "code"),
+    LOST_PROPOSALS(
+            MetricType.COUNTER,
+            "raftkms_lost_proposals_total",
+            "Refused proposals, without those at a position that is already signed or below the mark's height",
+            "chain"),
+    CONTRADICTIONS(
+            MetricType.COUNTER,
+            "raftkms_contradictions_total",
+            "Conflicts in which a node contradicted itself, or which involved an undeclared node",
+            "chain"),
     REQUESTS_HELD(MetricType.GAUGE, "raftkms_requests_held", "Requests currently waiting for an answer"),
     REFUSALS(
             MetricType.COUNTER,
@@ -235,6 +245,16 @@ public enum MetricFamily {
             "Requests that were refused or got no answer, by reason code",
             "chain",
             "code"),
+    RELAY_LOST_PROPOSALS(
+            MetricType.COUNTER,
+            "raftkms_relay_lost_proposals_total",
+            "Refused proposals, without those at a position that is already signed or below the mark's height",
+            "chain"),
+    RELAY_CONTRADICTIONS(
+            MetricType.COUNTER,
+            "raftkms_relay_contradictions_total",
+            "Conflicts in which a node of this relay contradicted itself",
+            "chain"),
     RELAY_SIGNATURE_SECONDS(
             MetricType.HISTOGRAM,
             "raftkms_relay_signature_seconds",

@@ -96,6 +96,11 @@ public final class SignerMetrics implements LinkEvents {
         registry.counter(MetricFamily.REFUSALS.series(word(reason))).inc();
     }
 
+    /** A node contradicted itself, or an undeclared node caused a conflict. */
+    public void contradicted(String chainId) {
+        registry.counter(MetricFamily.CONTRADICTIONS.series(chainId)).inc();
+    }
+
     /** What became of a guessed vote. */
     public void guessed(String chainId, GuessResult result) {
         registry.counter(MetricFamily.GUESSES.series(chainId, word(result))).inc();
@@ -163,6 +168,8 @@ public final class SignerMetrics implements LinkEvents {
         links.removeChains(removed);
         for (String chain : chains.get()) {
             RARE_CODES.forEach(code -> registry.counter(MetricFamily.UNSIGNED.series(chain, code.word())));
+            registry.counter(MetricFamily.CONTRADICTIONS.series(chain));
+            registry.counter(MetricFamily.LOST_PROPOSALS.series(chain));
         }
         return registry.text();
     }
