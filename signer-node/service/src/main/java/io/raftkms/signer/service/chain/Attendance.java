@@ -135,6 +135,8 @@ final class Attendance {
                 late + missing,
                 lateInARow,
                 votesNotCounted,
-                proposalsLostInARow, gaps, presentInARow);
+                proposalsLostInARow,
+                gaps,
+                presentInARow);
     }
 }

@@ -123,7 +123,7 @@ final class ChainCommits {
             Optional<Tip> tip,
             Progress progress,
             Optional<Long> haltedAt,
- boolean corroborated,
+            boolean corroborated,
             Optional<String> trouble,
             List<KeyObservation> keys) {}
 
@@ -169,7 +169,8 @@ final class ChainCommits {
                             .map(tip -> TimeUnit.NANOSECONDS.toMillis(nanoTime.getAsLong() - tip.appearedNanos()))
                             .orElse(null),
                     known ? halted : null,
-                    last.haltedAt().orElse(null), last.corroborated(),
+                    last.haltedAt().orElse(null),
+                    last.corroborated(),
                     last.trouble().orElse(null),
                     last.keys());
         });

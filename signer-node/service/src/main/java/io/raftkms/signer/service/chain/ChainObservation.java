@@ -66,6 +66,6 @@ public record ChainObservation(
             @JsonProperty("signed_but_missing_in_a_row") long signedButMissingInARow,
             boolean votesNotCounted,
             @JsonProperty("proposals_lost_in_a_row") long proposalsLostInARow,
- int gaps,
- @JsonProperty("present_in_a_row") int presentInARow) {}
+            int gaps,
+            @JsonProperty("present_in_a_row") int presentInARow) {}
 }

@@ -68,7 +68,7 @@ public final class CommitWatch {
         return Stream.concat(
                         chains.values().stream().flatMap(chain -> chain.warnings().stream()),
                         unwatched.stream()
-.map(id -> "WARNING: chain " + id + ": " + UNUSABLE + ", so the chain is not read"))
+                                .map(id -> "WARNING: chain " + id + ": " + UNUSABLE + ", so the chain is not read"))
                 .toList();
     }
 
@@ -78,9 +78,12 @@ public final class CommitWatch {
      */
     public List<ChainObservation> observations() {
         return member.leadership().ready()
-                ? Stream.concat(chains.values().stream().flatMap(chain -> chain.observation().stream()),
- unwatched.stream().map(id -> new ChainObservation(id, null, null, null, null, false, UNUSABLE, List.of())))
- .sorted(Comparator.comparing(ChainObservation::chainId))
+                ? Stream.concat(
+                                chains.values().stream().flatMap(chain -> chain.observation().stream()),
+                                unwatched.stream()
+                                        .map(id -> new ChainObservation(
+                                                id, null, null, null, null, false, UNUSABLE, List.of())))
+                        .sorted(Comparator.comparing(ChainObservation::chainId))
                         .toList()
                 : List.of();
     }

@@ -111,7 +111,7 @@ final class ChainJudge {
                 chain.nextKey().orElse(null),
                 networks.configured().orElse(null),
                 addresses(),
- chain.rpcTrouble().orElse(null));
+                chain.rpcTrouble().orElse(null));
     }
 
     /** The asked member's prefix comes first. Older members report none. */
@@ -228,7 +228,11 @@ final class ChainJudge {
                         ChainState.MISSING_FROM_COMMITS,
                         new NotReady(
                                 headline,
-                                headline + (chain.isHaltProven() ? ", and the chain is halted at height " : ", and RPC shows no block at height ") + height,
+                                headline
+                                        + (chain.isHaltProven()
+                                                ? ", and the chain is halted at height "
+                                                : ", and RPC shows no block at height ")
+                                        + height,
                                 "look for an invalid signature in the node's log; " + ifFork()
                                         + ". Restart the node after the fix")));
     }
@@ -271,22 +275,28 @@ final class ChainJudge {
             }
             String headline = "chain " + chain.id() + " is halted at height " + height;
             // The chain may be waiting for this very node, and two nodes can share a fault.
-            Advice next = chain.isAnswered() ? Advice.of(ifHalted, ". Otherwise check the node's peers and its log") : ifHalted;
+            Advice next = chain.isAnswered()
+                    ? Advice.of(ifHalted, ". Otherwise check the node's peers and its log")
+                    : ifHalted;
             return ChainTrouble.outside(ChainState.HALTED, new NotReady(headline, headline + unsigned, next));
         });
     }
 
     private ChainTrouble mayBeStuck(long height, String unsigned, Advice ifHalted) {
         String headline = "the node of " + chain.id() + " may be stuck at height " + height;
-        Advice look = Advice.of("compare that height with a block explorer. If the chain is ahead, the validator is missing"
-                + " blocks: check the node's peers and its log, and then restart the node. If the chain is at that height too, ");
+        Advice look = Advice.of(
+                "compare that height with a block explorer. If the chain is ahead, the validator is missing"
+                        + " blocks: check the node's peers and its log, and then restart the node. If the chain is at that height too, ");
         Advice next = chain.isAnswered()
                 ? Advice.of(look, "keep the node running, and upgrade it if the chain has halted for an upgrade")
                         .then(Remedy.restartNode(chain.id()).asOptional())
                 : Advice.of(look, ifHalted);
         return ChainTrouble.outside(
                 ChainState.WAITING_FOR_NODE,
-                new NotReady(headline, headline + ": it gets no new block, and no other node confirms a halt" + unsigned, next));
+                new NotReady(
+                        headline,
+                        headline + ": it gets no new block, and no other node confirms a halt" + unsigned,
+                        next));
     }
 
     private Optional<ChainTrouble> missesOften() {
@@ -303,10 +313,15 @@ final class ChainJudge {
                             + key.blocksSeen() + " blocks, and can be jailed; this cluster signed "
                             + key.signedButMissing() + " of the missing votes";
                     return 2 * key.signedButMissing() >= key.missed()
-                            ? ChainTrouble.outside(ChainState.MISSING_FROM_COMMITS, new NotReady(headline, cause, lateVotes()))
-                            : ChainTrouble.outside(ChainState.WAITING_FOR_NODE, new NotReady(headline, cause,
-                                    "check the node's peers, load and log, because the node keeps falling behind,"
-                                            + " restarting or losing its signer"));
+                            ? ChainTrouble.outside(
+                                    ChainState.MISSING_FROM_COMMITS, new NotReady(headline, cause, lateVotes()))
+                            : ChainTrouble.outside(
+                                    ChainState.WAITING_FOR_NODE,
+                                    new NotReady(
+                                            headline,
+                                            cause,
+                                            "check the node's peers, load and log, because the node keeps falling behind,"
+                                                    + " restarting or losing its signer"));
                 });
     }
 
@@ -327,7 +342,7 @@ final class ChainJudge {
                                 "votes of " + chain.id() + " are signed, but missing from the commits",
                                 "the last " + key.signedButMissingInARow() + " votes of " + chain.id()
                                         + " were signed, but are missing from the commits",
-lateVotes())));
+                                lateVotes())));
     }
 
     /** A recent signature proves little while the chain makes blocks without the validator. */

@@ -46,7 +46,7 @@ public record ChainStatus(
         @JsonInclude(JsonInclude.Include.NON_NULL) String nextKey,
         @JsonInclude(JsonInclude.Include.NON_NULL) String network,
         List<Address> addresses,
- @JsonInclude(JsonInclude.Include.NON_NULL) String rpcTrouble) {
+        @JsonInclude(JsonInclude.Include.NON_NULL) String rpcTrouble) {
     public ChainStatus {
         addresses = addresses == null ? List.of() : addresses;
         remedies = remedies == null ? List.of() : remedies;

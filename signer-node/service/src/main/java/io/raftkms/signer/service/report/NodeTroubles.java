@@ -143,8 +143,9 @@ final class NodeTroubles {
         return waiting(new NotReady(
                 connected + "is not requesting votes",
                 chain.observed().map(seen -> seen.halted()).isPresent()
-                        ? Advice.of("check catching_up in the node's /status, and compare the node's height with a block explorer."
- + " If the node is behind, check its peers and its log")
+                        ? Advice.of(
+                                "check catching_up in the node's /status, and compare the node's height with a block explorer."
+                                        + " If the node is behind, check its peers and its log")
                         : idleWithoutRpc()));
     }
 

@@ -64,7 +64,9 @@ final class RequestTroubles {
         OptionalLong halted = haltedAt(request);
         String silence = halted.isPresent() && chain.haltedAt().isEmpty()
                 ? ", and the node has sent no request since"
-                : halted.isPresent() ? ", and " + (chain.isHaltProven() ? "the chain is halted" : "RPC shows no new block") : "";
+                : halted.isPresent()
+                        ? ", and " + (chain.isHaltProven() ? "the chain is halted" : "RPC shows no new block")
+                        : "";
         NotReady why = new NotReady(
                 refused + ": " + code.summary(),
                 refused + by + ": " + request.sentence() + silence,

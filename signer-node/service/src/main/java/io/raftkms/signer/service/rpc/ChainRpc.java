@@ -257,11 +257,10 @@ public final class ChainRpc {
         }
 
         CompletableFuture<NodeStatus> askStatus(String chainId) {
-            CompletableFuture<NodeStatus> asked = node.askStatus(chainId)
-                    .whenComplete((status, failed) -> {
- answer = Optional.ofNullable(status);
- failure = Optional.ofNullable(failed).map(wrapped -> describe(wrapped.getCause()));
-});
+            CompletableFuture<NodeStatus> asked = node.askStatus(chainId).whenComplete((status, failed) -> {
+                answer = Optional.ofNullable(status);
+                failure = Optional.ofNullable(failed).map(wrapped -> describe(wrapped.getCause()));
+            });
             call = Optional.of(asked);
             return asked;
         }

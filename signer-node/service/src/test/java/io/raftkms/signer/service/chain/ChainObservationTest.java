@@ -99,13 +99,14 @@ class ChainObservationTest {
                 300L,
                 false,
                 null,
- false,
+                false,
                 null,
                 List.of(new KeyObservation(address, true, 0.1, 4, 2, 1, 2, 1, false, 0, 1, 0)));
         assertThat(seen()).isEqualTo(expected);
         assertThat(Json.LENIENT.writeValueAsString(seen()))
                 .contains("\"missed_in_a_row\":2,\"signed_but_missing_in_a_row\":1,")
-                .contains("\"votes_not_counted\":false,\"proposals_lost_in_a_row\":0,\"gaps\":1,\"present_in_a_row\":0}");
+                .contains(
+                        "\"votes_not_counted\":false,\"proposals_lost_in_a_row\":0,\"gaps\":1,\"present_in_a_row\":0}");
         assertThat(Json.LENIENT.readValue(Json.LENIENT.writeValueAsBytes(seen()), ChainObservation.class))
                 .isEqualTo(expected);
 
@@ -135,7 +136,9 @@ class ChainObservationTest {
         lookAt(100);
         watchFor(30);
         assertThat(seen().halted()).isTrue();
-        assertThat(seen().haltCorroborated()).as("the node may have got that vote before it lost its peers").isFalse();
+        assertThat(seen().haltCorroborated())
+                .as("the node may have got that vote before it lost its peers")
+                .isFalse();
 
         node.inRound(1);
         watchFor(5);

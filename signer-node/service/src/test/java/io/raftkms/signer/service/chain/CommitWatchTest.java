@@ -667,7 +667,10 @@ class CommitWatchTest {
         CommitWatch usual = failingBehindRelay(RelayNode.USUAL_RPC);
         CommitWatch named = failingBehindRelay(36_657);
 
-        assertThat(usual.warnings()).singleElement().asString().contains("chain set chain-1", "--relay-rpc PORT", "--no-relay-rpc");
+        assertThat(usual.warnings())
+                .singleElement()
+                .asString()
+                .contains("chain set chain-1", "--relay-rpc PORT", "--no-relay-rpc");
         assertThat(usual.observations().get(0).trouble()).endsWith(AbsentRpc.WHY);
         assertThat(named.warnings()).singleElement().asString().contains("cannot check commits");
     }

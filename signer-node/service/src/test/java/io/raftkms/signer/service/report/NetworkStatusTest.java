@@ -362,8 +362,20 @@ class NetworkStatusTest {
 
     private void observe(Long haltedAt, int votesLost, boolean notCounted, int proposalsLost) {
         KeyObservation key = new KeyObservation(
-                address().hex(), true, 0.5, 9, votesLost, votesLost, votesLost, votesLost, notCounted, proposalsLost, 1, 0);
-        observed = List.of(new ChainObservation(chain, 9L, 100L, haltedAt != null, haltedAt, false, null, List.of(key)));
+                address().hex(),
+                true,
+                0.5,
+                9,
+                votesLost,
+                votesLost,
+                votesLost,
+                votesLost,
+                notCounted,
+                proposalsLost,
+                1,
+                0);
+        observed =
+                List.of(new ChainObservation(chain, 9L, 100L, haltedAt != null, haltedAt, false, null, List.of(key)));
     }
 
     private ConsensusAddress address() {
