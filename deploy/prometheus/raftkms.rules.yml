@@ -26,7 +26,7 @@ groups:
           or
           max by (job, chain) (raftkms:chain_in_use) and on (job) max by (job) (up{job=~"raftkms.*"}) == 0
 
-      # The chains that an operator has stopped. A pause counts for an hour: after that, it may have been forgotten.
+      # The chains that an operator has stopped. A pause or max_height counts for an hour: after that, it may have been forgotten.
       - record: raftkms:chain_stopped
         expr: >-
           max by (job, chain) (raftkms_chain_state{state=~"prepared|not_configured|moved_out"})
@@ -34,6 +34,13 @@ groups:
           max by (job, chain) (raftkms_chain_state{state="paused"})
           unless on (job, chain) raftkms_chain_state{state="paused"} offset 1h
           unless on (job, chain) raftkms_key_second_signer == 1
+          or
+          max by (job, chain) (raftkms_chain_state{state="refused"})
+          and on (chain) (
+            increase(raftkms_unsigned_total{code="above_max_height"}[2m]) > 0
+            or increase(raftkms_relay_unsigned_total{code="above_max_height"}[2m]) > 0
+          )
+          unless on (job, chain) raftkms_chain_state{state="refused"} offset 1h
 
       # Rounds count too: a chain that cannot agree stays at its height, while its validators keep voting.
       - alert: RaftkmsNotSigning

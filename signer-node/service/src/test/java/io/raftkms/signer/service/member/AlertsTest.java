@@ -231,6 +231,12 @@ class AlertsTest {
                     one.rpc.add(one.secondNode.uri());
                 }),
                 after("RPC is turned off", ChainState.SIGNING, null, null, one -> one.rpc.clear()),
+                after(
+                        "the chain passes max_height",
+                        ChainState.REFUSED,
+                        null,
+                        "max",
+                        one -> fail(one, Vote.REFUSED, ReasonCode.ABOVE_MAX_HEIGHT)),
                 after("the key is paused", ChainState.PAUSED, null, "resume", one -> pause(one, false)),
                 after("the key is resumed after a pause", ChainState.SIGNING, null, null, one -> {
                     pause(one, false);

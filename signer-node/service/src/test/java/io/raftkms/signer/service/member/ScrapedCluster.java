@@ -31,6 +31,7 @@ import io.raftkms.signer.signing.link.LinkReasons;
 import io.raftkms.signer.signing.link.LinkSettings.LinkId;
 import io.raftkms.signer.signing.link.RequestOutcome;
 import io.raftkms.signer.signing.link.UnsignedRequests;
+import io.raftkms.signer.signing.reason.Reason;
 import io.raftkms.signer.signing.reason.ReasonCode;
 import java.io.IOException;
 import java.net.URI;
@@ -189,7 +190,9 @@ final class ScrapedCluster implements AutoCloseable {
                 new LinkId(CHAIN, from),
                 Requests.request(Requests.prevote(height)),
                 outcome,
-                Optional.empty(),
+                Optional.of(reason)
+                        .filter(code -> outcome != RequestOutcome.SIGNED)
+                        .map(code -> new Reason(code, "no", Optional.empty())),
                 Duration.ofMillis(2));
     }
 
