@@ -242,6 +242,14 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} holds its share of key {{ $labels.address }} only in memory. Do not restart the member. Run `raftkms cluster status -c /var/lib/raftkms/raftkms.toml` to find the share file, and make it writable."
 
+      - alert: RaftkmsStandbyUnfit
+        expr: max by (job, chain) (raftkms_standby_nodes_unfit) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.chain }}: a standby node is down or behind, so it cannot take over. Run `raftkms cluster status --chain-id {{ $labels.chain }} -c /var/lib/raftkms/raftkms.toml` to see the host and the fix."
+
       - alert: RaftkmsLinkDown
         expr: >-
           sum by (job, instance, chain) (raftkms_links_by_state{state=~"dialing|handshake"}) > 0

@@ -294,6 +294,24 @@ tests:
             exp_annotations:
               summary: "one is losing votes or proposals because of a network mismatch. Run `raftkms cluster status --chain-id one -c /var/lib/raftkms/raftkms.toml` to see which setting or upgrade the chain needs."
 
+  - name: "RaftkmsStandbyUnfit: one standby stays behind, another catches up"
+    interval: 15s
+    input_series:
+      - series: 'raftkms_standby_nodes_unfit{job="raftkms",instance="a:26680",chain="one"}'
+        values: '1+0x40'
+      - series: 'raftkms_standby_nodes_unfit{job="raftkms",instance="a:26680",chain="two"}'
+        values: '1+0x8 0+0x31'
+    alert_rule_test:
+      - alertname: RaftkmsStandbyUnfit
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels:
+              severity: warning
+              job: raftkms
+              chain: one
+            exp_annotations:
+              summary: "one: a standby node is down or behind, so it cannot take over. Run `raftkms cluster status --chain-id one -c /var/lib/raftkms/raftkms.toml` to see the host and the fix."
+
   - name: "RaftkmsNoLeader: nobody leads"
     interval: 15s
     input_series:

@@ -20,6 +20,7 @@ import io.raftkms.signer.service.metrics.SignerMetrics;
 import io.raftkms.signer.service.report.ClusterReport;
 import io.raftkms.signer.service.report.DefinedChain;
 import io.raftkms.signer.service.report.MemberFacts;
+import io.raftkms.signer.service.report.StandbyNodes;
 import io.raftkms.signer.service.report.Tolerance;
 import io.raftkms.signer.signing.link.LinkStatus;
 import io.raftkms.signer.signing.threshold.ShareStatus.ShareFacts;
@@ -183,6 +184,13 @@ final class MemberGauges {
                 readings -> status.get().chains().stream()
                         .filter(chain -> chain.chainState().expected())
                         .forEach(chain -> readings.add(chain.rpcTrouble() == null ? 0 : 1, chain.chainId())));
+        metrics.gauges(MetricFamily.STANDBY_NODES_UNFIT, readings -> {
+            ClusterReport report = status.get();
+            Map<String, Integer> unfit = StandbyNodes.countUnfit(report);
+            report.chains().stream()
+                    .filter(chain -> chain.chainState().expected())
+                    .forEach(chain -> readings.add(unfit.get(chain.chainId()), chain.chainId()));
+        });
     }
 
     /** How many members may fail, as the leader's status says it. */

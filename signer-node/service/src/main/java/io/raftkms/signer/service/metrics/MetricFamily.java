@@ -21,6 +21,11 @@ public enum MetricFamily {
             "raftkms_chain_rpc_failing",
             "1 if the leader cannot read the chain's commits through RPC. The value is 0 if RPC works or is turned off",
             "chain"),
+    STANDBY_NODES_UNFIT(
+            MetricType.GAUGE,
+            "raftkms_standby_nodes_unfit",
+            "Validator nodes that are down or behind while another node of the chain signs",
+            "chain"),
     LAST_SIGNED_HEIGHT(
             MetricType.GAUGE,
             "raftkms_last_signed_height",
