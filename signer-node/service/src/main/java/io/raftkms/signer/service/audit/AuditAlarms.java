@@ -53,8 +53,12 @@ public final class AuditAlarms {
         AuditLog.LOG.warn("audit: {}: {}; signing is unaffected", what, PlainCause.of(cause));
     }
 
-    void conflict(Conflict conflict) {
+    /** Counts every conflict. One between two declared nodes is normal, so there is no WARN line. */
+    void conflict() {
         conflicts.incrementAndGet();
+    }
+
+    void contradiction(Conflict conflict) {
         AuditLog.LOG.warn("conflicting request: {}", conflict.sentence());
     }
 }

@@ -261,6 +261,12 @@ final class AuditEvents {
         };
     }
 
+    /** A conflict as the leader sees it, which knows the link that asked. */
+    static Conflict conflict(KeyId key, String link, Reservation asked, LedgerState ledger) {
+        return new Conflict(
+                key, Optional.of(cut(link, MAX_NAME)), OptionalLong.empty(), asked, reserved(ledger, key, asked));
+    }
+
     static boolean isConflict(Decision decision) {
         return decision instanceof Decision.Refuse refuse && refuse.reason() == RefusalReason.CONFLICT;
     }

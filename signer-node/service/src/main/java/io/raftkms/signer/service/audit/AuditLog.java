@@ -169,6 +169,12 @@ public final class AuditLog implements AppliedObserver, DecisionListener, LinkEv
     }
 
     @Override
+    public void contradicted(KeyId key, String validator, Reservation asked, LedgerState ledger) {
+        AuditEvents.Conflict conflict = AuditEvents.conflict(key, validator, asked, ledger);
+        record(key.chainId(), (chain, written) -> alarms.contradiction(conflict));
+    }
+
+    @Override
     public void decidedRawBytes(
             KeyId key, String validator, PrivvalRequest.SignRawBytes asked, Optional<Reason> refusal) {
         record(key.chainId(), AuditEvents.decidedRawBytes(key, validator, asked, refusal));
@@ -255,7 +261,7 @@ public final class AuditLog implements AppliedObserver, DecisionListener, LinkEv
         writeGapRecord();
         if (event != null) {
             written++;
-            event.write(writer, alarms::conflict);
+            event.write(writer, conflict -> alarms.conflict());
         }
         if (System.nanoTime() - tickAt >= SECOND) {
             tick();

@@ -13,6 +13,7 @@ import io.raftkms.signer.service.metrics.RecentAnswers;
 import io.raftkms.signer.signing.link.DecisionLog;
 import io.raftkms.signer.signing.link.LinkEvents;
 import io.raftkms.signer.signing.link.LinkTimings;
+import io.raftkms.signer.signing.link.OwnContradictions;
 import io.raftkms.signer.signing.link.RelayedRequests;
 import io.raftkms.signer.signing.link.ValidatorLinks;
 import io.raftkms.signer.signing.link.ValidatorLinks.LinkCollaborators;
@@ -47,8 +48,12 @@ record LinkParts(
         ClusterLeaderWatch leaderWatch =
                 new ClusterLeaderWatch(member, leaderless, signing.shown()::links, System::nanoTime, cluster.ticks());
         RecentAnswers recent = new RecentAnswers(System::nanoTime);
-        List<LinkEvents> events =
-                new ArrayList<>(List.of(new DecisionLog(), startup.metrics(), recent, signing.suspects()));
+        List<LinkEvents> events = new ArrayList<>(List.of(
+                new DecisionLog(),
+                startup.metrics(),
+                recent,
+                signing.suspects(),
+                new OwnContradictions(signing.contradictions())));
         cluster.audit().ifPresent(events::add);
         LinkCollaborators collaborators = new LinkCollaborators(
                 LinkTimings.standard(leaderless),
@@ -81,6 +86,8 @@ record LinkParts(
                 health.candidacy()::hasNoReason,
                 startup.clock(),
                 System::nanoTime);
+        signing.turns()
+                .watchLinks((chain, link) -> SharingNodes.mayBeConnected(chain, link, links.status(), relays.relays()));
 
         SiteDrills drills =
                 new SiteDrills(member, member.silence(), cluster::auditForwarded, cluster.ticks(), System::nanoTime);

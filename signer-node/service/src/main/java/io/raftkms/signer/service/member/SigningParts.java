@@ -2,6 +2,7 @@ package io.raftkms.signer.service.member;
 
 import io.raftkms.consensus.DaemonThreads;
 import io.raftkms.consensus.cluster.ClusterMember;
+import io.raftkms.signer.config.ChainSettings;
 import io.raftkms.signer.service.PeriodicCheck;
 import io.raftkms.signer.service.admin.GuessReturns;
 import io.raftkms.signer.service.calls.PeerCalls;
@@ -12,11 +13,14 @@ import io.raftkms.signer.service.metrics.SignerMetrics;
 import io.raftkms.signer.service.rotation.RotationWatch;
 import io.raftkms.signer.signing.leader.ClusterSignatureService;
 import io.raftkms.signer.signing.leader.ClusterSignatureService.HoldLimits;
+import io.raftkms.signer.signing.leader.Contradictions;
 import io.raftkms.signer.signing.leader.DecisionListener;
+import io.raftkms.signer.signing.leader.DeclaredNodes;
 import io.raftkms.signer.signing.leader.Guesses;
 import io.raftkms.signer.signing.leader.LeaderSigning;
 import io.raftkms.signer.signing.leader.Release;
 import io.raftkms.signer.signing.leader.RequestOrigins;
+import io.raftkms.signer.signing.leader.RequestTurns;
 import io.raftkms.signer.signing.leader.SignedHeightsRecord;
 import io.raftkms.signer.signing.leader.SigningConditions;
 import java.util.Optional;
@@ -35,6 +39,8 @@ record SigningParts(
         ShownKeys shown,
         RotationWatch rotations,
         RequestOrigins origins,
+        RequestTurns turns,
+        Contradictions contradictions,
         SuspectRequests suspects,
         Optional<SignedHeightsFile> signedHeightsFile,
         SignedHeightsRecord signedHeights,
@@ -65,10 +71,13 @@ record SigningParts(
 
         // The way of a request, from its end to its beginning.
         SuspectRequests suspects = new SuspectRequests(System::nanoTime);
-        Release release = new Release(keys::find, signedHeights, reason -> {
-            metrics.refused(reason);
-            suspects.refused(reason);
+        Release release = new Release(keys::find, signedHeights, metrics::refused);
+        DeclaredNodes declared = declaredNodes(keys);
+        Contradictions contradictions = new Contradictions(declared, (chain, link, at) -> {
+            metrics.contradicted(chain);
+            suspects.contradicted(chain);
         });
+        RequestTurns turns = new RequestTurns(declared, cluster.ticks(), System::nanoTime);
         long run = startup.random().nextLong();
         Guesses guesses = new Guesses(
                 member, conditions, run, metrics::guessed, signedGuesses, release, startup.clock(), System::nanoTime);
@@ -77,7 +86,17 @@ record SigningParts(
         DecisionListener unlogged =
                 cluster.audit().isPresent() ? cluster.audit().get() : DecisionListener.NONE;
         LeaderSigning leader = new LeaderSigning(
-                member, release, System::nanoTime, unlogged, metrics, origins, conditions, guesses, cluster.ticks());
+                member,
+                release,
+                System::nanoTime,
+                unlogged,
+                metrics,
+                origins,
+                conditions,
+                guesses,
+                turns,
+                contradictions,
+                cluster.ticks());
         RotatingKeys linkKeys = RotatingKeys.start(keys, cluster, readers, chainReaders);
         HoldLimits hold = new HoldLimits(HoldLimits.HOLD, cluster.leaderless(), System::nanoTime);
         ClusterSignatureService signatures =
@@ -89,6 +108,8 @@ record SigningParts(
                 linkKeys.shown(),
                 linkKeys.rotations(),
                 origins,
+                turns,
+                contradictions,
                 suspects,
                 file,
                 signedHeights,
@@ -98,6 +119,17 @@ record SigningParts(
                 guesses,
                 signedGuesses,
                 run);
+    }
+
+    private static DeclaredNodes declaredNodes(MemberKeys keys) {
+        return (chainId, link) -> {
+            LoadedChains now = keys.current();
+            ChainSettings chain = now.chainsById().get(chainId);
+            return SharingNodes.declared(
+                    chain != null && chain.sharedKey(),
+                    Optional.ofNullable(now.definitions().get(chainId)),
+                    link);
+        };
     }
 
     /** A single member has no other member that could notice an old copy of its data directory. */

@@ -1,7 +1,6 @@
 package io.raftkms.signer.service.member;
 
 import io.raftkms.consensus.message.Remedy;
-import io.raftkms.consensus.rule.RefusalReason;
 import io.raftkms.protocol.privval.PrivvalRequest;
 import io.raftkms.signer.signing.link.LinkEvents;
 import io.raftkms.signer.signing.link.LinkSettings.LinkId;
@@ -26,27 +25,25 @@ final class SuspectRequests implements LinkEvents {
     static final Duration SHOWN = Duration.ofMinutes(10);
 
     private static final Logger LOG = LoggerFactory.getLogger(SuspectRequests.class);
-    private static final String CONFLICT = "conflict";
     private static final String TWO_AT_ONE_POSITION = "refused to sign twice at one position";
     /** Only the status fills in the path, so the log does not get this. */
     private static final String WHO_ASKED = ": `" + Remedy.named("audit conflicts -c FILE")
-            + "` shows which node sent the request. Look for a second node with the" + " key";
+            + "` shows which node sent the request. Either that node contradicted itself, or an undeclared node"
+            + " uses the key";
 
     private record Seen(String sentence, long atNanos) {}
 
     private final LongSupplier nanoTime;
-    /** By link, and one for conflicts: a node cannot make it grow. */
+    /** By link, and by chain for conflicts: a node cannot make it grow. */
     private final Map<String, Seen> last = new ConcurrentSkipListMap<>();
 
     SuspectRequests(LongSupplier nanoTime) {
         this.nanoTime = nanoTime;
     }
 
-    /** The double-sign rule refused a request while this member led. */
-    void refused(RefusalReason reason) {
-        if (reason == RefusalReason.CONFLICT) {
-            remember(CONFLICT, TWO_AT_ONE_POSITION, WHO_ASKED);
-        }
+    /** A node contradicted itself, or an undeclared node caused a conflict. */
+    void contradicted(String chainId) {
+        remember(chainId, TWO_AT_ONE_POSITION + " of " + chainId, WHO_ASKED);
     }
 
     @Override

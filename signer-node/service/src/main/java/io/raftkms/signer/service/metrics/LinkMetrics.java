@@ -9,6 +9,7 @@ import io.raftkms.signer.signing.link.LinkState;
 import io.raftkms.signer.signing.link.LinkStatus;
 import io.raftkms.signer.signing.link.RequestOutcome;
 import io.raftkms.signer.signing.reason.Reason;
+import io.raftkms.signer.signing.reason.ReasonCode;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -33,9 +34,14 @@ public final class LinkMetrics implements LinkEvents {
 
     private static final List<String> KINDS = List.of("prevote", "precommit", "proposal", "public_key", "ping", "raw");
 
+    /** A proposal was already signed at that position, or the node lags and proposes for a past height. */
+    private static final Set<ReasonCode> NOTHING_LOST = Set.of(ReasonCode.CONFLICT, ReasonCode.HEIGHT_REGRESSION);
+
     private record Families(
             MetricFamily requests,
             MetricFamily unsigned,
+            MetricFamily lostProposals,
+            MetricFamily contradictions,
             MetricFamily seconds,
             MetricFamily links,
             MetricFamily admitted,
@@ -60,6 +66,8 @@ public final class LinkMetrics implements LinkEvents {
                 new Families(
                         MetricFamily.REQUESTS,
                         MetricFamily.UNSIGNED,
+                        MetricFamily.LOST_PROPOSALS,
+                        MetricFamily.CONTRADICTIONS,
                         MetricFamily.SIGNATURE_SECONDS,
                         MetricFamily.LINKS,
                         MetricFamily.LINKS_ADMITTED,
@@ -73,6 +81,8 @@ public final class LinkMetrics implements LinkEvents {
                 new Families(
                         MetricFamily.RELAY_REQUESTS,
                         MetricFamily.RELAY_UNSIGNED,
+                        MetricFamily.RELAY_LOST_PROPOSALS,
+                        MetricFamily.RELAY_CONTRADICTIONS,
                         MetricFamily.RELAY_SIGNATURE_SECONDS,
                         MetricFamily.RELAY_LINKS,
                         MetricFamily.RELAY_LINKS_ADMITTED,
@@ -88,6 +98,13 @@ public final class LinkMetrics implements LinkEvents {
         requests(link, kind, outcome).inc();
         if (seen.add(List.of(chain, link.validator()))) {
             RARE_KINDS.forEach(rare -> requests(link, rare, RequestOutcome.REFUSED));
+            registry.counter(families.lostProposals().series(chain));
+            registry.counter(families.contradictions().series(chain));
+        }
+        if (request instanceof PrivvalRequest.SignProposal
+                && outcome == RequestOutcome.REFUSED
+                && why.map(Reason::code).filter(NOTHING_LOST::contains).isEmpty()) {
+            registry.counter(families.lostProposals().series(chain)).inc();
         }
         why.ifPresent(reason -> registry.counter(
                         families.unsigned().series(chain, reason.code().word()))
@@ -95,6 +112,11 @@ public final class LinkMetrics implements LinkEvents {
         if (outcome == RequestOutcome.SIGNED) {
             signatures.labelValues(chain, kind).observe(took.toNanos() / MetricRegistry.NANOS_PER_SECOND);
         }
+    }
+
+    /** A node contradicted itself. */
+    public void contradicted(String chainId) {
+        registry.counter(families.contradictions().series(chainId)).inc();
     }
 
     /** Drops every series of these chains from the registry. */

@@ -15,6 +15,7 @@ import io.raftkms.consensus.names.SocketAddressText;
 import io.raftkms.consensus.peer.RelayChannel;
 import io.raftkms.consensus.tls.RelayIdentity;
 import io.raftkms.consensus.tls.RelayTls;
+import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.config.ConfigurationFile;
 import io.raftkms.signer.config.ConfigurationReading;
 import io.raftkms.signer.config.ConfigurationReading.Problem;
@@ -37,11 +38,14 @@ import io.raftkms.signer.signing.keys.KeyFaultException;
 import io.raftkms.signer.signing.keys.ProcessGroups;
 import io.raftkms.signer.signing.keys.SecretFile;
 import io.raftkms.signer.signing.leader.ClusterSignatureService.HoldLimits;
+import io.raftkms.signer.signing.leader.Contradictions;
+import io.raftkms.signer.signing.leader.DeclaredNodes;
 import io.raftkms.signer.signing.leader.RelaySignatureService;
 import io.raftkms.signer.signing.link.DecisionLog;
 import io.raftkms.signer.signing.link.LeaderWatch;
 import io.raftkms.signer.signing.link.LinkState;
 import io.raftkms.signer.signing.link.LinkTimings;
+import io.raftkms.signer.signing.link.OwnContradictions;
 import io.raftkms.signer.signing.link.ValidatorLinks;
 import io.raftkms.signer.signing.link.ValidatorLinks.LinkCollaborators;
 import io.raftkms.signer.signing.reason.Reason;
@@ -186,7 +190,10 @@ public final class RelayProcess implements AutoCloseable {
                         LinkTimings.standard(HoldLimits.HOLD),
                         new RelaySignatureService(members, timer, System::nanoTime, secondAsks::inc, () -> instance),
                         watch,
-                        List.of(new DecisionLog(), linkMetrics),
+                        List.of(
+                                new DecisionLog(),
+                                linkMetrics,
+                                new OwnContradictions(new Contradictions(DeclaredNodes.NONE, this::contradicted))),
                         clock,
                         HostNames.ofTheSystem()::addresses,
                         chain -> true,
@@ -425,5 +432,10 @@ public final class RelayProcess implements AutoCloseable {
         void keysChanged() {
             listener.run();
         }
+    }
+
+    private void contradicted(String chainId, String node, HeightRoundStep at) {
+        linkMetrics.contradicted(chainId);
+        LOG.warn("[{}@{}] conflicting request: the node already has a different signature at {}", chainId, node, at);
     }
 }

@@ -26,7 +26,7 @@ record HeldLink(Holder holder, String title, String holderHost, long heardMs, bo
     private static final Pattern HOST = Pattern.compile("(?:[a-z]+://)?(?:[^@/]*@)?(\\[[^\\]]*\\]|[^:/]+):[0-9]+");
     private static final Pattern LOOPBACK = Pattern.compile("localhost|127\\.[0-9.]+|\\[::1\\]");
 
-    /** The links of all members that answer, and of all relays. */
+    /** The links of all members that answer, and of all relays, without the {@link StandbyRefusals}. */
     static List<HeldLink> all(ClusterReport report) {
         Stream<HeldLink> direct = report.answering().stream().flatMap(member -> {
             HolderKind kind = member.name().equals(report.self()) ? HolderKind.THIS_MEMBER : HolderKind.OTHER_MEMBER;
@@ -38,7 +38,11 @@ record HeldLink(Holder holder, String title, String holderHost, long heardMs, bo
                 .flatMap(relay -> relay.links().stream()
                         .map(link -> new HeldLink(
                                 holder(relay), relay.title(), relay.host(), relay.heardMs(), relay.reachable(), link)));
-        return Stream.concat(direct, relayed).toList();
+        return StandbyRefusals.removeFrom(Stream.concat(direct, relayed).toList());
+    }
+
+    HeldLink with(LinkFacts facts) {
+        return new HeldLink(holder, title, holderHost, heardMs, current, facts);
     }
 
     private static Holder holder(RelayReport relay) {

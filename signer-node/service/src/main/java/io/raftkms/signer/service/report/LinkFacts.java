@@ -115,6 +115,29 @@ public record LinkFacts(
                 link.unsignedBefore().map(millisSince).orElse(null));
     }
 
+    /** The same link, as if its last request, its last proposal or both had not been refused. */
+    LinkFacts without(boolean last, boolean proposal) {
+        return new LinkFacts(
+                chainId,
+                validator,
+                state,
+                sinceSeconds,
+                requests,
+                lastAsked,
+                lastError,
+                roundTripMs,
+                last && answers != null
+                        ? new Answers(answers.signedMs(), answers.late(), 0, null, false, null)
+                        : answers,
+                new LinkReasons(
+                        reasons.errorCode(),
+                        last ? null : reasons.last(),
+                        proposal ? null : reasons.proposal(),
+                        reasons.rawBytes(),
+                        reasons.network()),
+                resolvedMs);
+    }
+
     /** The same link, without failures whose cause has ended. */
     public LinkFacts withoutFailures() {
         return new LinkFacts(

@@ -319,7 +319,9 @@ class AuditChainTest {
 
         assertThat(conflicts).hasSize(1);
         assertThat(conflicts.get(0).sentence()).contains("41414141").contains("42424242");
-        new AuditAlarms().conflict(conflicts.get(0));
+        new AuditAlarms().conflict();
+        assertThat(said()).isEmpty();
+        new AuditAlarms().contradiction(conflicts.get(0));
         assertThat(said())
                 .containsExactly("conflicting request: " + conflicts.get(0).sentence());
         String text = Files.readString(file(0));

@@ -14,13 +14,16 @@ import io.raftkms.signer.signing.PhaseTimes;
 import io.raftkms.signer.signing.keys.VerifiedKey;
 import io.raftkms.signer.signing.leader.ClusterSignatureService;
 import io.raftkms.signer.signing.leader.ClusterSignatureService.HoldLimits;
+import io.raftkms.signer.signing.leader.Contradictions;
 import io.raftkms.signer.signing.leader.DecisionListener;
+import io.raftkms.signer.signing.leader.DeclaredNodes;
 import io.raftkms.signer.signing.leader.ForwardedReplies;
 import io.raftkms.signer.signing.leader.GuessRecord;
 import io.raftkms.signer.signing.leader.Guesses;
 import io.raftkms.signer.signing.leader.LeaderSigning;
 import io.raftkms.signer.signing.leader.Release;
 import io.raftkms.signer.signing.leader.RequestOrigins;
+import io.raftkms.signer.signing.leader.RequestTurns;
 import io.raftkms.signer.signing.leader.Requests;
 import io.raftkms.signer.signing.leader.SignatureResult;
 import io.raftkms.signer.signing.leader.SignedHeightsRecord;
@@ -91,6 +94,8 @@ final class ForwardingMember implements PeerHandler, AutoCloseable {
                         release,
                         Clock.systemUTC(),
                         System::nanoTime),
+                new RequestTurns(DeclaredNodes.NONE, scheduler, System::nanoTime),
+                new Contradictions(DeclaredNodes.NONE, (chain, link, at) -> {}),
                 scheduler);
         HoldLimits limits = new HoldLimits(HOLD, HOLD, System::nanoTime);
         service = new ClusterSignatureService(

@@ -2,7 +2,6 @@ package io.raftkms.signer.service.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkms.consensus.rule.RefusalReason;
 import io.raftkms.protocol.privval.PrivvalRequest;
 import io.raftkms.signer.signing.leader.Requests;
 import io.raftkms.signer.signing.link.LinkSettings.LinkId;
@@ -21,8 +20,8 @@ class SuspectRequestsTest {
 
     @Test
     void secondSignatureAtOnePositionIsNamedForTenMinutes() {
-        requests.refused(RefusalReason.CONFLICT);
-        requests.refused(RefusalReason.CONFLICT);
+        requests.contradicted(Requests.CHAIN);
+        requests.contradicted(Requests.CHAIN);
         assertThat(requests.warnings()).singleElement().asString().startsWith("refused to sign twice at one position");
 
         nanos.addAndGet(SuspectRequests.SHOWN.toNanos());
@@ -42,7 +41,6 @@ class SuspectRequestsTest {
 
     @Test
     void nodeThatAsksForOldVotesIsNoMistake() {
-        requests.refused(RefusalReason.HEIGHT_REGRESSION);
         refuse(Requests.request(Requests.prevote(5)), "height regression");
 
         assertThat(requests.warnings()).isEmpty();

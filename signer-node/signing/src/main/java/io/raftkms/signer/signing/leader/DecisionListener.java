@@ -16,6 +16,9 @@ public interface DecisionListener {
 
     void answered(KeyId key, String validator, Reservation asked, Decision decision, LedgerState ledger);
 
+    /** Called after a conflict that {@link Contradictions} has found to be an alarm. */
+    default void contradicted(KeyId key, String validator, Reservation asked, LedgerState ledger) {}
+
     /**
      * Called when the leader has signed or refused raw bytes, or has signed a second extension that must be audited.
      * Neither event appears in the Raft log.

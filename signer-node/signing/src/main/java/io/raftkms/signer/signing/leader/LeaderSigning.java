@@ -14,6 +14,7 @@ import io.raftkms.consensus.rule.Decision;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.consensus.rule.KnownVersions;
+import io.raftkms.consensus.rule.RefusalReason;
 import io.raftkms.consensus.rule.Reservation;
 import io.raftkms.protocol.network.Network;
 import io.raftkms.protocol.privval.PrivvalRequest;
@@ -42,7 +43,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The leader's part in creating a signature. A request comes from a link of this member ({@link #sign}) or from another
  * member ({@link #signForwarded}). A vote or proposal is decided on one of three paths, and {@link Release} then signs
- * the bytes of the decision.
+ * the bytes of the decision. If several nodes share the key, the request may first wait in {@link RequestTurns}.
  *
  * <table>
  *   <caption>The three paths; the first matching row applies</caption>
@@ -93,6 +94,8 @@ public final class LeaderSigning {
     private final RequestOrigins origins;
     private final SigningConditions conditions;
     private final Guesses guesses;
+    private final RequestTurns turns;
+    private final Contradictions contradictions;
     private final ScheduledExecutorService later;
     private final RequestBudget budget = new RequestBudget();
 
@@ -103,6 +106,8 @@ public final class LeaderSigning {
      * @param origins receives the member that sent each request
      * @param conditions the same object that {@code guesses} uses
      * @param guesses reserves the vote that a node is expected to request next
+     * @param turns delays a request for a better node of the same key
+     * @param contradictions receives which node got each signature, and each conflict
      * @param later runs the tasks that a signature does not have to wait for
      */
     public LeaderSigning(
@@ -114,6 +119,8 @@ public final class LeaderSigning {
             RequestOrigins origins,
             SigningConditions conditions,
             Guesses guesses,
+            RequestTurns turns,
+            Contradictions contradictions,
             ScheduledExecutorService later) {
         this.member = member;
         this.release = release;
@@ -123,6 +130,8 @@ public final class LeaderSigning {
         this.origins = origins;
         this.conditions = conditions;
         this.guesses = guesses;
+        this.turns = turns;
+        this.contradictions = contradictions;
         this.later = later;
     }
 
@@ -153,9 +162,12 @@ public final class LeaderSigning {
             return signRawBytes(raw, remaining);
         }
         SigningRequest signing = (SigningRequest) request;
+        CompletableFuture<SignatureResult> decided = release.hasKey(signing.key())
+                ? turns.inTurn(signing, remaining, left -> decideAndSign(signing, left))
+                : noUsableKey(signing);
         CompletableFuture<SignatureResult> result = signing.secondExtension().isEmpty()
-                ? decideAndSign(signing, remaining)
-                : decideAndSign(signing, remaining).thenApply(answer -> recordSecondExtension(signing, answer));
+                ? decided
+                : decided.thenApply(answer -> recordSecondExtension(signing, answer));
         if (signing.reservation().at().step() == Step.PRECOMMIT) {
             // The answer does not depend on the listener, which may fail while the member closes.
             CompletableFuture<SignatureResult> unused =
@@ -167,9 +179,6 @@ public final class LeaderSigning {
     private CompletableFuture<SignatureResult> decideAndSign(SigningRequest request, Duration remaining) {
         long startNanos = nanoTime.getAsLong();
         long askedNanos = System.nanoTime();
-        if (!release.hasKey(request.key())) {
-            return noUsableKey(request);
-        }
         Optional<Reason> unsignable = whyNotOfNetwork(request).or(() -> release.whyUnsignable(request));
         if (unsignable.isPresent()) {
             return CompletableFuture.completedFuture(Refused.byMember(unsignable.get()));
@@ -247,6 +256,18 @@ public final class LeaderSigning {
     private CompletableFuture<SignatureResult> signApplied(
             SigningRequest request, Decision decision, LedgerState ledger, Duration remaining) {
         report(() -> unlogged.answered(request.key(), request.validator(), request.reservation(), decision, ledger));
+        return resultOf(request, decision, remaining);
+    }
+
+    /** All three paths end here. */
+    private CompletableFuture<SignatureResult> resultOf(SigningRequest request, Decision decision, Duration remaining) {
+        report(() -> {
+            if (!(decision instanceof Decision.Refuse refuse)) {
+                contradictions.granted(request);
+            } else if (refuse.reason() == RefusalReason.CONFLICT && contradictions.conflict(request)) {
+                unlogged.contradicted(request.key(), request.validator(), request.reservation(), member.ledger());
+            }
+        });
         return release.resultOf(request, decision, remaining);
     }
 
@@ -280,7 +301,7 @@ public final class LeaderSigning {
             });
             Duration left = remaining.minusNanos(nanoTime.getAsLong() - startNanos);
             return committed.answer() instanceof Answer.Decided decided
-                    ? release.resultOf(request, decided.decision(), left)
+                    ? resultOf(request, decided.decision(), left)
                     : defect("the ledger returned no decision for a reservation");
         });
     }
@@ -304,7 +325,7 @@ public final class LeaderSigning {
     private CompletableFuture<SignatureResult> signGuessed(
             SigningRequest request, ReadyGuess ready, Duration remaining) {
         Reservation guessed = ready.reservation();
-        CompletableFuture<SignatureResult> result = release.resultOf(request, new Decision.Reserve(guessed), remaining);
+        CompletableFuture<SignatureResult> result = resultOf(request, new Decision.Reserve(guessed), remaining);
         Runnable settle = () -> guesses.settle(request.key(), guessed, request.reservation());
         try {
             if (guessed.at().step() == Step.PRECOMMIT) {

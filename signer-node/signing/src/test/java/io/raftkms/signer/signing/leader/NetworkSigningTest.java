@@ -248,6 +248,8 @@ class NetworkSigningTest {
                     new RequestOrigins(() -> 0),
                     conditions,
                     guesses,
+                    new RequestTurns(DeclaredNodes.NONE, scheduler, () -> 0),
+                    new Contradictions(DeclaredNodes.NONE, (chain, link, at) -> {}),
                     scheduler);
             cluster.commit(new Command.FinalizeUpgrade(version));
             cluster.commit(new Command.Enrol(key, new Enrolment.NewChain(10)));

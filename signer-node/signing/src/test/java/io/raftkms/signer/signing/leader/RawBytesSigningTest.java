@@ -267,6 +267,8 @@ class RawBytesSigningTest {
                 new RequestOrigins(member.nanos::get),
                 member.conditions,
                 member.guesses,
+                member.turns,
+                member.contradictions,
                 member.scheduler);
     }
 

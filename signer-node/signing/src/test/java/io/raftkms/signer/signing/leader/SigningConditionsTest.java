@@ -131,6 +131,8 @@ class SigningConditionsTest {
                 new RequestOrigins(member.nanos::get),
                 member.conditions,
                 null,
+                member.turns,
+                member.contradictions,
                 member.scheduler);
 
         assertThat(List.of(prevote(5), PRECOMMIT, PRECOMMIT, NIL))

@@ -66,6 +66,8 @@ final class SigningMember {
             Clock.systemUTC(),
             nanos::get);
     final ManualScheduler scheduler = new ManualScheduler();
+    final RequestTurns turns = new RequestTurns(DeclaredNodes.NONE, scheduler, nanos::get);
+    final Contradictions contradictions = new Contradictions(DeclaredNodes.NONE, (chain, link, at) -> {});
 
     final LeaderSigning leaderSigning = new LeaderSigning(
             cluster,
@@ -76,6 +78,8 @@ final class SigningMember {
             new RequestOrigins(nanos::get),
             conditions,
             guesses,
+            turns,
+            contradictions,
             scheduler);
     final ClusterSignatureService service = new ClusterSignatureService(
             cluster,

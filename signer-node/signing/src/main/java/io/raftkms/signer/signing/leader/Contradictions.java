@@ -1,0 +1,116 @@
+package io.raftkms.signer.signing.leader;
+
+import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.signer.signing.leader.LeaderRequest.SigningRequest;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Decides which conflicts are an alarm. Two declared nodes build different proposals and can vote differently, so a
+ * conflict between them is normal. It has no influence on what is signed. Thread-safe.
+ *
+ * <table>
+ *   <caption>A request was refused as a conflict; the first matching row applies</caption>
+ *   <tr><td>the node is undeclared, or the chain's only node<td>alarm
+ *   <tr><td>the same node got the signature for that position<td>alarm
+ *   <tr><td>an undeclared node got the signature<td>alarm
+ *   <tr><td>another declared node got the signature, or an earlier leader released it<td>no alarm
+ * </table>
+ *
+ * <p>A new leader does not know which node got an earlier signature. The member or relay that holds a link therefore
+ * also checks the second row for its own node.
+ */
+public final class Contradictions {
+    /** Twice the number of reservations that the ledger keeps. Only a kept reservation can cause a conflict. */
+    private static final int POSITIONS = 64;
+
+    /** Limits the memory that the connections of one relay can take. */
+    private static final int NODES = 16;
+
+    private final DeclaredNodes declared;
+    private final Alarm alarm;
+    private final Map<String, Map<HeightRoundStep, Position>> chains = new HashMap<>();
+
+    /** Receives each alarm. Must return immediately. */
+    @FunctionalInterface
+    public interface Alarm {
+        void raise(String chainId, String link, HeightRoundStep at);
+    }
+
+    private static final class Position {
+        final Set<String> signedFor = new HashSet<>();
+        boolean signedForUndeclared;
+        /** A relay can send one request to several members, and the leader can also hold the link. */
+        boolean reported;
+    }
+
+    public Contradictions(DeclaredNodes declared, Alarm alarm) {
+        this.declared = declared;
+        this.alarm = alarm;
+    }
+
+    /** The leader has decided to sign a request. */
+    void granted(SigningRequest request) {
+        Optional<String> node = declared.senderOf(request);
+        granted(
+                request.key().chainId(),
+                node.orElse(request.validator()),
+                request.reservation().at(),
+                node.isEmpty());
+    }
+
+    /** A link of this process has sent a signature to its node. */
+    public void grantedOnLink(String chainId, String link, HeightRoundStep at) {
+        granted(chainId, link, at, false);
+    }
+
+    private synchronized void granted(String chainId, String node, HeightRoundStep at, boolean undeclared) {
+        Position position = position(chainId, at);
+        position.signedForUndeclared |= undeclared;
+        if (position.signedFor.size() < NODES) {
+            position.signedFor.add(node);
+        }
+    }
+
+    /** The leader has refused a request as a conflict. Returns whether that raised an alarm. */
+    synchronized boolean conflict(SigningRequest request) {
+        String chainId = request.key().chainId();
+        HeightRoundStep at = request.reservation().at();
+        Position position = position(chainId, at);
+        boolean normal = !position.signedForUndeclared
+                && declared.senderOf(request)
+                        .filter(node -> !position.signedFor.contains(node))
+                        .isPresent();
+        return !normal && raise(chainId, request.validator(), at);
+    }
+
+    /** A link of this process has told its node of a conflict. */
+    public synchronized void conflictOnLink(String chainId, String link, HeightRoundStep at) {
+        if (position(chainId, at).signedFor.contains(link)) {
+            raise(chainId, link, at);
+        }
+    }
+
+    private boolean raise(String chainId, String link, HeightRoundStep at) {
+        Position position = position(chainId, at);
+        if (position.reported) {
+            return false;
+        }
+        position.reported = true;
+        alarm.raise(chainId, link, at);
+        return true;
+    }
+
+    private Position position(String chainId, HeightRoundStep at) {
+        Map<HeightRoundStep, Position> positions = chains.computeIfAbsent(chainId, id -> new LinkedHashMap<>());
+        Position position = positions.computeIfAbsent(at, first -> new Position());
+        if (positions.size() > POSITIONS) {
+            positions.remove(positions.keySet().iterator().next());
+        }
+        return position;
+    }
+}
