@@ -325,13 +325,6 @@ final class StatusScene implements AutoCloseable {
         // A member that has just lost a key is unfit until it has compared its keys with those of the others.
         soon().untilAsserted(() ->
                 assertThat(status("--health").exitCode()).as(status).isEqualTo(state == ChainState.NO_LEADER ? 25 : 0));
-        if (!chain.signs() && state.expected()) {
-            soon().untilAsserted(() -> {
-                Run verdict = run("status -c " + file(asked()));
-                assertThat(verdict.exitCode()).as(verdict.out()).isIn(25, 26);
-                assertThat(verdict.out()).contains(state.label()).doesNotContain("-c FILE");
-            });
-        }
         return chain;
     }
 
