@@ -1,10 +1,10 @@
 package io.raftkms.signer.cli.doctor;
 
-import io.raftkms.consensus.names.HostNames;
 import io.raftkms.signer.cli.doctor.DoctorCommand.Finding;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.config.ValidatorSettings;
 import io.raftkms.signer.signing.link.ValidatorAddress;
+import java.net.InetAddress;
 import java.net.URI;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
@@ -21,10 +21,16 @@ import java.util.TreeSet;
 final class NodeNameCheck {
     private static final int MOST_NAMED = 3;
 
-    private final HostNames.Resolver resolver;
+    /** Looks up one name; may block. */
+    @FunctionalInterface
+    interface Resolver {
+        InetAddress[] addresses(String host) throws UnknownHostException;
+    }
+
+    private final Resolver resolver;
     private final Map<String, Set<String>> chainsByHost = new TreeMap<>();
 
-    private NodeNameCheck(HostNames.Resolver resolver, List<ValidatorSettings> nodes) {
+    private NodeNameCheck(Resolver resolver, List<ValidatorSettings> nodes) {
         this.resolver = resolver;
         for (ValidatorSettings node : nodes) {
             if (node.address() instanceof ValidatorAddress.Tcp tcp) {
@@ -34,7 +40,7 @@ final class NodeNameCheck {
     }
 
     /** @param member its configuration, with the chains that the cluster defines */
-    static List<Finding> ofMember(Configuration member, HostNames.Resolver resolver) {
+    static List<Finding> ofMember(Configuration member, Resolver resolver) {
         NodeNameCheck check = new NodeNameCheck(resolver, member.validators());
         member.chains()
                 .forEach(chain -> chain.commits()
@@ -42,7 +48,7 @@ final class NodeNameCheck {
         return check.findings();
     }
 
-    static List<Finding> ofRelay(List<ValidatorSettings> nodes, HostNames.Resolver resolver) {
+    static List<Finding> ofRelay(List<ValidatorSettings> nodes, Resolver resolver) {
         return new NodeNameCheck(resolver, nodes).findings();
     }
 
