@@ -1,7 +1,7 @@
 package io.raftkms.signer.service.report;
 
 import io.raftkms.protocol.signbytes.HeightRoundStep;
-import io.raftkms.signer.signing.link.LinkReasons.RequestKind;
+import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.signer.signing.link.UnsignedRequests;
 import io.raftkms.signer.signing.reason.HolderKind;
 import io.raftkms.signer.signing.reason.PositionText;
@@ -65,10 +65,16 @@ final class StandbyRefusals {
         return switch (refusal.reasonCode()) {
             case CONFLICT -> true;
             case HEIGHT_REGRESSION -> hasReached(other, refusal);
-            case ROUND_REGRESSION, STEP_REGRESSION ->
-                refusal.requestKind() == RequestKind.VOTE && hasReached(other, refusal);
+            case ROUND_REGRESSION, STEP_REGRESSION -> !isProposal(refusal) && hasReached(other, refusal);
             default -> false;
         };
+    }
+
+    private static boolean isProposal(UnsignedRequests refusal) {
+        return refusal.request()
+                .asked()
+                .filter(at -> at.step() == Step.PROPOSAL)
+                .isPresent();
     }
 
     /** If the mark was raised too far, every node is refused, and none of them covers for another. */
