@@ -128,6 +128,7 @@ class OddInputTest {
             "resume --chain-id chain-1 -c HOME/raftkms.toml",
             "state show -c HOME/raftkms.toml",
             "state verify CLUSTER/key --ca CLUSTER/ca/ca.pem",
+            "status -c HOME/raftkms.toml",
             "top -c HOME/raftkms.toml",
             "version",
             "yubihsm detect -c HOME/raftkms.toml",
