@@ -111,17 +111,18 @@ groups:
           summary: "{{ $labels.chain }}: every vote is being refused. Run `raftkms cluster status --chain-id {{ $labels.chain }} -c /var/lib/raftkms/raftkms.toml` to see the cause and the fix."
 
       # Fires even if votes are being signed. A relay refuses some requests without asking a member.
-      # The last part is for older releases. Their counters include the refusals that are normal with two nodes.
+      # The last two parts are for older releases. Their counters include the refusals that are normal with two nodes.
       - alert: RaftkmsProposalRefused
         expr: >-
           sum by (job, chain) (increase(raftkms_lost_proposals_total[10m])) > 0
           or on (chain)
           sum by (job, chain) (increase(raftkms_relay_lost_proposals_total[10m])) > 0
           or on (chain)
-          ((sum by (job, chain) (increase(raftkms_requests_total{kind="proposal", outcome="refused"}[10m])) > 0
+          sum by (job, chain) (increase(raftkms_requests_total{kind="proposal", outcome="refused"}[10m])
+          unless on (job, instance) last_over_time(raftkms_lost_proposals_total[10m])) > 0
           or on (chain)
-          sum by (job, chain) (increase(raftkms_relay_requests_total{kind="proposal", outcome="refused"}[10m])) > 0)
-          unless on (chain) last_over_time(raftkms_lost_proposals_total[10m]))
+          sum by (job, chain) (increase(raftkms_relay_requests_total{kind="proposal", outcome="refused"}[10m])
+          unless on (job, instance) last_over_time(raftkms_relay_lost_proposals_total[10m])) > 0
         labels:
           severity: warning
         annotations:
@@ -300,17 +301,18 @@ groups:
         annotations:
           summary: "{{ $labels.instance }}: the clock is off by {{ $value | humanizeDuration }}. Fix NTP on that host, then check the certificates with `raftkms cluster cert show -c /var/lib/raftkms/raftkms.toml`."
 
-      # A conflict between two declared nodes is normal. The last part is for clusters in which no member tells them apart yet.
+      # A conflict between two declared nodes is normal. The last two parts are for members of older releases.
       - alert: RaftkmsConflict
         expr: >-
           sum by (job, chain) (increase(raftkms_contradictions_total[10m])) > 0
           or on (chain)
           sum by (job, chain) (increase(raftkms_relay_contradictions_total[10m])) > 0
           or on (job)
-          ((sum by (job, chain) (increase(raftkms_unsigned_total{code="conflict"}[10m])) > 0
+          sum by (job, chain) (increase(raftkms_unsigned_total{code="conflict"}[10m])
+          unless on (job, instance) last_over_time(raftkms_contradictions_total[10m])) > 0
           or on (job)
-          sum by (job) (increase(raftkms_refusals_total{reason="conflict"}[10m])) > 0)
-          unless on (job) last_over_time(raftkms_contradictions_total[10m]))
+          sum by (job) (increase(raftkms_refusals_total{reason="conflict"}[10m])
+          unless on (job, instance) last_over_time(raftkms_contradictions_total[10m])) > 0
         labels:
           severity: warning
         annotations:

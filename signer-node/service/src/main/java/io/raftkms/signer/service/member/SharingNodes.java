@@ -36,6 +36,10 @@ final class SharingNodes {
                         chain.validators().stream(),
                         chain.relays().stream().map(node -> RelayIdentity.commonName(node.relay()))))
                 .toList();
+        if (listed.size() == 1) {
+            // The only node has no other node to disagree with.
+            return 0;
+        }
         return listed.isEmpty() ? 1 : Collections.frequency(listed, link);
     }
 

@@ -46,6 +46,30 @@ class SharingNodesTest {
     }
 
     @Test
+    void theOnlyListedNodeCanConflictOnlyWithItself() {
+        ChainDefinition alone = new ChainDefinition(
+                "chain-1",
+                CHAIN.publicKey(),
+                null,
+                List.of("10.0.0.5:26658"),
+                List.of(),
+                List.of(),
+                null,
+                true,
+                false,
+                false,
+                false,
+                false,
+                null,
+                null,
+                null,
+                null);
+
+        assertThat(SharingNodes.declared(true, Optional.of(alone), "tcp://10.0.0.5:26658"))
+                .isZero();
+    }
+
+    @Test
     void withoutADefinitionSharedKeyDeclaresEveryLink() {
         assertThat(SharingNodes.declared(true, Optional.empty(), "relay:other")).isEqualTo(1);
         assertThat(SharingNodes.declared(false, Optional.empty(), "relay:other"))
