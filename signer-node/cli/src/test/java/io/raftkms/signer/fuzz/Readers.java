@@ -32,6 +32,10 @@ final class Readers {
             entry("signer.service.definitions.AcceptedDefinitions", "hands the bytes to SignedDefinition"),
             entry("signer.signing.keys.SecretFile", "hands the bytes to the decoders of key files"),
             entry("signer.service.keys.KnownReceivers", "the member's own list, compared as text"),
+            entry("signer.service.keys.InventoryRecord", "hands the member's own file to AdminJson"),
+            entry("signer.service.keys.KeyEncryption", "opens files only to force them"),
+            entry("signer.service.keys.KeyFileRemoval", "opens files only to overwrite them"),
+            entry("signer.signing.threshold.Surveys", "a member's reply, read by generated Protobuf code alone"),
             entry("signer.cli.chain.KeyPush", "an answer from the terminal, compared as text"),
             entry("signer.cli.init.NewClusterCommand", "hands the bytes to ImportedKey"),
             entry(
