@@ -49,6 +49,13 @@ class PlaceholdersTest {
     }
 
     @Test
+    void placeholderWithAnUnderscoreInAnRpcAddressIsNamed() throws IOException {
+        edit(MEMBER, "[[chain]]\n", "[[chain]]\nrpc = [\"http://NODE_IP:26657/secret\"]\n");
+
+        assertThat(check(MEMBER)).contains("NODE_IP looks like a placeholder").doesNotContain("secret");
+    }
+
+    @Test
     void realNamesAreNoPlaceholders() throws IOException {
         String before = NODE;
         for (String host : new String[] {"node", "validator_1", "NODE1", "NODE-1", "HOST.EXAMPLE.COM", "ip-10-0-0-5"}) {
@@ -62,7 +69,7 @@ class PlaceholdersTest {
     @Test
     void refusalOfAValueNamesItsPlaceholder() throws IOException {
         edit(MEMBER, NODE, "<validator ip>");
-        edit(MEMBER, "[[chain]]\n", "[[chain]]\nrpc = [\"http://10.0.0.1:26657\", \"http://NODE_IP:26657/secret\"]\n");
+        edit(MEMBER, "[[chain]]\n", "[[chain]]\nrpc = [\"http://10.0.0.1:26657\", \"http://NODE_IP:26657?secret\"]\n");
 
         assertThat(scene.fails(10, "config check @/" + MEMBER))
                 .contains("<validator ip> looks like a placeholder", "rpc[1]", "NODE_IP looks like a placeholder")

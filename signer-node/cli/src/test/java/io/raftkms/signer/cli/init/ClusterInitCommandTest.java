@@ -238,7 +238,7 @@ class ClusterInitCommandTest {
                         "raftkms softsign import priv_validator_key.json " + directory.resolve("out/a/secrets"),
                         "block the members' access",
                         "raftkms start -c raftkms-a/raftkms.toml",
-                        "HEALTHY",
+                        "raftkms status -c raftkms-a/raftkms.toml",
                         "Stop the validator node",
                         "copy the node's priv_validator_state.json",
                         "raftkms state import -c raftkms-a/raftkms.toml --chain-id c-1",
