@@ -100,6 +100,8 @@ class OddInputTest {
             "drill site fra --for 5 -c HOME/raftkms.toml --yes",
             "init NEW",
             "ledger init --height 5 -c HOME/raftkms.toml",
+            "key delete " + "AB".repeat(20) + " --backup-exists -c HOME/raftkms.toml",
+            "key encrypt -c HOME/raftkms.toml",
             "log inspect HOME/data",
             "relay -c NEW",
             "relay init node --member 127.0.0.1:1 --ca-fingerprint " + "ab".repeat(32) + " --out NEW",
