@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Runs fixed seeds. With {@code -Draftkms.simulation.seconds=N} it runs new seeds for that time, and with
@@ -55,6 +57,15 @@ class MarkSimulationTest {
         }
         assertThat(reports).isEmpty();
         assertThat(done).containsOnlyKeys(Action.values());
+    }
+
+    /** A removal after a restore, and a recovery after a lowering to height 0. */
+    @ParameterizedTest
+    @ValueSource(longs = {1798507980381L, 1798507981342L})
+    void rareHistoryKeepsEveryPromise(long seed) throws IOException {
+        assertThat(Simulation.run(new Fixtures(directory), seed, Simulation.moves(seed))
+                        .broken())
+                .isEmpty();
     }
 
     @Test

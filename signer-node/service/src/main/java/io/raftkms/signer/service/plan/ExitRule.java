@@ -190,7 +190,18 @@ public record ExitRule(KeyState key, Home home, String need, List<FinalState> gi
                 .map(Reservation::at)
                 .anyMatch(at -> !at.equals(key.enrolment().mark()) && !at.equals(key.horizon()));
         boolean forgotten = key.lowering().isPresent() || (key.seal().isPresent() && !key.sealed());
-        return reserved || forgotten || isRecovered() || home.grown() || mayLackOwnVotes() || hasSecondSigner();
+        return reserved
+                || forgotten
+                || mayBeRestored()
+                || isRecovered()
+                || home.grown()
+                || mayLackOwnVotes()
+                || hasSecondSigner();
+    }
+
+    /** A confirmation moves the mark to the end of a height. A copy of the ledger from that moment shows no vote. */
+    private boolean mayBeRestored() {
+        return isDistrusted() && key.mark().endsHeight();
     }
 
     /** A restore or a recovery distrusts a mark without moving it to another signer's position. */
@@ -227,7 +238,8 @@ public record ExitRule(KeyState key, Home home, String need, List<FinalState> gi
 
     private Advice cure() {
         String chain = key.key().chainId();
-        boolean noFileHelps = key.doubt().isPresent() && (isRecovered() || (mayLackOwnVotes() && !hasSecondSigner()));
+        boolean noFileHelps = key.doubt().isPresent()
+                && (isRecovered() || ((mayLackOwnVotes() || mayBeRestored()) && !hasSecondSigner()));
         if (!noFileHelps) {
             return Advice.of(
                     "Stop the signer that used the key last, and give its state file: ",

@@ -105,8 +105,9 @@ public final class RecoveryRule {
                 old.sealed() && facts.state().flatMap(KeyState::seal).isEmpty();
         if (sealIsDue) {
             if (!old.lackedStateFile()) {
-                commands.add(new Command.Raise(
-                        old.key(), at(facts.state().map(KeyState::mark).orElse(old.lowerBound())), false, true));
+                // After a chain's reset, the mark may have been lowered below every floor.
+                HeightRoundStep mark = facts.state().map(KeyState::mark).orElse(old.lowerBound());
+                commands.add(new Command.Raise(old.key(), at(Collections.max(List.of(LOWEST, mark))), false, true));
             }
             commands.add(new Command.Seal(old.key()));
         }
