@@ -30,7 +30,6 @@ final class Stages {
     private static final String NOT_ENROLLED = "not_enrolled";
     private static final String NO_NODE = "waiting_for_node";
     private static final String NOT_IN_SET = "not_in_validator_set";
-    private static final String HALTED = "halted";
     private static final String PAUSED = "paused";
     private static final String UNCONFIRMED = "mark_unconfirmed";
     private static final String NOT_CONFIGURED = "not_configured";
@@ -125,8 +124,8 @@ final class Stages {
         Line paused = awaitState(PAUSED);
         assertThat(chain.height()).as("the height of the halted chain").isEqualTo(halt - 1);
         signers.follow(paused);
-        // A node never repeats a refused request.
-        signers.await(chain.id(), HALTED, "restart the node");
+        // A node never repeats a refused request. One node alone cannot prove that the chain has halted.
+        signers.await(chain.id(), NO_NODE, "restart the node once");
         node.restart();
         return "paused at height " + halt + ", resumed as advised: " + signsAgain();
     }
