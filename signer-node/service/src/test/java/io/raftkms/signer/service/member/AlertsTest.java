@@ -370,10 +370,12 @@ class AlertsTest {
 
     /** Fails unless the query has the value 1 at the last scrape. */
     private void assertRules(String query) throws IOException, InterruptedException {
+        // In CI, a missing promtool is a failure.
         assumeTrue(
-                Pattern.compile(File.pathSeparator)
-                        .splitAsStream(System.getenv("PATH"))
-                        .anyMatch(place -> Files.isExecutable(Path.of(place, "promtool"))),
+                "true".equals(System.getenv("CI"))
+                        || Pattern.compile(File.pathSeparator)
+                                .splitAsStream(System.getenv("PATH"))
+                                .anyMatch(place -> Files.isExecutable(Path.of(place, "promtool"))),
                 "promtool is not installed");
         String interval = ScrapedCluster.SCRAPE.toSeconds() + "s";
         Map<String, Object> check = Map.of(
