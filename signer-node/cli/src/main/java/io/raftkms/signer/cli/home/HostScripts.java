@@ -6,9 +6,7 @@ import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 
 /**
@@ -59,8 +57,7 @@ public final class HostScripts {
             NewFiles.writeSecret(directory.resolve(part), resource(part));
         }
         for (String command : commands) {
-            NewFiles.writeSecret(directory.resolve(command), resource(command));
-            Files.setPosixFilePermissions(directory.resolve(command), PosixFilePermissions.fromString("rwx------"));
+            NewFiles.writeScript(directory.resolve(command), resource(command));
         }
     }
 

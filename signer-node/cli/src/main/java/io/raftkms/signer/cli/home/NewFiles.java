@@ -33,6 +33,7 @@ import java.util.stream.Stream;
 public final class NewFiles {
     private static final Set<PosixFilePermission> PRIVATE_DIRECTORY = PosixFilePermissions.fromString("rwx------");
     private static final Set<PosixFilePermission> PRIVATE_FILE = PosixFilePermissions.fromString("rw-------");
+    private static final Set<PosixFilePermission> PRIVATE_SCRIPT = PosixFilePermissions.fromString("rwx------");
     private static final Set<PosixFilePermission> PUBLIC_FILE = PosixFilePermissions.fromString("rw-r--r--");
 
     private NewFiles() {}
@@ -46,6 +47,11 @@ public final class NewFiles {
     /** Writes a file that only its owner may read (0600). */
     public static void writeSecret(Path file, byte[] content) throws IOException {
         write(file, content, PRIVATE_FILE);
+    }
+
+    /** Writes a script that only its owner may read and run (0700). */
+    static void writeScript(Path file, byte[] content) throws IOException {
+        write(file, content, PRIVATE_SCRIPT);
     }
 
     /** Writes a key that only its owner may read, and wipes the content here. */

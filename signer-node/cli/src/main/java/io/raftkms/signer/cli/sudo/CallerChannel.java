@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.nio.MappedByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
+import java.nio.channels.FileLockInterruptionException;
 import java.nio.channels.ReadableByteChannel;
 import java.nio.channels.WritableByteChannel;
 import java.nio.file.Path;
@@ -13,6 +14,8 @@ import java.util.Arrays;
 
 /** A file that the {@link FileServer} has open. It can be read or written in sequence, fsynced, and locked as a whole. */
 final class CallerChannel extends FileChannel {
+    private static final long LOCK_RETRY_MILLIS = 100;
+
     private final CallerFiles files;
     private final Path path;
     private final long handle;
@@ -113,14 +116,25 @@ final class CallerChannel extends FileChannel {
         };
     }
 
+    /** Waits here, because a server that waited would not notice when the command exits. */
     @Override
-    protected void implCloseChannel() throws IOException {
-        ask(Verb.CLOSE, 0);
+    public FileLock lock(long position, long size, boolean shared) throws IOException {
+        FileLock lock = tryLock(position, size, shared);
+        while (lock == null) {
+            try {
+                Thread.sleep(LOCK_RETRY_MILLIS);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new FileLockInterruptionException();
+            }
+            lock = tryLock(position, size, shared);
+        }
+        return lock;
     }
 
     @Override
-    public FileLock lock(long position, long size, boolean shared) {
-        throw new UnsupportedOperationException();
+    protected void implCloseChannel() throws IOException {
+        ask(Verb.CLOSE, 0);
     }
 
     @Override

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
 import java.nio.channels.Pipe;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
@@ -99,8 +100,10 @@ class CallerFilesTest {
         Path lock = given.resolve("lock");
         try (FileChannel first = FileChannel.open(lock, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
                 FileChannel second = FileChannel.open(lock, StandardOpenOption.WRITE)) {
-            assertThat(first.tryLock()).isNotNull();
+            FileLock held = first.lock();
             assertThat(second.tryLock()).isNull();
+            held.release();
+            assertThat(second.lock().isValid()).isTrue();
         }
     }
 
