@@ -67,7 +67,7 @@ public final class ClusterCommand extends CommandGroup {
             name = "transfer",
             description = "Transfer leadership to another member while signing continues.",
             exitCodeList = {
-                ExitHelp.OK + "leadership was transferred",
+                ExitHelp.OK + "leadership was transferred, or the named member already leads",
                 ExitHelp.WRONG_USAGE,
                 ExitHelp.BAD_CONFIGURATION,
                 ExitHelp.NOT_RUNNING_OR_OLD_LEADER,
