@@ -38,6 +38,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -70,6 +71,9 @@ final class KnownMembers implements RelayTargets, AutoCloseable {
     static final Duration PAUSE = Duration.ofSeconds(1);
     /** While there is no leader or no answer, a change has to be noticed sooner. */
     static final Duration SHORT_PAUSE = Duration.ofMillis(200);
+
+    /** After its first answer from any member, the relay has this long to reach the others before it reports them. */
+    static final Duration SETTLE = Duration.ofSeconds(5);
 
     private static final Duration ANSWER = Duration.ofSeconds(1);
     /** As for the links of members: half the round trip, and at least this much less. */
@@ -109,6 +113,7 @@ final class KnownMembers implements RelayTargets, AutoCloseable {
     private List<RelayChain> chains = List.of();
     private List<ValidatorSettings> validators = List.of();
     private List<SocketAddressText> voters;
+    private OptionalLong firstAnswerNanos = OptionalLong.empty();
     private boolean closed;
 
     /**
@@ -250,6 +255,9 @@ final class KnownMembers implements RelayTargets, AutoCloseable {
                 .collect(Collectors.groupingBy(RelayKey::chainId));
         contact.overtaken = false;
         if (trouble.isEmpty()) {
+            if (firstAnswerNanos.isEmpty()) {
+                firstAnswerNanos = OptionalLong.of(nanoTime.getAsLong());
+            }
             contact.member = answer.getKey();
             contact.measured(tookNanos);
             learnKeys();
@@ -470,8 +478,21 @@ final class KnownMembers implements RelayTargets, AutoCloseable {
 
     /** What only the relay can know, one sentence each. */
     synchronized List<String> warnings() {
+        return warnings(unreachable());
+    }
+
+    /**
+     * The warnings that the members are told. A relay's first reports would otherwise carry the refusals from before its
+     * admission.
+     */
+    synchronized List<String> warningsForMembers() {
+        boolean settled = firstAnswerNanos.stream().anyMatch(first -> nanoTime.getAsLong() - first >= SETTLE.toNanos());
+        return warnings(settled ? unreachable() : List.of());
+    }
+
+    private List<String> warnings(List<String> unreachable) {
         return Stream.concat(
-                        unreachable().stream().map(one -> "no answer from the member at " + one),
+                        unreachable.stream().map(one -> "no answer from the member at " + one),
                         validators.stream()
                                 .flatMap(one -> whyNoKey(one).map(why -> why.sentence() + advice(one, why)).stream()))
                 .distinct()

@@ -247,7 +247,11 @@ public final class RelayProcess implements AutoCloseable {
         }));
         members.start(
                 () -> new FromRelay(
-                                version, LinkFacts.of(links.status(), clock.instant()), warnings(), instance, process)
+                                version,
+                                LinkFacts.of(links.status(), clock.instant()),
+                                warnings(members.warningsForMembers()),
+                                instance,
+                                process)
                         .with(AuthorityFacts.of(tls.issuer(), tls.authorities())),
                 watch::keysChanged,
                 chainsAtStart,
@@ -279,9 +283,9 @@ public final class RelayProcess implements AutoCloseable {
     }
 
     /** What only the relay can know, one sentence each. */
-    private List<String> warnings() {
+    private List<String> warnings(List<String> aboutMembers) {
         List<String> all = new ArrayList<>(nodes.plan().problems());
-        all.addAll(members.warnings());
+        all.addAll(aboutMembers);
         links.status().stream()
                 .filter(link ->
                         link.state() == LinkState.DIALING && link.lastError().isPresent())
@@ -300,7 +304,7 @@ public final class RelayProcess implements AutoCloseable {
                 links.status().stream()
                         .map(link -> link.id() + ": " + link.state().name().toLowerCase(Locale.ROOT))
                         .toList(),
-                warnings());
+                warnings(members.warnings()));
     }
 
     /**

@@ -157,6 +157,21 @@ class KnownMembersTest {
     }
 
     @Test
+    void tellsMembersOfASilentMemberOnlyAfterItHasHadTimeToConnect() throws IOException {
+        start("", "a:1", "b:1", "c:1");
+        channels.get("a").asked.completeExceptionally(new ConnectException("Connection refused"));
+        now.addAndGet(KnownMembers.SETTLE.toNanos());
+        assertThat(members.warningsForMembers()).isEmpty();
+
+        answer("b", 1, said(true, 1, THREE, KEY));
+        assertThat(members.warningsForMembers()).isEmpty();
+        assertThat(members.warnings()).hasSize(1);
+
+        now.addAndGet(KnownMembers.SETTLE.toNanos());
+        assertThat(members.warningsForMembers()).isEqualTo(members.warnings()).hasSize(1);
+    }
+
+    @Test
     void prefersAMuchNearerMemberOnlyIfThatMayLead() throws IOException {
         start("", "a:1", "b:1", "c:1");
         for (int i = 0; i < 3; i++) {
