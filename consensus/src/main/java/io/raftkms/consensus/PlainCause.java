@@ -3,6 +3,7 @@ package io.raftkms.consensus;
 import java.io.EOFException;
 import java.io.UncheckedIOException;
 import java.net.ConnectException;
+import java.net.NoRouteToHostException;
 import java.net.UnknownHostException;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.UnresolvedAddressException;
@@ -62,6 +63,10 @@ public final class PlainCause {
         }
         if (isRefused(cause)) {
             return REFUSED;
+        }
+        if (cause instanceof NoRouteToHostException) {
+            // Netty's message is the word "null" and the address.
+            return "no route to host";
         }
         if (cause instanceof SSLException) {
             return "TLS failed: " + ofTls(cause);

@@ -5,6 +5,7 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.NoRouteToHostException;
 import java.net.UnknownHostException;
 import java.nio.channels.ClosedChannelException;
 import java.nio.file.AccessDeniedException;
@@ -24,6 +25,7 @@ class PlainCauseTest {
                 arguments(new CompletionException(new ExecutionException(new TimeoutException())), "no answer in time"),
                 arguments(new UncheckedIOException(new AccessDeniedException("/data")), "/data: permission denied"),
                 arguments(new IllegalStateException(new ClosedChannelException()), "the connection was closed"),
+                arguments(new NoRouteToHostException("null: /10.0.0.5:26658"), "no route to host"),
                 arguments(new UnknownHostException("val: Name or service not known"), "unknown host val"),
                 arguments(
                         new IOException("recvAddress(..) failed: Connection reset by peer"),

@@ -37,6 +37,11 @@ public final class NodeHosts {
                 ChainText.difference(change.before(), change.chain()).forEach(line -> out.println("  " + line));
                 change.nodes().forEach(node -> node.print(out));
             }
+            if (changes.stream()
+                    .anyMatch(change ->
+                            change.chain().sharedKey() && !change.before().sharedKey())) {
+                out.println("shared_key lets several nodes request the same validator's votes. No node gets the key.");
+            }
             if (!inFiles.isEmpty()) {
                 out.println("Configured in the relay's relay.toml, and skipped: " + String.join(", ", inFiles));
             }

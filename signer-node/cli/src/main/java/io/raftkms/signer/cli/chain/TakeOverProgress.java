@@ -208,6 +208,10 @@ final class TakeOverProgress {
 
     private void look(ClusterReport report, KeyReport now, boolean nodeIsDue) {
         requireNotPaused(now);
+        if (now.unconfirmed() != null) {
+            once("this mark is unconfirmed: the cluster signs nothing until new blocks show that the old signer has"
+                    + " stopped, and then signs only above those blocks");
+        }
         List<LinkFacts> links = links(report);
         connected = links.stream().anyMatch(link -> LinkState.ADMITTED.text().equals(link.state()));
         if (connected) {

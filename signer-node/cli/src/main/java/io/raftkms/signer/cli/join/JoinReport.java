@@ -74,10 +74,14 @@ record JoinReport(
             out.println("A new cluster forms as soon as all of its first members run.");
             return;
         }
-        out.println("Next, on a member that has the keys: " + next);
-        if (replaces == null) {
-            out.println("If " + name + " takes the place of another member, use `" + Remedy.named("cluster replace")
-                    + "` instead.");
+        // The other members of a cluster usually run as services too.
+        String command = started ? "sudo " + next : next;
+        if (replaces != null) {
+            out.println("Next, on a member that has the keys: " + command);
+            return;
         }
+        out.println("Next, run one of these commands on a member that has the keys.");
+        out.println("  To replace the member NAME: " + command.replaceFirst(" cluster add ", " cluster replace NAME "));
+        out.println("  To add a member: " + command);
     }
 }

@@ -73,6 +73,8 @@ import picocli.CommandLine.Option;
             ExitHelp.UNSAFE + "an old member is still running"
         })
 public final class ClusterRecoverCommand extends NewClusterCommand {
+    private static final String FENCING_HELP = "No old member may ever run again. Describe what you did to each, such"
+            + " as \"disk destroyed\".%nIf --survivor names the member's only home, answer \"retired by this command\".%n";
     private static final Duration PROBE = Duration.ofSeconds(2);
     private static final String NONE = "none";
 
@@ -513,6 +515,7 @@ public final class ClusterRecoverCommand extends NewClusterCommand {
         }
         Map<OldMember, String> fates = new LinkedHashMap<>();
         List<Failure> missing = new ArrayList<>();
+        boolean explained = false;
         for (OldMember member : old) {
             String fate = given.remove(member.name());
             boolean only = old.stream()
@@ -523,7 +526,12 @@ public final class ClusterRecoverCommand extends NewClusterCommand {
                 fate = given.remove(member.shortName());
             }
             if (fate == null && console != null) {
-                fate = console.readLine("How was old member %s destroyed or fenced? ", member.name());
+                if (!explained) {
+                    console.printf(FENCING_HELP);
+                    explained = true;
+                }
+                fate = console.readLine(
+                        "How was old member %s destroyed or fenced? ", only ? member.shortName() : member.name());
             }
             if (fate == null || !accepted(fate)) {
                 String argument = only ? member.shortName() : member.name();

@@ -132,8 +132,10 @@ final class AdmissionCommands {
             out.println("relay " + report.name() + " " + state + " admitted with key " + report.fingerprint());
             out.println(
                     report.chains().isEmpty()
-                            ? "No chain uses this relay yet: pass --relay " + report.name() + " to `"
-                                    + Remedy.named("chain add") + "`."
+                            ? "No chain uses this relay yet. Next, run `" + Remedy.named("chain add")
+                                    + "` with --relay "
+                                    + report.name() + ", or `" + Remedy.named("cluster relay standby")
+                                    + "` for a standby node."
                             : "Its chains: " + String.join(", ", report.chains()));
         }
     }

@@ -153,6 +153,10 @@ final class OverviewText {
                 .flatMap(other -> name(other, group.get(0)).stream())
                 .distinct()
                 .toList();
+        // Problems that differ in several words, such as relay and member, cannot each be named by one word.
+        if (group.get(0).chainId() == null && names.size() < group.size() - 1) {
+            return line.toString();
+        }
         for (String name : names) {
             if (line.length() + name.length() + ", , ...".length() > WIDTH) {
                 return line + separator + "...";

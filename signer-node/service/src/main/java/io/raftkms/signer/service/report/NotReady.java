@@ -30,6 +30,8 @@ public record NotReady(String headline, String cause, Advice advice) {
             "start the stopped members (systemctl start raftkms, or ",
             Remedy.run("start").asOptional(),
             " as the member's user)");
+    private static final String LOST_MAJORITY =
+            ". If their hosts or disks are lost, see docs/recover.md#a-lost-majority";
     private static final Remedy DOCTOR = Remedy.run("doctor").asOptional();
 
     /** For advice without a remedy. */
@@ -146,7 +148,10 @@ public record NotReady(String headline, String cause, Advice advice) {
                         : SiteWarnings.drill(members)
                                 .flatMap(drill -> duringDrill(drill, silent))
                                 .map(Advice::of)
-                                .orElseGet(() -> Advice.of(START, ": no answer from " + String.join(", ", silent))
+                                .orElseGet(() -> Advice.of(
+                                                START,
+                                                ": no answer from " + String.join(", ", silent),
+                                                silent.size() * 2 >= members.size() ? LOST_MAJORITY : "")
                                         .then(silent.stream()
                                                 .map(Remedy::startMember)
                                                 .toList()));
