@@ -11,8 +11,6 @@ import java.nio.file.Files;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -46,11 +44,8 @@ class CopiedKeyLifecycle {
         member.start();
 
         assertRefused("--new-chain");
-        String advice = assertRefused("--height", "300");
-        Matcher safe =
-                Pattern.compile("raftkms (state init .* --height [0-9]+)").matcher(advice);
-        assertThat(safe.find()).as(advice).isTrue();
-        cluster.onLeader(safe.group(1).split(" "));
+        assertThat(assertRefused("--height", "300")).contains("raftkms chain take-over " + validator.chainId());
+        cluster.onLeader("state", "init", "--chain-id", validator.chainId(), "--height", "500");
         validator.sign(501, 3);
 
         // The copy keeps signing. Its older signatures may only raise the mark.
