@@ -11,6 +11,7 @@ import io.raftkms.protocol.KeyType;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
 /** Edge cases of the rule's values that mutation testing found to be untested. */
@@ -37,6 +38,58 @@ class RuleEdgesTest {
         KeyState floored = KeyState.enrolled(KEY, new Enrolment.Floor(at.position(), Optional.empty()));
 
         assertThatThrownBy(() -> floored.reserved(at.on(CHAIN))).isInstanceOf(IllegalArgumentException.class);
+    }
+
+    @Test
+    void bytesOfAFloorAtTheMarkCanBeSignedAgain() {
+        Ask at = prevote(5, 0, 'A');
+        KeyState bare = KeyState.enrolled(KEY, new Enrolment.Floor(at.position(), Optional.empty()));
+
+        KeyState known = bare.withBytesAtMark(new Enrolment.Floor(at.position(), Optional.of(at.signBytes(CHAIN))));
+
+        assertThat(known.mark()).isEqualTo(at.position());
+        assertThat(known.reservations()).containsExactly(at.on(CHAIN));
+    }
+
+    @Test
+    void onlyAnUnsealedKeyWithACopyIsPausedForASecondSigner() {
+        KeyState state = KeyState.enrolled(KEY, new Enrolment.NewChain(1));
+        Pause copied = new Pause(OptionalLong.empty(), true);
+
+        assertThat(KeyStates.paused(state, copied).pausedForSecondSigner()).isTrue();
+        assertThat(KeyStates.sealed(KeyStates.paused(state, copied)).pausedForSecondSigner())
+                .isFalse();
+        assertThat(KeyStates.paused(state, new Pause(OptionalLong.empty())).pausedForSecondSigner())
+                .isFalse();
+    }
+
+    @Test
+    void pauseOfARecoveryHasNoOtherCause() {
+        assertThatThrownBy(() -> new Pause(OptionalLong.empty(), true, true))
+                .isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> new Pause(OptionalLong.of(5), false, true))
+                .isInstanceOf(IllegalArgumentException.class);
+        assertThat(new Pause(OptionalLong.empty(), false, true)).isEqualTo(Pause.RECOVERY);
+    }
+
+    @Test
+    void onlyAForgettingLoweringTakesALiftedSealDown() {
+        Ask last = prevote(9, 0, 'A');
+        KeyState sealed = KeyStates.sealed(
+                KeyState.enrolled(KEY, new Enrolment.NewChain(1)).reserved(last.on(CHAIN)));
+        KeyState back = sealed.readmittedUnused();
+        HeightRoundStep low = HeightRoundStep.endOf(3);
+        Lowering forgetting = new Lowering(7, last.position(), low, true, "a test");
+
+        assertThat(back.lowered(forgetting).seal()).contains(new Seal(low, true));
+        assertThatThrownBy(() -> back.lowered(new Lowering(7, last.position(), low, false, "a test")))
+                .isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> sealed.lowered(forgetting)).isInstanceOf(IllegalArgumentException.class);
+    }
+
+    @Test
+    void underscoresInRpcHostsNeedVersionFive() {
+        assertThat(KnownVersions.firstWithUnderscoresInRpc()).isEqualTo(5);
     }
 
     @Test
