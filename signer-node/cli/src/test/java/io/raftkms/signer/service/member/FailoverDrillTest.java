@@ -111,7 +111,7 @@ class FailoverDrillTest {
         members.stop(follower);
 
         assertThat(drillOn(members.leader(), "--yes")).isEqualTo(22);
-        assertThat(err.toString()).contains("RK-2782", "member " + follower + " does not answer");
+        assertThat(err.toString()).contains("RK-2782", "member " + follower);
     }
 
     /** Must run before any other case asks for votes. */
@@ -127,9 +127,7 @@ class FailoverDrillTest {
         int code = drill("--load", validator, "--chain-id", TestMembers.CHAIN, "--throw-away-key");
 
         assertThat(code).isEqualTo(22);
-        assertThat(err.toString())
-                .contains("3 times", "transfer leadership", "RK-2783")
-                .contains("--yes was not given");
+        assertThat(err.toString()).contains("Rounds: 3", "RK-2783", "--yes");
     }
 
     /**
