@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(value = 6, unit = TimeUnit.MINUTES)
 class ClockLifecycle {
-    private static final Duration BEYOND_CERTIFICATES = Duration.ofDays(50 * 365);
+    private static final Duration BEYOND_CERTIFICATES = Duration.ofDays(110 * 365);
     private static final int TLS_EXIT = 13;
 
     @RegisterExtension

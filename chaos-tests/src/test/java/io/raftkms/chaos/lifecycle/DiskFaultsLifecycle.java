@@ -24,7 +24,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -304,11 +303,8 @@ class DiskFaultsLifecycle {
 
     /** Allows the process no more open files than it has now. */
     private static void takeDescriptorsFrom(long pid) throws IOException, InterruptedException {
-        long open;
-        try (Stream<Path> descriptors = Files.list(Path.of("/proc", String.valueOf(pid), "fd"))) {
-            open = descriptors.count();
-        }
-        Process prlimit = new ProcessBuilder("prlimit", "--pid", String.valueOf(pid), "--nofile=" + open)
+        // The limit applies to a descriptor's number. With a higher limit, a descriptor that is closed could be reused.
+        Process prlimit = new ProcessBuilder("prlimit", "--pid", String.valueOf(pid), "--nofile=3")
                 .inheritIO()
                 .start();
         assertThat(prlimit.waitFor()).isZero();

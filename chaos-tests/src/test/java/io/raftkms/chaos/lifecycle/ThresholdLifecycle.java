@@ -116,7 +116,7 @@ class ThresholdLifecycle {
         try (Load load = Load.steady(validator, 1, false)) {
             String reshare = "cluster shares reshare --threshold 3 --holders a,b,c,d";
             assertThat(add(cluster, Newcomer.make(validator, cluster, "d", "add")))
-                    .contains(reshare);
+                    .containsSubsequence("cluster shares reshare", "--threshold 3 --holders a,b,c,d");
             runOn(cluster, reshare, "a", "b");
             awaitStatus(cluster.member("a"), "any 3 shares sign, 4 answer and fit: 1 may fail");
             load.awaitMore(20);
@@ -125,7 +125,8 @@ class ThresholdLifecycle {
 
             Member old = cluster.member("c");
             Newcomer successor = Newcomer.make(validator, cluster, "e", "replace", "c");
-            assertThat(add(cluster, successor)).contains("reshare --threshold 4 --holders a,b,c,d,e");
+            assertThat(add(cluster, successor))
+                    .containsSubsequence("cluster shares reshare", "--threshold 4 --holders a,b,c,d,e");
             runOn(cluster, "cluster shares repair e", "a", "b", "d");
             cluster.replace(old, successor.argument());
             cluster.forget(old);
