@@ -127,6 +127,17 @@ class OldStateLifecycle {
             Workplace.copy(backup(), data);
             assertThat(failingStart().exitCode()).isEqualTo(24);
         });
+
+        // A follower may have accepted the copy's last start, before it heard from the leader what b had acknowledged.
+        // It then refuses the original's start with the same number, but not the next one.
+        b.start();
+        Awaitility.await("b is ready or refused")
+                .atMost(LIMIT)
+                .until(() -> !b.isAlive() || cluster.status("b").ready());
+        if (!b.isAlive()) {
+            assertThat(b.process().logTail(10)).contains("RK-2606");
+        }
+        cluster.stand();
     }
 
     @Test
