@@ -13,10 +13,12 @@ import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.consensus.rule.Pause;
 import io.raftkms.protocol.KeyType;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What version 5 adds: a lowering past a lifted seal, and the pause of a recovery. */
@@ -117,6 +119,23 @@ class Version5Test {
         apply(RECOVER, new Command.Pause(ALL, new Pause(OptionalLong.of(9000))), RECOVER);
 
         assertThat(key().pause()).contains(new Pause(OptionalLong.empty()));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"5, 5000, true", "4, 5000, false", "5, 4999, false"})
+    void lateStateFileAtTheMarkLetsItsVoteBeSignedAgain(int version, long height, boolean signedAgain) {
+        Ask last = prevote(height, 0, 'A');
+        Enrolment.Floor mark = new Enrolment.Floor(prevote(5000, 0, 'A').position(), Optional.empty());
+        state = LedgerState.EMPTY.withVersion(version);
+
+        apply(
+                new Command.Enrol(KEY, mark, true, true),
+                new Command.Raise(
+                        KEY, new Enrolment.Floor(last.position(), Optional.of(last.signBytes(CHAIN))), false, true));
+
+        assertThat(key().lacksStateFile()).isFalse();
+        assertThat(key().mark()).isEqualTo(mark.at());
+        assertThat(key().reservations()).isEqualTo(signedAgain ? List.of(last.on(CHAIN)) : List.of());
     }
 
     @Test
