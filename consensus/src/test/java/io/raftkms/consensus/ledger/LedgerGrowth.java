@@ -45,7 +45,7 @@ class LedgerGrowth {
     @Test
     void stateStaysAsLargeAsItWasAfterTheFirstTenth() throws Exception {
         List<KeyId> keys = new ArrayList<>();
-        LedgerState state = LedgerState.EMPTY;
+        LedgerState state = LedgerState.EMPTY.withVersion(KnownVersions.newest());
         for (int chain = 0; chain < CHAINS; chain++) {
             KeyId key = new KeyId(
                     "growth-" + chain, new ConsensusPublicKey(KeyType.ED25519, ByteString.copyFrom(new byte[32])));
