@@ -96,6 +96,10 @@ final class ChainCommits {
     private boolean skipped;
 
     private String failure = "";
+    private long signedAtFailure;
+    /** Whether nothing was signed between the last two failures. */
+    private boolean failedInSilence;
+
     private long allAnsweredNanos;
     /** When a commit was last compared, or none was waiting. */
     private long keptUpNanos;
@@ -187,7 +191,7 @@ final class ChainCommits {
         boolean reads = leads && !(settings.isOptional() && keys.isEmpty());
         if (!reads) {
             stopReading();
-        } else if (retry.isOver()) {
+        } else if (retry.isOver() || nodeIsBack()) {
             try {
                 read();
                 worked();
@@ -197,6 +201,18 @@ final class ChainCommits {
         }
         warnings = describe();
         seen = reads ? Optional.of(see()) : Optional.empty();
+    }
+
+    /**
+     * Whether votes are signed again after a silence in which RPC failed. The node was then probably down, as in every
+     * takeover, so its RPC is tried before the back-off ends.
+     */
+    private boolean nodeIsBack() {
+        return failedInSilence && signedHeight() > signedAtFailure;
+    }
+
+    private long signedHeight() {
+        return keys.values().stream().mapToLong(WatchedKey::signedHeight).max().orElse(0);
     }
 
     private void stopReading() {
@@ -273,8 +289,7 @@ final class ChainCommits {
         }
         compareUpTo(newest);
 
-        long signed =
-                keys.values().stream().mapToLong(WatchedKey::signedHeight).max().orElse(0);
+        long signed = signedHeight();
         boolean quiet = halt.isDue(signed);
         if (next >= newest && (quiet || (newest > 0 && validators.set().isEmpty()))) {
             validators.followNewest(newest, addresses());
@@ -423,6 +438,8 @@ final class ChainCommits {
     }
 
     private void failed(IOException e) {
+        failedInSilence = retry.failures() > 0 && signedHeight() == signedAtFailure;
+        signedAtFailure = signedHeight();
         retry.failed();
         failure = e.getMessage();
         if (retry.failures() >= BLIND_FAILURES) {

@@ -663,6 +663,40 @@ class CommitWatchTest {
     }
 
     @Test
+    void nodeThatVotesAgainIsReadBeforeTheBackOffEnds() {
+        failUntilTheWarning();
+        node.recover();
+        lookAt(FIRST);
+        assertThat(watch.warnings()).hasSize(1);
+
+        include(reserve(precommit(FIRST, 0)));
+        lookAt(FIRST + 1);
+
+        assertThat(watch.warnings()).isEmpty();
+    }
+
+    @Test
+    void votesShortenTheBackOffOnlyOnce() {
+        failUntilTheWarning();
+        include(reserve(precommit(FIRST, 0)));
+        lookAt(FIRST + 1);
+        node.recover();
+
+        include(reserve(precommit(FIRST + 1, 0)));
+        lookAt(FIRST + 2);
+
+        assertThat(watch.warnings()).hasSize(1);
+    }
+
+    private void failUntilTheWarning() {
+        node.fail();
+        for (int failures = 0; failures < ChainCommits.TOLD_FAILURES; failures++) {
+            nanos.addAndGet(Duration.ofMinutes(2).toNanos());
+            lookAt(FIRST);
+        }
+    }
+
+    @Test
     void aRelaysAbsentRpcIsAWarningAlsoOnTheUsualPort() {
         CommitWatch usual = failingBehindRelay(RelayNode.USUAL_RPC);
         CommitWatch named = failingBehindRelay(36_657);
