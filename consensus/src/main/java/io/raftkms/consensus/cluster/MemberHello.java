@@ -72,7 +72,7 @@ final class MemberHello implements DiskFacts {
                 evidence,
                 group,
                 (to, request) -> call(to, request, WHO_IS_THERE),
-                new MissedGroup(self, evidence, newest -> {
+                new MissedGroup(store.run().member(), self::logEnd, evidence, newest -> {
                     missed.accept(newest);
                     countBy(newest);
                 }));

@@ -224,7 +224,9 @@ public final class HelloExchange implements AutoCloseable {
         doubts.remove(other);
         answers.put(other, reply);
         GroupConfiguration newest = group;
-        if (newest.settled() && newest.ids().contains(other) && MissedGroup.lacks(facts, newest)) {
+        if (newest.settled()
+                && newest.ids().contains(other)
+                && MissedGroup.lacks(facts.now().end(), newest)) {
             calls.hello(other, HelloMessages.encode(new HelloCall.MissedMembership(newest)));
         }
         return Optional.empty();

@@ -234,7 +234,7 @@ public final class HelloMessages {
      * @param formed whether the member is formed, so that Raft may run on it
      * @param counted the first start ids that it counted to form the cluster; empty before that
      * @param begun the durable state of its disk when this start began
-     * @param now the current durable state of its disk
+     * @param now the current durable state of its disk, up to the last entry that it knows to be committed
      */
     public record HelloFacts(
             String clusterId,

@@ -2,10 +2,10 @@ package io.raftkms.consensus.hello;
 
 import io.raftkms.consensus.GroupConfiguration;
 import io.raftkms.consensus.MemberId;
-import io.raftkms.consensus.hello.HelloMessages.HelloFacts;
 import io.raftkms.consensus.storage.LogPosition;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -31,28 +31,36 @@ import java.util.function.Supplier;
  * votes: candidates and leaders use the membership in their own log (decision 0056).
  */
 public final class MissedGroup {
-    private final Supplier<HelloFacts> self;
+    private final MemberId self;
+    private final Supplier<Optional<LogPosition>> logEnd;
     private final PeerEvidence evidence;
     private final Consumer<GroupConfiguration> found;
     private final Map<MemberId, GroupConfiguration> named = new HashMap<>();
 
-    /** @param found receives the membership to use, each time a member reports it; must not block */
-    public MissedGroup(Supplier<HelloFacts> self, PeerEvidence evidence, Consumer<GroupConfiguration> found) {
+    /**
+     * @param logEnd see {@link OwnFacts#logEnd}
+     * @param found receives the membership to use, each time a member reports it; must not block
+     */
+    public MissedGroup(
+            MemberId self,
+            Supplier<Optional<LogPosition>> logEnd,
+            PeerEvidence evidence,
+            Consumer<GroupConfiguration> found) {
         this.self = self;
+        this.logEnd = logEnd;
         this.evidence = evidence;
         this.found = found;
     }
 
-    /** Whether the log of a member ends before the entry of this membership. */
-    static boolean lacks(HelloFacts member, GroupConfiguration group) {
-        return member.now().end().map(LogPosition::index).orElse(-1L) < group.index();
+    /** Whether a log ends before the entry of this membership. */
+    static boolean lacks(Optional<LogPosition> end, GroupConfiguration group) {
+        return end.map(LogPosition::index).orElse(-1L) < group.index();
     }
 
     /** @param by the member named in the certificate of the connection */
     void received(MemberId by, GroupConfiguration group) {
-        HelloFacts own = self.get();
-        boolean vote = group.voters().contains(own.member()) && group.voters().contains(by);
-        if (vote && lacks(own, group) && evidence.accepts(by) && isNamedByMajority(by, group)) {
+        boolean vote = group.voters().contains(self) && group.voters().contains(by);
+        if (vote && lacks(logEnd.get(), group) && evidence.accepts(by) && isNamedByMajority(by, group)) {
             found.accept(group);
         }
     }

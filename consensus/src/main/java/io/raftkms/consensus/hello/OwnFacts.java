@@ -3,9 +3,11 @@ package io.raftkms.consensus.hello;
 import io.raftkms.consensus.hello.HelloMessages.DurableState;
 import io.raftkms.consensus.hello.HelloMessages.HelloFacts;
 import io.raftkms.consensus.storage.Identity;
+import io.raftkms.consensus.storage.LogPosition;
 import io.raftkms.consensus.storage.PeersFile;
 import io.raftkms.consensus.storage.PeersStore;
 import io.raftkms.consensus.storage.RunRecord;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
@@ -16,7 +18,8 @@ public final class OwnFacts implements Supplier<HelloFacts> {
     private final RunRecord run;
     private final PeersStore peers;
     private final DurableState begun;
-    private volatile DurableState now;
+    /** Empty until Raft runs. Before that, this member cannot tell which of its entries are committed. */
+    private volatile Optional<DurableState> committed = Optional.empty();
 
     /**
      * @param run the record of this start
@@ -27,17 +30,23 @@ public final class OwnFacts implements Supplier<HelloFacts> {
         this.run = run;
         this.peers = peers;
         this.begun = begun;
-        this.now = begun;
     }
 
-    /** Updates the current durable state. */
+    /** Updates the current durable state, whose last entry must be committed. */
     public void forced(DurableState more) {
-        now = more;
+        committed = Optional.of(more);
+    }
+
+    /** The last entry that this member is known to have. Until Raft runs, the entry may be uncommitted. */
+    public Optional<LogPosition> logEnd() {
+        return committed.orElse(begun).end();
     }
 
     @Override
     public HelloFacts get() {
         PeersFile file = peers.current();
+        // The others hold this member to the entry that it reports, so a leader must never be able to truncate it.
+        DurableState now = committed.orElseGet(() -> new DurableState(begun.voteTerm(), Optional.empty()));
         return new HelloFacts(
                 identity.clusterId(),
                 run.member(),

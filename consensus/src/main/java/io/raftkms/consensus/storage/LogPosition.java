@@ -21,8 +21,8 @@ public record LogPosition(long term, long index) implements Comparable<LogPositi
     }
 
     /**
-     * Compares the ends of logs: by term, then by index. In this order the end of a member's log never decreases,
-     * because a log is only truncated when entries of a newer term replace the removed ones.
+     * Compares the ends of logs: by term, then by index. In this order a member's log never ends before a
+     * committed entry that it once had.
      */
     @Override
     public int compareTo(LogPosition other) {

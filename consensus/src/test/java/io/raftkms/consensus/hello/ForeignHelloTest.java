@@ -54,7 +54,7 @@ class ForeignHelloTest {
                 evidence,
                 member -> new MembershipRole.Found(MembershipRole.UNKNOWN, false),
                 (to, request) -> CompletableFuture.failedFuture(new IllegalStateException("not called")),
-                new MissedGroup(foreign, evidence, group -> {}));
+                new MissedGroup(B, foreign::logEnd, evidence, group -> {}));
 
         try (HelloExchange exchange = new HelloExchange(
                 facts("cluster-1", A, own),

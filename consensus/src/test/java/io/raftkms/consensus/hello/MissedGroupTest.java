@@ -46,7 +46,7 @@ class MissedGroupTest {
                 });
         peers.updateDurably(file -> file.formedWith(Map.of(A, start(A), B, start(B), C, start(C))));
         evidence = new PeerEvidence(peers, System::nanoTime);
-        missed = new MissedGroup(() -> facts(B, 10), evidence, used::add);
+        missed = new MissedGroup(B, () -> Optional.of(new LogPosition(1, 10)), evidence, used::add);
     }
 
     @Test

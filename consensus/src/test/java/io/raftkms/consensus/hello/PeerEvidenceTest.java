@@ -8,6 +8,7 @@ import io.raftkms.consensus.hello.HelloMessages.HelloFacts;
 import io.raftkms.consensus.hello.HelloRule.HelloReason;
 import io.raftkms.consensus.hello.HelloRule.HelloVerdict;
 import io.raftkms.consensus.storage.DataDirectory;
+import io.raftkms.consensus.storage.Identity;
 import io.raftkms.consensus.storage.LogPosition;
 import io.raftkms.consensus.storage.PeersStore;
 import io.raftkms.consensus.storage.RunRecord;
@@ -61,6 +62,44 @@ class PeerEvidenceTest {
         assertThat(peers.current().hasListed(JOINER)).isFalse();
         assertThat(HelloRule.judge(CLUSTER, peers.current(), MembershipRole.ABSENT, joiner()))
                 .isInstanceOf(HelloVerdict.Accept.class);
+    }
+
+    /** A new leader truncates entry 452, and the power fails before the entries that replace it are on disk. */
+    @Test
+    void acceptsAMemberWhoseUncommittedEntriesWereTruncatedAfterItsStart() throws Exception {
+        evidence.accepted(started(1, new LogPosition(17, 452)).get(), FOUND, evidence.now());
+
+        assertThat(verdictOn(started(2, new LogPosition(17, 451))))
+                .isInstanceOf(HelloVerdict.AcceptUnlessPreviousStartRuns.class);
+        assertThat(votedTerm()).isEqualTo(17);
+    }
+
+    @Test
+    void refusesAMemberThatLostAnEntryWhichItReportedAsCommitted() throws Exception {
+        OwnFacts first = started(1, new LogPosition(17, 452));
+        first.forced(new DurableState(17, Optional.of(new LogPosition(17, 452))));
+        evidence.accepted(first.get(), FOUND, evidence.now());
+
+        assertThat(verdictOn(started(2, new LogPosition(17, 451))))
+                .isInstanceOfSatisfying(
+                        HelloVerdict.Refuse.class,
+                        refuse -> assertThat(refuse.reason()).isEqualTo(HelloReason.LOG_OLD));
+    }
+
+    /** The facts of a formed member that starts with this end of its log. */
+    private OwnFacts started(int number, LogPosition end) throws Exception {
+        DataDirectory directory = new DataDirectory(Files.createDirectories(home.resolve("start-" + number)));
+        PeersStore own = PeersStore.open(
+                directory, new RunRecord(JOINER, 1, START, false, Optional.empty(), 0), (fault, detail, cause) -> {
+                    throw new AssertionError(fault.name() + ": " + detail, cause);
+                });
+        own.updateDurably(file -> file.formedWith(Map.of(JOINER, START)));
+        RunRecord run = new RunRecord(JOINER, number, number == 1 ? START : OTHER_START, false, Optional.empty(), 0);
+        return new OwnFacts(new Identity(CLUSTER, JOINER), run, own, new DurableState(end.term(), Optional.of(end)));
+    }
+
+    private HelloVerdict verdictOn(OwnFacts member) {
+        return HelloRule.judge(CLUSTER, peers.current(), MembershipRole.VOTER, member.get());
     }
 
     @Test
