@@ -150,7 +150,8 @@ public interface ClusterMember extends AutoCloseable {
      * Hands leadership over while this member continues to serve. Valid only on the leader. If another handover is in
      * progress, this handover waits for it to finish.
      *
-     * @param to the successor, or empty for the most up-to-date follower
+     * @param to the successor, or empty for the most up-to-date follower. Naming the leader succeeds, so that a caller
+     *     can repeat a handover whose outcome is unknown
      * @return the new leader; fails with a {@link TransferException} that states the reason
      */
     CompletableFuture<MemberId> transferLeadership(Optional<MemberId> to, Duration timeout);

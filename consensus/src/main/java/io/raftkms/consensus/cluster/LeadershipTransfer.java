@@ -94,10 +94,10 @@ final class LeadershipTransfer {
         if (to.filter(MemberId::isWitness).isPresent()) {
             return failed(to.get().name() + " is a witness: it holds no keys and cannot sign");
         }
-        if (to.equals(Optional.of(self))) {
-            return failed(self + " is this member; it cannot transfer leadership to itself");
-        }
         boolean led = leads();
+        if (to.equals(Optional.of(self))) {
+            return led ? CompletableFuture.completedFuture(self) : failed("this member is not the leader");
+        }
         return inTurn(() -> {
             // The previous handover may already have moved leadership to a suitable member.
             Optional<MemberId> done = led ? successor(to, view.leadership(false)) : Optional.empty();

@@ -197,6 +197,15 @@ class RunningClusterTest {
     }
 
     @Test
+    void aTransferToTheLeaderSucceedsWithoutAnElection() {
+        RatisClusterMember leader = cluster.leader();
+        long term = leader.leadership().term();
+
+        assertThat(leader.transferLeadership(Optional.of(leader.self()), SOON)).isCompletedWithValue(leader.self());
+        assertThat(leader.leadership().term()).isEqualTo(term);
+    }
+
+    @Test
     void refusesToTransferLeadershipThatItDoesNotHave() {
         // The other follower learns of the new leader a little later.
         TestCluster.patiently().untilAsserted(() -> {

@@ -44,17 +44,10 @@ public final class LeadershipCommands implements RouteGroup {
         AdminRoutes.post(router, AdminRoute.UNDRAIN, request -> undrain());
     }
 
-    /**
-     * Moves leadership: to the named member, else to one that could lead. If none says so, Raft chooses. Naming the
-     * leader succeeds, so that the command can be repeated after an unknown outcome.
-     */
+    /** Moves leadership: to the named member, else to one that could lead. If none says so, Raft chooses. */
     public CompletableFuture<TransferReport> transfer(TransferRequest request) {
         view.requireLeader();
         Optional<MemberId> to = Optional.ofNullable(request.to()).map(this::memberNamed);
-        if (to.equals(Optional.of(member.self()))) {
-            return CompletableFuture.completedFuture(
-                    new TransferReport(member.self().name(), 0));
-        }
         long began = System.nanoTime();
         CompletableFuture<Optional<MemberId>> successor = to.isPresent()
                 ? CompletableFuture.completedFuture(to)

@@ -13,7 +13,6 @@ import io.raftkms.signer.FakeMember;
 import io.raftkms.signer.RecordedKey;
 import io.raftkms.signer.service.api.AdminJson;
 import io.raftkms.signer.service.api.DrainReport;
-import io.raftkms.signer.service.api.TransferReport;
 import io.raftkms.signer.service.api.TransferRequest;
 import io.raftkms.signer.service.report.MemberFacts;
 import io.raftkms.signer.service.report.MemberPlace;
@@ -162,14 +161,6 @@ class LeadershipCommandsTest {
         commands.transfer(new TransferRequest("c"));
 
         assertThat(member.transfers).extracting(FakeMember.Transfer::to).containsExactly(Optional.of(FakeMember.C));
-    }
-
-    @Test
-    void transferToTheLeaderSucceedsWithoutAnElection() {
-        member.lead(1);
-
-        assertThat(commands.transfer(new TransferRequest("a"))).isCompletedWithValue(new TransferReport("a", 0));
-        assertThat(member.transfers).isEmpty();
     }
 
     @Test
