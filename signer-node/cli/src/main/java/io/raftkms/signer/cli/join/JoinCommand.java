@@ -129,7 +129,10 @@ public final class JoinCommand extends BaseCommand {
                         warnings);
                 warnings.forEach(warning -> say("warning: " + warning));
                 service.ifPresent(unit -> unit.start(start, () -> answers(configuration)));
-                result.print(report, report::print);
+                result.print(
+                        report,
+                        out -> report.print(
+                                out, configuration.cluster().orElseThrow().self()));
                 place.finish();
             }
         } catch (FileAlreadyExistsException e) {

@@ -1,6 +1,5 @@
 package io.raftkms.signer.cli.join;
 
-import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings.Member;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.names.HostPort;
@@ -44,11 +43,7 @@ record JoinReport(
             List<String> warnings) {
         ClusterSettings cluster = configuration.cluster().orElseThrow();
         Member self = cluster.self();
-        Remedy next = predecessor
-                .map(old -> Remedy.local("cluster replace").with(old.id().name()))
-                .orElseGet(() -> Remedy.local("cluster add"))
-                .with(MemberArgument.shortest(self))
-                .withIf(self.listener(), "--listener");
+        Remedy next = admission(self, predecessor.map(old -> old.id().name()));
         return new JoinReport(
                 configuration.home().toString(),
                 cluster.id(),
@@ -62,8 +57,16 @@ record JoinReport(
                 List.copyOf(warnings));
     }
 
-    void print(PrintWriter out) {
-        String name = MemberId.parse(member.substring(0, member.indexOf('='))).name();
+    /** The command that adds the member, or puts it in the place of the named member. */
+    private static Remedy admission(Member self, Optional<String> replaced) {
+        return replaced.map(name -> Remedy.local("cluster replace").with(name))
+                .orElseGet(() -> Remedy.local("cluster add"))
+                .with(MemberArgument.shortest(self))
+                .withIf(self.listener(), "--listener");
+    }
+
+    void print(PrintWriter out, Member self) {
+        String name = self.id().name();
         out.println("Created the home of member " + name + " of cluster " + clusterId + " in " + home + ".");
         out.println(started ? "The member is running, and starts at every boot." : "Start the member: " + start);
         if (hostFingerprint != null) {
@@ -75,13 +78,13 @@ record JoinReport(
             return;
         }
         // The other members of a cluster usually run as services too.
-        String command = started ? "sudo " + next : next;
+        String sudo = started ? "sudo " : "";
         if (replaces != null) {
-            out.println("Next, on a member that has the keys: " + command);
+            out.println("Next, on a member that has the keys: " + sudo + next);
             return;
         }
         out.println("Next, run one of these commands on a member that has the keys.");
-        out.println("  To replace the member NAME: " + command.replaceFirst(" cluster add ", " cluster replace NAME "));
-        out.println("  To add a member: " + command);
+        out.println("  To replace the member NAME: " + sudo + admission(self, Optional.of("NAME")));
+        out.println("  To add a member: " + sudo + next);
     }
 }
