@@ -1,5 +1,6 @@
 package io.raftkms.chaos.lifecycle;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.sun.net.httpserver.HttpExchange;
@@ -38,6 +39,7 @@ final class CommittedChain implements AutoCloseable {
     private final ObjectMapper json = new ObjectMapper();
     private final String chainId;
     private final String address;
+    private final JsonNode publicKey;
     private final PrivateKey key;
     private final HttpServer server;
     private volatile long newest = 1;
@@ -49,6 +51,7 @@ final class CommittedChain implements AutoCloseable {
     CommittedChain(String chainId, Path file) throws IOException, GeneralSecurityException {
         this.chainId = chainId;
         this.address = json.readTree(file.toFile()).path("address").asText();
+        this.publicKey = json.readTree(file.toFile()).path("pub_key");
         byte[] both = Base64.getDecoder()
                 .decode(json.readTree(file.toFile())
                         .path("priv_key")
@@ -61,6 +64,7 @@ final class CommittedChain implements AutoCloseable {
         this.server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/status", exchange -> send(exchange, status()));
         server.createContext("/commit", exchange -> send(exchange, commit(exchange)));
+        server.createContext("/validators", exchange -> send(exchange, validators()));
         server.start();
     }
 
@@ -87,6 +91,17 @@ final class CommittedChain implements AutoCloseable {
                 .put("earliest_block_height", "1")
                 .put("catching_up", false);
         return result;
+    }
+
+    /** The key is the only validator. */
+    private ObjectNode validators() {
+        ObjectNode result = json.createObjectNode().put("block_height", String.valueOf(newest));
+        result.putArray("validators")
+                .addObject()
+                .put("address", address)
+                .put("voting_power", "1")
+                .set("pub_key", publicKey);
+        return result.put("count", "1").put("total", "1");
     }
 
     private ObjectNode commit(HttpExchange exchange) {

@@ -8,7 +8,9 @@ import io.raftkms.chaos.cluster.Program;
 import io.raftkms.chaos.cluster.TestCluster;
 import io.raftkms.chaos.cluster.TestCluster.Place;
 import java.nio.file.Files;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.awaitility.Awaitility;
@@ -45,11 +47,21 @@ class CopiedKeyLifecycle {
 
         assertRefused("--new-chain");
         assertThat(assertRefused("--height", "300")).contains("raftkms chain take-over " + validator.chainId());
-        cluster.onLeader("state", "init", "--chain-id", validator.chainId(), "--height", "500");
-        validator.sign(501, 3);
+        AtomicLong last = new AtomicLong(500);
+        CompletableFuture<?> takeover = CompletableFuture.runAsync(() -> cluster.onLeader(
+                "chain", "take-over", validator.chainId(), "--height", "500", "--old-signer-stopped", "--no-wait"));
+        Awaitility.await("blocks without the key let the takeover finish")
+                .pollInterval(Duration.ofSeconds(1))
+                .atMost(LIMIT)
+                .until(() -> {
+                    chain.isAt(last.incrementAndGet());
+                    return takeover.isDone() && !member.command("state", "show").contains("not confirmed");
+                });
+        takeover.join();
+        validator.sign(last.get() + 2, 3);
 
         // The copy keeps signing. Its older signatures may only raise the mark.
-        AtomicLong last = new AtomicLong(600);
+        last.set(600);
         Awaitility.await("the pause").atMost(LIMIT).until(() -> {
             chain.signsUntil(last.incrementAndGet());
             chain.isAt(last.get() + 1);

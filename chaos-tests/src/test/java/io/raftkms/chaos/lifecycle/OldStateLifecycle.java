@@ -3,6 +3,8 @@ package io.raftkms.chaos.lifecycle;
 import static io.raftkms.chaos.lifecycle.TestValidator.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.raftkms.chaos.cluster.ChildProcess;
 import io.raftkms.chaos.cluster.Cluster.LedgerView;
 import io.raftkms.chaos.cluster.FreePorts;
@@ -15,6 +17,7 @@ import io.raftkms.chaos.run.InCi;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
@@ -61,7 +64,23 @@ class OldStateLifecycle {
         cluster.awaitReady(LIMIT);
         sign();
         cluster.awaitEqualLedgers(LIMIT);
+        // A follower that has not heard of these entries would accept the backup, and then refuse the original.
+        long applied = b.read("/v1/state").required("applied_index").asLong();
+        for (String other : List.of("a", "c")) {
+            Awaitility.await(other + " has recorded the entries of b")
+                    .atMost(LIMIT)
+                    .until(() -> recordedEndOfB(cluster.member(other)) >= applied);
+        }
         return cluster;
+    }
+
+    private static long recordedEndOfB(Member other) throws IOException {
+        JsonNode file =
+                new ObjectMapper().readTree(other.data().resolve("peers.json").toFile());
+        return file.findPath("peers").properties().stream()
+                .filter(peer -> peer.getKey().startsWith("b#"))
+                .mapToLong(peer -> peer.getValue().path("forcedIndex").asLong())
+                .sum();
     }
 
     @InCi
@@ -128,16 +147,8 @@ class OldStateLifecycle {
             assertThat(failingStart().exitCode()).isEqualTo(24);
         });
 
-        // A follower may have accepted the copy's last start, before it heard from the leader what b had acknowledged.
-        // It then refuses the original's start with the same number, but not the next one.
         b.start();
-        Awaitility.await("b is ready or refused")
-                .atMost(LIMIT)
-                .until(() -> !b.isAlive() || cluster.status("b").ready());
-        if (!b.isAlive()) {
-            assertThat(b.process().logTail(10)).contains("RK-2606");
-        }
-        cluster.stand();
+        cluster.awaitReady(LIMIT);
     }
 
     @Test

@@ -85,6 +85,15 @@ class StatusCommandTest {
     }
 
     @Test
+    void warningsThatNoSingleNameTellsApartAreOnlyCounted() {
+        forty.warn("port 1 of chain-1 is closed")
+                .warn("port 1 of chain-2 is closed")
+                .warn("port 2 of chain-2 is closed");
+
+        assertThat(screen()).anyMatch(line -> line.endsWith(" 2 more"));
+    }
+
+    @Test
     void differentCausesOfOneStateStayApart() {
         forty.pause("chain-1").pauseForSecondSigner("chain-2");
 

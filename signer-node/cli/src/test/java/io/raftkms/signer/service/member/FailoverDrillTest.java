@@ -111,7 +111,7 @@ class FailoverDrillTest {
         members.stop(follower);
 
         assertThat(drillOn(members.leader(), "--yes")).isEqualTo(22);
-        assertThat(err.toString()).contains("RK-2782", "member " + follower);
+        assertThat(err.toString()).contains("RK-2782", "member " + follower + " is unreachable");
     }
 
     /** Must run before any other case asks for votes. */
@@ -127,7 +127,7 @@ class FailoverDrillTest {
         int code = drill("--load", validator, "--chain-id", TestMembers.CHAIN, "--throw-away-key");
 
         assertThat(code).isEqualTo(22);
-        assertThat(err.toString()).contains("Rounds: 3", "RK-2783", "--yes");
+        assertThat(err.toString()).contains("Rounds: 3", "transfer leadership", "RK-2783", "--yes");
     }
 
     /**

@@ -304,6 +304,18 @@ class SigningVerdictTest {
     }
 
     @Test
+    void pointsToRecoveryOnlyIfTheMajorityIsSilent() {
+        ClusterReport.Member self = drilling("a", false);
+
+        assertThat(NotReady.noLeader("a", List.of(self, absent("b"), absent("c")), true)
+                        .next())
+                .contains("docs/recover.md#a-lost-majority");
+        assertThat(NotReady.noLeader("a", List.of(self, drilling("b", false), absent("c")), true)
+                        .next())
+                .doesNotContain("docs/recover.md");
+    }
+
+    @Test
     void memberThatFailsDuringASiteDrillIsToldApartFromTheSilentOne() {
         List<ClusterReport.Member> members = List.of(drilling("a", true), absent("b"), absent("c"));
 
