@@ -37,7 +37,7 @@ public final class DefinitionCommands implements RouteGroup {
 
     @Override
     public void addTo(Router router) {
-        AdminRoutes.get(router, AdminRoute.DEFINITIONS, () -> CompletableFuture.completedFuture(report()));
+        AdminRoutes.get(router, AdminRoute.DEFINITIONS, this::currentReport);
         AdminRoutes.post(
                 router,
                 AdminRoute.DEFINE_CHAIN,
@@ -46,6 +46,14 @@ public final class DefinitionCommands implements RouteGroup {
                 router,
                 AdminRoute.DEFINE_CHAINS,
                 request -> CompletableFuture.supplyAsync(() -> defineAll(request.changes()), blocking));
+    }
+
+    /** A command must see the change that the previous command made on another member. */
+    private CompletableFuture<DefinitionsReport> currentReport() {
+        return definitions.isCurrent()
+                ? CompletableFuture.completedFuture(report())
+                : CompletableFuture.runAsync(definitions::awaitCurrent, blocking)
+                        .thenApply(current -> report());
     }
 
     private DefinitionsReport report() {

@@ -118,6 +118,15 @@ final class DefinitionFollower implements AutoCloseable {
         return judged.equals(member.ledger().definitions());
     }
 
+    /** Waits until {@link #isCurrent}. Gives up after a while, and at once if this member has not caught up. */
+    synchronized void awaitCurrent() throws InterruptedException {
+        long deadline = System.nanoTime() + RECHECK.toNanos();
+        signal.wake();
+        while (member.caughtUp() && !isCurrent() && System.nanoTime() - deadline < 0) {
+            TimeUnit.NANOSECONDS.timedWait(this, deadline - System.nanoTime());
+        }
+    }
+
     /** Whether these very bytes were the ledger's definition at the last check, and the listeners have been told. */
     synchronized boolean hasJudged(SignedDefinition definition) {
         Definition entry = judged.get(definition.statement().name());

@@ -37,6 +37,10 @@ public final class DefinitionSignal implements AppliedObserver {
         next.restored(term, index);
     }
 
+    void wake() {
+        changes.release();
+    }
+
     void await(Duration limit) throws InterruptedException {
         if (changes.tryAcquire(limit.toNanos(), TimeUnit.NANOSECONDS)) {
             changes.drainPermits();

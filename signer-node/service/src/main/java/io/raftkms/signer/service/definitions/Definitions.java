@@ -63,6 +63,18 @@ public final class Definitions implements PeerService<Command.Define, AppendRepl
         return follower.isCurrent();
     }
 
+    /**
+     * Waits up to two seconds until {@link #isCurrent}. After a start, the definitions that arrived while this member
+     * caught up are not processed at once.
+     */
+    public void awaitCurrent() {
+        try {
+            follower.awaitCurrent();
+        } catch (InterruptedException closing) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
     /** One sentence for each definition in the log that this member has not accepted. */
     public List<String> warnings() {
         return follower.warnings();
