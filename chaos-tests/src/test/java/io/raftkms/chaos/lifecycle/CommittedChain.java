@@ -2,6 +2,7 @@ package io.raftkms.chaos.lifecycle;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
@@ -35,6 +36,9 @@ final class CommittedChain implements AutoCloseable {
     private static final long SECONDS = Instant.now().getEpochSecond() - 500;
 
     private static final int PRECOMMIT = 2;
+    private static final byte[] OTHER_KEY = new byte[32];
+    /** The first 20 bytes of the SHA-256 of that key. */
+    private static final String OTHER_ADDRESS = "66687AADF862BD776C8FC18B8E9F8E2008971485";
 
     private final ObjectMapper json = new ObjectMapper();
     private final String chainId;
@@ -93,15 +97,18 @@ final class CommittedChain implements AutoCloseable {
         return result;
     }
 
-    /** The key is the only validator. */
+    /** The other validator keeps the chain running without the key. */
     private ObjectNode validators() {
         ObjectNode result = json.createObjectNode().put("block_height", String.valueOf(newest));
-        result.putArray("validators")
-                .addObject()
-                .put("address", address)
-                .put("voting_power", "1")
-                .set("pub_key", publicKey);
-        return result.put("count", "1").put("total", "1");
+        ArrayNode list = result.putArray("validators");
+        list.addObject()
+                .put("address", OTHER_ADDRESS)
+                .put("voting_power", "99")
+                .putObject("pub_key")
+                .put("type", "tendermint/PubKeyEd25519")
+                .put("value", OTHER_KEY);
+        list.addObject().put("address", address).put("voting_power", "1").set("pub_key", publicKey);
+        return result.put("count", "2").put("total", "2");
     }
 
     private ObjectNode commit(HttpExchange exchange) {
@@ -113,7 +120,14 @@ final class CommittedChain implements AutoCloseable {
         commit.put("height", String.valueOf(height)).put("round", 0);
         ObjectNode block = commit.putObject("block_id").put("hash", BLOCK.hash());
         block.putObject("parts").put("total", BLOCK.total()).put("hash", BLOCK.partHash());
-        ObjectNode vote = commit.putArray("signatures").addObject();
+        ArrayNode signatures = commit.putArray("signatures");
+        signatures
+                .addObject()
+                .put("block_id_flag", 2)
+                .put("validator_address", OTHER_ADDRESS)
+                .put("timestamp", time(height))
+                .put("signature", new byte[64]);
+        ObjectNode vote = signatures.addObject();
         if (height > signedUntil) {
             vote.put("block_id_flag", 1).put("validator_address", "").putNull("signature");
         } else {
