@@ -6,6 +6,7 @@ import io.raftkms.chaos.history.Operation.Result;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Predicate;
 
 /** Changes a chain's settings, its id or its key. */
 final class ChainWork {
@@ -100,8 +101,22 @@ final class ChainWork {
     }
 
     private static boolean beginRotation(Operator operator, Validator validator, ConsensusKey next) throws Exception {
-        Reply begun = operator.changeOn(
-                operator.anyMember(), "chain rotate " + validator.id() + " --never-signed" + operator.giving(next));
+        Site site = operator.site();
+        Member host = operator.anyMember();
+        String command = "chain rotate " + validator.id() + " --never-signed";
+        boolean memberDown = site.running().size() < site.members().size();
+        Predicate<Reply> awaitsMember = reply ->
+                memberDown && reply.text().contains("RK-2531") && reply.text().contains(" is pending, ");
+        Reply begun =
+                operator.changes().run(host, () -> host, command + operator.giving(next), awaitsMember.or(Reply::ok));
+        if (awaitsMember.test(begun)) {
+            // The rotation stays pending, and the command withholds the transaction until every member has the key.
+            if (begun.text().contains("rotate-cons-pub-key")) {
+                throw new Finding.Fatal(Check.KEYS, "a transaction for a key that a member lacks", begun.text());
+            }
+            site.startAll();
+            begun = operator.changeOn(host, command + operator.giving(next)).required();
+        }
         if (begun.ok()) {
             operator.keys().add(validator, next);
         }

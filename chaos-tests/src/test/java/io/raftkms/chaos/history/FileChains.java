@@ -53,8 +53,13 @@ final class FileChains {
         }
     }
 
-    /** Gives a new home the whole keys, or the empty share files, that its tables name. */
+    /** Gives a new home the whole keys, or the empty share files, and the identity key that its tables name. */
     void supply(Member member) throws IOException, InterruptedException {
+        Path identity = member.home().resolve("secrets/kms-identity.key");
+        boolean dials = !site.has(Trait.RELAY) && keys.keySet().stream().anyMatch(validator -> validator.inFile);
+        if (dials && !Files.exists(identity)) {
+            shell.run("softsign keygen " + identity).required();
+        }
         for (ConsensusKey key : keys.values()) {
             Path file = member.home().resolve(path(key));
             if (!Files.exists(file)) {
@@ -76,19 +81,19 @@ final class FileChains {
             if (validator.inFile) {
                 tables.append("chain_ids = [\"%1$s\"]\n[[chain]]\nid = \"%1$s\"\nrpc = \"%2$s\"\n"
                         .formatted(validator.id(), validator.rpc()));
-                tables.append(
-                        site.has(Trait.RELAY)
-                                ? ""
-                                : nodeTables(validator, site.has(Trait.TWO_NODES) ? "shared_key = true\n" : ""));
+                if (!site.has(Trait.RELAY)) {
+                    tables.append(site.has(Trait.TWO_NODES) ? "shared_key = true\n" : "")
+                            .append(nodeTables(validator));
+                }
             }
         });
         replaceTables(member.configuration(), tables.toString());
     }
 
-    static String nodeTables(Validator validator, String moreSettings) {
+    static String nodeTables(Validator validator) {
         return validator.chain.signerPorts().stream()
-                .map(port -> "\n[[validator]]\nchain_id = \"%s\"\naddr = \"tcp://127.0.0.1:%d\"\n%s"
-                        .formatted(validator.id(), port, moreSettings))
+                .map(port -> "\n[[validator]]\nchain_id = \"%s\"\naddr = \"tcp://127.0.0.1:%d\"\n"
+                        .formatted(validator.id(), port))
                 .collect(Collectors.joining());
     }
 

@@ -43,7 +43,7 @@ final class Invitations {
         // The old member cannot consent to new shares, so with shares the operator works on another host.
         Member host = site.has(Trait.SHARES) ? site.cluster().other(old) : operator.anyMember();
         site.leaving(old);
-        Member newcomer = join(operator, site.newPlaces(1).get(0));
+        Member newcomer = join(operator, site.newPlaces(1).get(0), old);
         admit(operator, host, "cluster replace " + old.name(), newcomer, old);
         site.lose(old);
         requireLockedOut(old);
@@ -61,7 +61,7 @@ final class Invitations {
         }
         site.lose(old);
         Member host = operator.anyMember();
-        Member newcomer = join(operator, site.samePlace(old));
+        Member newcomer = join(operator, site.samePlace(old), old);
         admit(operator, host, "cluster replace " + old.name(), newcomer, old);
         newcomer.stop();
         requireLockedOut(old);
@@ -77,7 +77,7 @@ final class Invitations {
                 operator,
                 host,
                 "cluster add",
-                join(operator, operator.site().newPlaces(1).get(0)),
+                join(operator, operator.site().newPlaces(1).get(0), null),
                 null);
         Member old = operator.anyMember();
         MemberWork.retire(operator, old, "cluster remove " + old.name());
@@ -85,13 +85,18 @@ final class Invitations {
         return Result.DONE;
     }
 
-    /** Starts a member that is not in the group yet. */
-    private static Member join(Operator operator, Place place) throws Exception {
+    /**
+     * Starts a member that is not in the group yet.
+     *
+     * @param old the member that will leave; null if there is none
+     */
+    private static Member join(Operator operator, Place place, Member old) throws Exception {
         Site site = operator.site();
         Path invitation = invitation(site, place);
         Path home = site.newPath("home");
         operator.shell()
-                .run("cluster invite " + place.argument() + " --ca " + site.ca + via(operator) + " > " + invitation)
+                .run("cluster invite " + place.argument() + " --ca " + site.ca + via(operator, old) + " > "
+                        + invitation)
                 .required();
         Member member =
                 install(operator, place, home, operator.shell().run("join --home " + home + " < " + invitation));
@@ -101,12 +106,13 @@ final class Invitations {
         return member;
     }
 
-    /** The operator names a member only if the CA's directory knows none that runs. */
-    private static String via(Operator operator) throws IOException {
+    /** The operator names a member only if the CA's directory knows none that runs and stays. */
+    private static String via(Operator operator, Member old) throws IOException {
         Site site = operator.site();
         Path list = site.ca.resolve("members.txt");
         String known = Files.exists(list) ? Files.readString(list) : "";
         List<String> ports = site.running().stream()
+                .filter(member -> member != old)
                 .map(member -> String.valueOf(site.place(member).ports().peer()))
                 .toList();
         return ports.stream().anyMatch(known::contains) ? "" : " --via 127.0.0.1:" + operator.pick(ports);

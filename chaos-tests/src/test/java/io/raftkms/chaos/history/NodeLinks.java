@@ -141,8 +141,7 @@ final class NodeLinks implements AutoCloseable {
     void writeFileChains(Operator operator) throws IOException, InterruptedException {
         if (homes.containsKey(CERTIFIED)) {
             FileChains.replaceTables(
-                    homes.get(CERTIFIED).resolve("relay.toml"),
-                    ofFileChains(operator, validator -> FileChains.nodeTables(validator, "")));
+                    homes.get(CERTIFIED).resolve("relay.toml"), ofFileChains(operator, FileChains::nodeTables));
             if (processes.containsKey(CERTIFIED)) {
                 processes.get(CERTIFIED).hangUp();
             }

@@ -2,8 +2,8 @@ package io.raftkms.chaos.history;
 
 import io.raftkms.chaos.cluster.ConsensusKey;
 import io.raftkms.chaos.history.Operation.Result;
-import java.io.IOException;
 import java.nio.file.Path;
+import java.util.function.Predicate;
 
 /** Moves a validator from its own signer into the cluster. After a refusal, the operator starts that signer again. */
 final class WaysIn {
@@ -45,7 +45,7 @@ final class WaysIn {
                     Check.LIVENESS, "told to stop the signer for a wrong key", validator.chain.describe());
         }
         validator.chain.stopNodes();
-        return finish(validator, operator.change(command + " --old-signer-stopped"));
+        return enrol(operator, validator, command + " --old-signer-stopped");
     }
 
     static Result takeOverWithState(Operator operator, Validator validator) throws Exception {
@@ -63,7 +63,7 @@ final class WaysIn {
         String command = operator.random().nextInt(3) == 0
                 ? "state import --chain-id " + validator.id() + " " + file
                 : "chain take-over " + validator.id() + " --no-wait --state " + file;
-        return finish(validator, operator.change(command + " --old-signer-stopped --yes" + statement));
+        return enrol(operator, validator, command + " --old-signer-stopped --yes" + statement);
     }
 
     /** The manual asks for the chain's height three blocks after the old signer has stopped. */
@@ -74,7 +74,7 @@ final class WaysIn {
         validator.chain.stopNodes();
         long height = validator.chain.height() + 3;
         Patience.within(Patience.LONG, () -> validator.chain.height() >= height);
-        return finish(validator, operator.change("state init --chain-id " + validator.id() + " --height " + height));
+        return enrol(operator, validator, "state init --chain-id " + validator.id() + " --height " + height);
     }
 
     /** The status asks the operator to compare the key's address, and to add the chain again if the key is wrong. */
@@ -86,7 +86,19 @@ final class WaysIn {
         takeOver(operator, validator);
     }
 
-    private static Result finish(Validator validator, Reply enrolled) throws IOException {
+    /** A key that was sealed before a growth or a recovery comes back paused, and the command says how to go on. */
+    private static Result enrol(Operator operator, Validator validator, String command) throws Exception {
+        Predicate<Reply> paused =
+                reply -> reply.text().contains("RK-2546") && reply.text().contains("raftkms resume");
+        Reply enrolled =
+                operator.changes().run(operator.anyMember(), operator.site()::leader, command, paused.or(Reply::ok));
+        if (paused.test(enrolled)) {
+            if (operator.site().enrolment(validator).hasNonNull("second_signer")) {
+                throw new Finding.Fatal(Check.TRUTH, "a takeover raised the alarm", enrolled.text());
+            }
+            operator.change("resume --chain-id " + validator.id()).required();
+            enrolled = operator.change(command).required();
+        }
         if (enrolled.ok()) {
             validator.startWithCluster();
         } else {
