@@ -399,8 +399,9 @@ public final class StateCommand extends CommandGroup {
             if (!chains.contains(chainId)) {
                 throw new CommandException(
                         MessageCode.CHAIN_NOT_CONFIGURED,
-                        configuration.file() + " has no chain " + chainId + "; its chains are "
-                                + String.join(", ", chains) + Text.meant(chainId, chains));
+                        configuration.file() + " has no chain " + chainId
+                                + (chains.isEmpty() ? "" : "; its chains are " + String.join(", ", chains))
+                                + Text.meant(chainId, chains));
             }
         }
 
