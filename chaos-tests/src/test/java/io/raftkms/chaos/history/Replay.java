@@ -204,6 +204,14 @@ final class Replay {
             // On a busy machine a member may answer too late. The command then asks to be repeated.
             Patience.within(Patience.LONG, () -> !prepare(add).text().contains("did not receive a key"));
             operator.keys().add(validator, validator.key);
+            // The next command may run on a follower, which learns of the chain a moment after the leader.
+            Patience.within(
+                    Patience.LONG,
+                    () -> site.running().stream()
+                            .allMatch(member -> Site.read(member, "/v1/definitions")
+                                    .path("chains")
+                                    .findValuesAsText("id")
+                                    .contains(validator.id())));
         }
         // A takeover waits some seconds for a block of a chain that has not begun, so only one chain gets one.
         boolean takeOver = !validator.inFile && validator == validators.get("a");
