@@ -3,7 +3,6 @@ package io.raftkms.chaos.history;
 import io.raftkms.chaos.cluster.ConsensusKey;
 import io.raftkms.chaos.history.Operation.Result;
 import java.nio.file.Path;
-import java.util.function.Predicate;
 
 /** Moves a validator from its own signer into the cluster. After a refusal, the operator starts that signer again. */
 final class WaysIn {
@@ -86,19 +85,18 @@ final class WaysIn {
         takeOver(operator, validator);
     }
 
-    /** A key that was sealed before a growth or a recovery comes back paused, and the command says how to go on. */
+    /** If the key was paused before its seal, the dry run advises to resume it first. */
     private static Result enrol(Operator operator, Validator validator, String command) throws Exception {
-        Predicate<Reply> paused =
-                reply -> reply.text().contains("RK-2546") && reply.text().contains("raftkms resume");
-        Reply enrolled =
-                operator.changes().run(operator.anyMember(), operator.site()::leader, command, paused.or(Reply::ok));
-        if (paused.test(enrolled)) {
-            if (operator.site().enrolment(validator).hasNonNull("second_signer")) {
-                throw new Finding.Fatal(Check.TRUTH, "a takeover raised the alarm", enrolled.text());
-            }
+        boolean returns = !command.startsWith("state init")
+                && operator.site().enrolment(validator).has("mark");
+        if (returns
+                && operator.shell()
+                        .run(operator.site().leader(), command + " --dry-run")
+                        .text()
+                        .contains("first run: raftkms resume")) {
             operator.change("resume --chain-id " + validator.id()).required();
-            enrolled = operator.change(command).required();
         }
+        Reply enrolled = operator.change(command);
         if (enrolled.ok()) {
             validator.startWithCluster();
         } else {

@@ -158,6 +158,9 @@ public final class Planner {
             takeOver.warnOfReset(sealed);
         }
         boolean unseals = !(intent.claim() instanceof Claim.FirstMark);
+        if (unseals && intent.isFirstPlan()) {
+            takeOver.warnOfPause(sealed);
+        }
         if (!unseals && intent.takeOver()) {
             throw new CommandException(
                     MessageCode.TAKE_OVER_REFUSED,

@@ -27,6 +27,7 @@ import java.util.stream.Stream;
  * <tr><td>the key is no active validator, but the RPC node's key is<td>refuse<td>warn
  * <tr><td>neither key is an active validator<td>warn<td>warn
  * <tr><td>the key is sealed far above the chain<td>warn<td>warn
+ * <tr><td>the key is sealed and paused<td>warn<td>warn
  * <tr><td>no state file, and the chain is unreadable, halted or needs the key<td>refuse<td>refuse, unless it looks reset
  * </table>
  */
@@ -119,7 +120,29 @@ final class TakeOverChecks {
                                 .with("--height", Placeholder.HEIGHT, "--forget-recent")
                                 .onLeader(),
                         "\n  ",
-                        Remedy.run("resume").chain(id))));
+                        resume(sealed))));
+    }
+
+    /**
+     * A pause outlives the seal, and a growth or a recovery pauses every key that was sealed. Resuming is safe while the
+     * key is sealed. The pause for a second signer is left to the resumption afterward, which searches the chain.
+     */
+    void warnOfPause(KeyState sealed) {
+        if (sealed.paused() && !sealed.pause().orElseThrow().copiedKey()) {
+            notes.accept(Advice.of(
+                    "warning: the key is also paused, and would stay paused. To sign without a delay, first run: ",
+                    resume(sealed)));
+        }
+    }
+
+    /** Another key of the chain may be paused because it signs elsewhere. */
+    private Remedy resume(KeyState key) {
+        boolean several = facts.ledger().keys().stream()
+                .anyMatch(other ->
+                        other.key().chainId().equals(id) && !other.key().equals(key.key()));
+        return Remedy.run("resume")
+                .chain(id)
+                .withIf(several, "--public-key", key.key().publicKey().hex());
     }
 
     void warnIfNeeded() {

@@ -181,6 +181,38 @@ class PlannerTest {
     }
 
     @Test
+    void pauseOfASealedKeyIsNamedBeforeTheFirstQuestion() {
+        sealAt(90);
+        apply(new Command.Pause(new KeySelection.One(KEY), new Pause(OptionalLong.empty())));
+
+        assertThat(planned(Intent.takeOver(KEY, file(100))).notes())
+                .flatExtracting(Advice::remedies)
+                .extracting(remedy -> String.join(" ", remedy.command()))
+                .containsExactly("resume");
+
+        carryOut(Intent.of(KEY, new Claim.Resumption()));
+        assertThat(state().sealed()).isTrue();
+        assertThat(planned(Intent.takeOver(KEY, file(100))).notes())
+                .flatExtracting(Advice::remedies)
+                .isEmpty();
+        carryOut(Intent.takeOver(KEY, file(100), OLD_SIGNER_STOPPED));
+        assertThat(state().sealed() || state().paused()).isFalse();
+    }
+
+    @Test
+    void advisedResumptionLeavesAnotherKeyOfTheChainPaused() {
+        sealAt(90);
+        apply(new Command.Enrol(new KeyId(KEY.chainId(), new RecordedKey(2).publicKey()), floor(90)));
+        apply(new Command.Pause(new KeySelection.One(KEY), new Pause(OptionalLong.empty())));
+
+        assertThat(planned(Intent.takeOver(KEY, file(100))).notes())
+                .flatExtracting(Advice::remedies)
+                .singleElement()
+                .satisfies(resume -> assertThat(resume.words())
+                        .containsSequence("--public-key", KEY.publicKey().hex()));
+    }
+
+    @Test
     void resetChainIsNamedBeforeTheFirstQuestionAndLowersNothing() {
         sealAt(5_000_000);
 
