@@ -155,8 +155,15 @@ record Healing(World world, Operator operator) {
     private List<Remedy> afterFailure(Advice advice) {
         return advice.remedies().stream()
                 .filter(remedy -> !remedy.optional()
-                        || (remedy.arguments().contains("--chain-waits") && world.chain.waitsForUs()))
+                        || ((remedy.arguments().contains("--chain-waits") || raisesToAVote(remedy))
+                                && world.chain.waitsForUs()))
                 .toList();
+    }
+
+    private static boolean raisesToAVote(Remedy remedy) {
+        return remedy.command().contains("raise")
+                && remedy.arguments().contains("--step")
+                && !remedy.arguments().contains("--chain-waits");
     }
 
     /** Returns how the last step ended. */
@@ -190,6 +197,11 @@ record Healing(World world, Operator operator) {
     private Plan take(Remedy remedy) {
         switch (remedy.action()) {
             case RUN -> {
+                if (raisesToAVote(remedy)) {
+                    // The advice holds only if the key has signed nothing later, which the operator must find out.
+                    world.risks.add(Risk.POSITION_TYPED_BY_HAND);
+                    return operator.raiseToLastSignature();
+                }
                 return command(String.join(" ", remedy.command()), remedy.arguments());
             }
             case RESTART_NODE, START_NODE -> world.startNode(World.Signer.CLUSTER, false);

@@ -75,6 +75,7 @@ class MarkSimulationTest {
                 1798513524846L, // a removal after the restore of an unconfirmed takeover
                 1798513525871L, // a removal after the restore of a sealed key
                 1798513529107L, // a key leaves and returns between two reads of the chain
+                1798545315263L, // a resumption after a stale import, while the chain waits
             })
     void rareHistoryKeepsEveryPromise(long seed) throws IOException {
         assertThat(Simulation.run(new Fixtures(directory), seed, Simulation.moves(seed))
