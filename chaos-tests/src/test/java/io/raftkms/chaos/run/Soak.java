@@ -188,7 +188,7 @@ public final class Soak {
     /**
      * Runs until all chapters are over or something is broken.
      *
-     * @param bundle directory for the traces in that case; must not exist
+     * @param bundle directory for the traces in that case, and after a slow recovery; must not exist
      */
     private static SoakResult run(SoakPlan soak, Path directory, Run run, Path bundle)
             throws IOException, InterruptedException {
@@ -203,11 +203,12 @@ public final class Soak {
                 // What was seen until then still gets its report.
                 chronicle.brokeOff(failed.toString());
             }
-            if (!chronicle.goesOn()) {
-                new Bundle(bundle, soak.plan(), playing.files(), run.members())
-                        .leave(String.join("\n", chronicle.faults()));
+            SoakResult result = chronicle.result(soak, run.observer().nowNanos());
+            List<String> reasons = chronicle.goesOn() ? result.slow() : chronicle.faults();
+            if (!chronicle.goesOn() || !reasons.isEmpty()) {
+                new Bundle(bundle, soak.plan(), playing.files(), run.members()).leave(String.join("\n", reasons));
             }
-            return chronicle.result(soak, run.observer().nowNanos());
+            return result;
         }
     }
 
