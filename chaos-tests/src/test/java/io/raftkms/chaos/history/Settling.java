@@ -75,5 +75,10 @@ final class Settling {
             operator.journal().note("warning: " + warning.path("warning").asText());
             Remedies.follow(operator, Optional.empty(), warning.path("remedies"));
         }
+        // A member offers a repaired share of an unused key to others only after it has read its key files again.
+        Patience.within(
+                Patience.LONG,
+                () -> Site.each(operator.site().status().path("verdict").path("warning_remedies"))
+                        .noneMatch(warning -> warning.path("warning").asText().contains("RK-1230")));
     }
 }
