@@ -25,6 +25,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -120,11 +121,8 @@ final class DefinitionFollower implements AutoCloseable {
 
     /** Waits until {@link #isCurrent}. Gives up after a while, and at once if this member has not caught up. */
     synchronized void awaitCurrent() throws InterruptedException {
-        long deadline = System.nanoTime() + RECHECK.toNanos();
         signal.wake();
-        while (member.caughtUp() && !isCurrent() && System.nanoTime() - deadline < 0) {
-            TimeUnit.NANOSECONDS.timedWait(this, deadline - System.nanoTime());
-        }
+        await(() -> !member.caughtUp() || isCurrent());
     }
 
     /** Whether these very bytes were the ledger's definition at the last check, and the listeners have been told. */
@@ -135,8 +133,12 @@ final class DefinitionFollower implements AutoCloseable {
 
     /** Gives up after a while, because a later definition may have replaced one of them already. */
     synchronized void awaitJudged(List<SignedDefinition> definitions) throws InterruptedException {
+        await(() -> definitions.stream().allMatch(this::hasJudged));
+    }
+
+    private synchronized void await(BooleanSupplier done) throws InterruptedException {
         long deadline = System.nanoTime() + RECHECK.toNanos();
-        while (!definitions.stream().allMatch(this::hasJudged) && System.nanoTime() - deadline < 0) {
+        while (!done.getAsBoolean() && System.nanoTime() - deadline < 0) {
             TimeUnit.NANOSECONDS.timedWait(this, deadline - System.nanoTime());
         }
     }
