@@ -113,14 +113,13 @@ final class TakeOverChecks {
                                 + " --old-signer-stopped and --no-wait. Then run these commands on the"
                                 + " leader, with the chain's height three blocks after that stop. If the chain waits for"
                                 + " you, give the last position that the old signer signed on it instead:\n  ",
-                        Remedy.run("pause").chain(id),
+                        forKey("pause", sealed),
                         "\n  ",
-                        Remedy.run("state lower")
-                                .chain(id)
+                        forKey("state lower", sealed)
                                 .with("--height", Placeholder.HEIGHT, "--forget-recent")
                                 .onLeader(),
                         "\n  ",
-                        resume(sealed))));
+                        forKey("resume", sealed))));
     }
 
     /**
@@ -131,16 +130,16 @@ final class TakeOverChecks {
         if (sealed.paused() && !sealed.pause().orElseThrow().copiedKey()) {
             notes.accept(Advice.of(
                     "warning: the key is also paused, and would stay paused. To sign without a delay, first run: ",
-                    resume(sealed)));
+                    forKey("resume", sealed)));
         }
     }
 
-    /** Another key of the chain may be paused because it signs elsewhere. */
-    private Remedy resume(KeyState key) {
+    /** Leaves the chain's other keys alone: they may sign here, or be paused because they sign elsewhere. */
+    private Remedy forKey(String command, KeyState key) {
         boolean several = facts.ledger().keys().stream()
                 .anyMatch(other ->
                         other.key().chainId().equals(id) && !other.key().equals(key.key()));
-        return Remedy.run("resume")
+        return Remedy.run(command)
                 .chain(id)
                 .withIf(several, "--public-key", key.key().publicKey().hex());
     }

@@ -213,6 +213,18 @@ class PlannerTest {
     }
 
     @Test
+    void adviceForAResetChainNamesTheKeyInEveryCommand() {
+        sealAt(5_000_000);
+        apply(new Command.Enrol(new KeyId(KEY.chainId(), new RecordedKey(2).publicKey()), floor(90)));
+
+        assertThat(planned(Intent.takeOver(KEY, FROM_CHAIN)).notes())
+                .flatExtracting(Advice::remedies)
+                .hasSize(3)
+                .allSatisfy(step -> assertThat(step.words())
+                        .containsSequence("--public-key", KEY.publicKey().hex()));
+    }
+
+    @Test
     void resetChainIsNamedBeforeTheFirstQuestionAndLowersNothing() {
         sealAt(5_000_000);
 
