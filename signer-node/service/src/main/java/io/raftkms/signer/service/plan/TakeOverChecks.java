@@ -113,13 +113,13 @@ final class TakeOverChecks {
                                 + " --old-signer-stopped and --no-wait. Then run these commands on the"
                                 + " leader, with the chain's height three blocks after that stop. If the chain waits for"
                                 + " you, give the last position that the old signer signed on it instead:\n  ",
-                        forKey("pause", sealed),
+                        forKey(Remedy.run("pause"), sealed),
                         "\n  ",
-                        forKey("state lower", sealed)
+                        forKey(Remedy.run("state lower"), sealed)
                                 .with("--height", Placeholder.HEIGHT, "--forget-recent")
                                 .onLeader(),
                         "\n  ",
-                        forKey("resume", sealed))));
+                        forKey(Remedy.run("resume"), sealed))));
     }
 
     /**
@@ -130,17 +130,16 @@ final class TakeOverChecks {
         if (sealed.paused() && !sealed.pause().orElseThrow().copiedKey()) {
             notes.accept(Advice.of(
                     "warning: the key is also paused, and would stay paused. To sign without a delay, first run: ",
-                    forKey("resume", sealed)));
+                    forKey(Remedy.run("resume"), sealed)));
         }
     }
 
     /** Leaves the chain's other keys alone: they may sign here, or be paused because they sign elsewhere. */
-    private Remedy forKey(String command, KeyState key) {
+    private Remedy forKey(Remedy command, KeyState key) {
         boolean several = facts.ledger().keys().stream()
                 .anyMatch(other ->
                         other.key().chainId().equals(id) && !other.key().equals(key.key()));
-        return Remedy.run(command)
-                .chain(id)
+        return command.chain(id)
                 .withIf(several, "--public-key", key.key().publicKey().hex());
     }
 
