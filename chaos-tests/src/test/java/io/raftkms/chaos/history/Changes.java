@@ -5,6 +5,7 @@ import io.raftkms.chaos.cluster.Member;
 import io.raftkms.chaos.faults.Fault;
 import io.raftkms.chaos.faults.Nemesis;
 import io.raftkms.chaos.history.SocketTap.Moment;
+import io.raftkms.consensus.message.MessageCode;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
@@ -91,8 +92,10 @@ final class Changes {
         }
         if (dry.isPresent() && dry.get().ok() != reply.ok()) {
             // The chain moves between two runs. A second dry run tells whether that explains a refusal.
-            boolean moved =
-                    !reply.ok() && !shell.run(again.get(), line + " --dry-run").ok();
+            // A real run cannot be taken back, so it may only overtake the one refusal that new blocks end.
+            boolean moved = reply.ok()
+                    ? dry.get().kind().endsWith(MessageCode.MARK_UNCONFIRMED.toString())
+                    : !shell.run(again.get(), line + " --dry-run").ok();
             if (!moved) {
                 Reply refusal = reply.ok() ? dry.get() : reply;
                 journal.found(new Finding(
