@@ -27,7 +27,8 @@ import java.util.function.UnaryOperator;
  *   <tr><td>noop<td>any<td>done<td>none
  *   <tr><td>reserve<td>{@link DoubleSignRule} says reserve<td>decided: reserve<td>mark and reservation
  *   <tr><td>reserve<td>the rule says anything else<td>decided: the rule's decision<td>none, except that a request
- *       above an unconfirmed mark or beyond the jump limit is recorded as evidence of the chain's height
+ *       above an unconfirmed mark or beyond the jump limit is recorded as evidence of the chain's height, and that
+ *       one below the mark's height can lower the trust level to {@link MarkTrust#NEXT_VOTE}
  *   <tr><td>guess<td>{@link DoubleSignRule#allowsGuess}<td>guessed<td>an open guess; the mark does not move
  *   <tr><td>guess<td>anything else<td>not taken<td>none
  *   <tr><td>return<td>that exact guess is open<td>returned<td>its bytes are no longer reserved
@@ -125,6 +126,12 @@ final class LedgerApply {
         if (isRefused(decision, RefusalReason.BEYOND_JUMP_LIMIT) && state.hasConfirmations()) {
             return noMove(
                     state.with(state.key(key).orElseThrow().jumped(request, command.connection(), index)), answer);
+        }
+        if (isRefused(decision, RefusalReason.HEIGHT_REGRESSION)
+                && Math.min(version, state.version()) >= KnownVersions.firstWithLaggingNodes()) {
+            KeyState known = state.key(key).orElseThrow();
+            KeyState next = known.askedForOldHeight();
+            return noMove(next.equals(known) ? state : state.with(next), answer);
         }
         if (before.isEmpty() || !(reserved || unconfirmed)) {
             return noMove(state, answer);

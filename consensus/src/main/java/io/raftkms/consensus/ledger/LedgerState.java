@@ -6,6 +6,7 @@ import io.raftkms.consensus.rule.Doubt;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.consensus.rule.KnownVersions;
+import io.raftkms.consensus.rule.MarkTrust;
 import io.raftkms.consensus.rule.Pause;
 import io.raftkms.consensus.rule.Reservation;
 import io.raftkms.protocol.ConsensusPublicKey;
@@ -68,6 +69,13 @@ public final class LedgerState {
             if (key.pause().filter(Pause::recovery).isPresent() && version < KnownVersions.firstWithRecoveryPauses()) {
                 throw new IllegalArgumentException(
                         "a ledger of version " + version + " does not support the pause of a recovery");
+            }
+            if (key.doubt()
+                            .filter(doubt -> doubt.trust() == MarkTrust.NEXT_VOTE)
+                            .isPresent()
+                    && version < KnownVersions.firstWithLaggingNodes()) {
+                throw new IllegalArgumentException(
+                        "a ledger of version " + version + " does not support the trust level for a lagging node");
             }
             if (!key.guesses().isEmpty() && version < KnownVersions.firstWithGuesses()) {
                 throw new IllegalArgumentException("a ledger of version " + version + " does not support guesses");

@@ -19,6 +19,8 @@ import java.util.Objects;
  *   <tr><td>a prevote for a block, after precommits for blocks at the two preceding heights, all over one connection
  *       <td>decided as if a confirmed mark were at the end of the preceding height<td>confirmed
  *   <tr><td>more than one height above the mark, or {@link MarkTrust#NONE}<td>refuse<td>unconfirmed
+ *   <tr><td>a proposal with {@link MarkTrust#NEXT_VOTE}, before any vote for a block was reserved<td>refuse
+ *       <td>unconfirmed
  *   <tr><td>a proposal, or a vote for a block<td>reserve<td>unconfirmed
  *   <tr><td>a vote for nil at a height at which a vote for a block was reserved<td>reserve<td>unconfirmed
  *   <tr><td>a vote for nil with {@link MarkTrust#WAITING_CHAIN}, at most one height above {@code firstHeight} or
@@ -57,11 +59,21 @@ public record Doubt(MarkTrust trust, long since, long firstHeight, long votedHei
         return new Doubt(trust, index, firstHeight, votedHeight, NodeEvidence.NONE);
     }
 
+    /** Returns the state after a request for a height below the mark. */
+    Doubt afterOldHeight() {
+        return trust == MarkTrust.NEXT_BLOCK
+                ? new Doubt(MarkTrust.NEXT_VOTE, since, firstHeight, votedHeight, seen)
+                : this;
+    }
+
     /** Whether a request above the mark may be signed before the mark is confirmed. */
     boolean allows(HeightRoundStep mark, Reservation request) {
         long height = request.at().height();
         if (!trust.allowsSigning() || height - mark.height() > 1) {
             return false;
+        }
+        if (request.at().step() == Step.PROPOSAL) {
+            return trust != MarkTrust.NEXT_VOTE || votedHeight > 0;
         }
         if (!request.isForNil() || height == votedHeight) {
             return true;

@@ -213,6 +213,11 @@ public record KeyState(
         return next.with(Optional.of(doubt.orElseThrow().after(request, reserved, connection)), Optional.empty());
     }
 
+    /** Returns the state after a request for a height below the mark; see {@link MarkTrust#NEXT_VOTE}. */
+    public KeyState askedForOldHeight() {
+        return with(doubt.map(Doubt::afterOldHeight), jump);
+    }
+
     /**
      * Returns the state after a request beyond the jump limit. Records the request as evidence of the chain's height.
      *
@@ -336,7 +341,7 @@ public record KeyState(
                         .toList())
                 : recent;
         HeightRoundStep known = done.forgotRecent() ? done.to() : horizon;
-        Optional<Doubt> anew = doubt.map(one -> Doubt.in(done.to(), one.trust(), one.since()));
+        Optional<Doubt> anew = doubt.map(one -> Doubt.in(done.to(), one.trust().initial(), one.since()));
         Optional<Seal> nextSeal = seal;
         if (done.forgotRecent() && !sealed() && wasSealedAbove(done.to())) {
             nextSeal = Optional.of(new Seal(done.to(), true));

@@ -18,8 +18,8 @@ import io.raftkms.protocol.signbytes.CanonicalMessage;
  *   <tr><td>4<td>the chain can confirm a {@link Jump}; {@link MarkTrust#WITHOUT_FILE}; the sign bytes of forks;
  *       a raise to a reserved position is decided like any other raise
  *       <td>also confirm, distrust, define, rotate<td>also both forms of secp256k1eth
- *   <tr><td>5<td>a lowering that forgets the reservations passes a lifted {@link Seal}; {@link Pause#RECOVERY}
- *       <td>as version 4<td>as version 4
+ *   <tr><td>5<td>a lowering that forgets the reservations passes a lifted {@link Seal}; {@link Pause#RECOVERY};
+ *       {@link MarkTrust#NEXT_VOTE}<td>as version 4<td>as version 4
  * </table>
  */
 public final class KnownVersions {
@@ -71,6 +71,11 @@ public final class KnownVersions {
 
     /** The first version with {@link Pause#RECOVERY}. */
     public static int firstWithRecoveryPauses() {
+        return 5;
+    }
+
+    /** The first version that recognizes a lagging node while a mark is unconfirmed; see {@link MarkTrust#NEXT_VOTE}. */
+    public static int firstWithLaggingNodes() {
         return 5;
     }
 

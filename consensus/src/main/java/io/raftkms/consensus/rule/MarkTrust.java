@@ -19,7 +19,12 @@ public enum MarkTrust {
      * operator's statement can change that. Only a confirm command, the import of a state file or a lowering past a
      * seal ends this level. Since version 4.
      */
-    WITHOUT_FILE(4);
+    WITHOUT_FILE(4),
+    /**
+     * Like {@link #NEXT_BLOCK}, but allows a proposal only after a vote for a block. Replaces that level when a node
+     * asks for a height below the mark, because a node that catches up proposes at old heights. Since version 5.
+     */
+    NEXT_VOTE(5);
 
     private final int number;
 
@@ -40,7 +45,12 @@ public enum MarkTrust {
 
     /** Whether this level allows any signature above the mark before the mark is confirmed. */
     public boolean allowsSigning() {
-        return this == NEXT_BLOCK || this == WAITING_CHAIN;
+        return this == NEXT_BLOCK || this == NEXT_VOTE || this == WAITING_CHAIN;
+    }
+
+    /** The level that the operator's command set, before a node's requests changed it. */
+    public MarkTrust initial() {
+        return this == NEXT_VOTE ? NEXT_BLOCK : this;
     }
 
     public int number() {

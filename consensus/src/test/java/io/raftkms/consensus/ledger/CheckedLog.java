@@ -3,6 +3,7 @@ package io.raftkms.consensus.ledger;
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.rule.Asks;
 import io.raftkms.consensus.rule.Decision;
+import io.raftkms.consensus.rule.MarkTrust;
 import io.raftkms.consensus.rule.RefusalReason;
 import java.util.ArrayList;
 import java.util.List;
@@ -80,7 +81,15 @@ final class CheckedLog {
         return answer instanceof Answer.Decided decided
                 && decided.decision() instanceof Decision.Refuse refuse
                 && (refuse.reason() == RefusalReason.UNCONFIRMED
+                        || (refuse.reason() == RefusalReason.HEIGHT_REGRESSION && trustsNextBlock(state))
                         || (refuse.reason() == RefusalReason.BEYOND_JUMP_LIMIT && state.hasConfirmations()));
+    }
+
+    private static boolean trustsNextBlock(LedgerState state) {
+        return state.version() >= 5
+                && state.keys().stream()
+                        .flatMap(key -> key.doubt().stream())
+                        .anyMatch(doubt -> doubt.trust() == MarkTrust.NEXT_BLOCK);
     }
 
     private static Entry throughCodec(Entry entry) {

@@ -149,6 +149,78 @@ class MarksInDoubtTest {
         assertThat(key().doubt()).contains(new Doubt(MarkTrust.NEXT_BLOCK, 0, 20, 0, NodeEvidence.NONE));
     }
 
+    @Test
+    void refusesTheProposalsOfANodeThatCatchesUp() {
+        state = state.withVersion(5);
+        enrol(20);
+
+        for (int height = 19; height < 24; height++) {
+            assertThat(ask(proposal(height, 0, 'A'))).isNotEqualTo(SIGNED);
+            assertThat(ask(precommit(height, 0, NIL))).isNotEqualTo(SIGNED);
+        }
+        assertThat(key().mark()).isEqualTo(HeightRoundStep.endOf(20));
+        assertThatIllegalArgumentException().isThrownBy(() -> state.withVersion(4));
+        confirm(26);
+        assertThat(ask(proposal(27, 0, 'A'))).isEqualTo(SIGNED);
+    }
+
+    @Test
+    void aNodeThatHasCaughtUpWithAWaitingChainProposesAfterItsFirstVote() {
+        state = state.withVersion(5);
+        enrol(20);
+        ask(precommit(19, 0, NIL));
+
+        assertThat(ask(prevote(21, 0, 'A'))).isEqualTo(SIGNED);
+        assertThat(ask(precommit(21, 0, 'A'))).isEqualTo(SIGNED);
+        assertThat(ask(proposal(22, 0, 'A'))).isEqualTo(SIGNED);
+    }
+
+    @Test
+    void aNodeThatHasCaughtUpProposesIfTheOperatorSaysThatTheChainWaits() {
+        state = state.withVersion(5);
+        enrol(20);
+        ask(precommit(19, 0, NIL));
+        assertThat(ask(proposal(21, 0, 'A'))).isEqualTo(REFUSED);
+
+        apply(new Command.Raise(KEY, floor(20), true));
+        ask(precommit(19, 0, NIL));
+
+        assertThat(ask(proposal(21, 0, 'A'))).isEqualTo(SIGNED);
+    }
+
+    /** Every request is below a first mark that is too high. */
+    @Test
+    void aLoweredMarkAllowsProposalsAgain() {
+        state = state.withVersion(5);
+        enrol(200);
+        ask(proposal(21, 0, 'A'));
+
+        apply(new Command.Pause(new KeySelection.Every(), new Pause(OptionalLong.empty())));
+        apply(new Command.Lower(KEY, HeightRoundStep.endOf(20), true, "a typo"));
+        apply(new Command.Resume(new KeySelection.Every()));
+
+        assertThat(ask(proposal(21, 0, 'A'))).isEqualTo(SIGNED);
+    }
+
+    /** A node that restarts repeats the requests of its last height. */
+    @Test
+    void aRequestAtTheHeightOfTheMarkDoesNotHoldBackProposals() {
+        state = state.withVersion(5);
+        enrol(20);
+
+        assertThat(ask(prevote(20, 0, NIL))).isEqualTo("ROUND_REGRESSION");
+        assertThat(ask(proposal(21, 0, 'A'))).isEqualTo(SIGNED);
+    }
+
+    @Test
+    void versionFourDoesNotRecognizeANodeThatCatchesUp() {
+        state = state.withVersion(4);
+        enrol(20);
+        ask(precommit(19, 0, NIL));
+
+        assertThat(ask(proposal(21, 0, 'A'))).isEqualTo(SIGNED);
+    }
+
     /** The one that asks second must not hide the first. */
     @Test
     void confirmsWithTwoNodesOfOneKey() {

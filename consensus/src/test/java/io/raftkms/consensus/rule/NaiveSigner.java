@@ -101,6 +101,9 @@ public final class NaiveSigner {
     public Verdict ask(Ask ask, long connection, Origin origin) {
         Verdict early = withoutReservation(ask, origin);
         if (early != null) {
+            if (early.equals(refusal("HEIGHT_REGRESSION")) && trust == MarkTrust.NEXT_BLOCK && origin.version() >= 5) {
+                trust = MarkTrust.NEXT_VOTE;
+            }
             return early;
         }
         if (trust != MarkTrust.WITHOUT_FILE && completesEvidence(ask, connection)) {
@@ -165,6 +168,7 @@ public final class NaiveSigner {
         return switch (trust) {
             case NONE, WITHOUT_FILE -> false;
             case NEXT_BLOCK -> next && live;
+            case NEXT_VOTE -> next && live && (ask.step() != Step.PROPOSAL || votedHeight != 0);
             case WAITING_CHAIN -> next && (live || ask.height() <= Math.max(doubtedHeight, votedHeight) + 1);
         };
     }
@@ -334,7 +338,7 @@ public final class NaiveSigner {
             trust = null;
             distrust(MarkTrust.WAITING_CHAIN, origin);
         } else if (trust != null) {
-            distrust(trust, awaited);
+            distrust(trust == MarkTrust.NEXT_VOTE ? MarkTrust.NEXT_BLOCK : trust, awaited);
         }
         return true;
     }

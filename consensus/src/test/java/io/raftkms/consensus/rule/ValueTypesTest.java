@@ -152,8 +152,13 @@ class ValueTypesTest {
 
     @Test
     void keepsTheStoredNumbersOfTrustLevels() {
-        assertThat(Stream.of(1, 2, 3, 4).map(MarkTrust::ofNumber))
-                .containsExactly(MarkTrust.NONE, MarkTrust.NEXT_BLOCK, MarkTrust.WAITING_CHAIN, MarkTrust.WITHOUT_FILE);
+        assertThat(Stream.of(1, 2, 3, 4, 5).map(MarkTrust::ofNumber))
+                .containsExactly(
+                        MarkTrust.NONE,
+                        MarkTrust.NEXT_BLOCK,
+                        MarkTrust.WAITING_CHAIN,
+                        MarkTrust.WITHOUT_FILE,
+                        MarkTrust.NEXT_VOTE);
         assertRefused(() -> MarkTrust.ofNumber(0));
     }
 

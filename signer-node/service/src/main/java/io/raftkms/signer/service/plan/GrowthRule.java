@@ -23,7 +23,7 @@ import java.util.Optional;
  * <tr><td>paused<td>refuse: it would not stay paused
  * <tr><td>sealed, not by this growth, and the operator does not vouch for it<td>refuse: another signer may have it
  * <tr><td>cannot sign now<td>refuse
- * <tr><td>sealed by this growth, with a mark that allowed signing<td>seal: the new cluster trusts the mark no further
+ * <tr><td>sealed by this growth, with a mark that allowed signing<td>seal: the new cluster does not take the mark as confirmed
  * <tr><td>{@link ExitRule} would write no state file<td>refuse
  * <tr><td>otherwise<td>seal
  * </table>

@@ -48,7 +48,7 @@ import java.util.Optional;
  * <tr><th>trust<th>a commit has a signature above the mark<th>a node has a vote above the mark<th>unreadable
  * <tr><td>{@code WITHOUT_FILE}, and no second signer was seen<td>left to the confirmation<td>not read<td>
  * <tr><td>{@code NONE}<td>refuse<td>not read<td>note
- * <tr><td>{@code NEXT_BLOCK}, new chain, confirmed<td>refuse<td>refuse<td>note
+ * <tr><td>{@code NEXT_BLOCK}, {@code NEXT_VOTE}, new chain, confirmed<td>refuse<td>refuse<td>note
  * <tr><td>{@code WAITING_CHAIN} by a statement<td>refuse<td>refuse<td>see {@link WaitingChain}
  * </table>
  *

@@ -5,6 +5,7 @@ import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.consensus.ledger.LedgerState;
 import io.raftkms.consensus.rule.Doubt;
 import io.raftkms.consensus.rule.KeyState;
+import io.raftkms.consensus.rule.MarkTrust;
 import io.raftkms.signer.service.report.LinkFacts;
 import io.raftkms.signer.signing.link.UnsignedRequests;
 import io.raftkms.signer.signing.reason.ReasonCode;
@@ -112,6 +113,6 @@ final class ResolvedFailures {
                 key.pause(),
                 key.lowering(),
                 signed ? "" : key.mark(),
-                key.doubt().map(Doubt::trust));
+                key.doubt().map(Doubt::trust).map(MarkTrust::initial));
     }
 }
