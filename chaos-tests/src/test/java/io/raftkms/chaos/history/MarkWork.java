@@ -84,6 +84,7 @@ final class MarkWork {
         }
         operator.change("resume" + chain).required();
         validator.wasReset = false;
+        validator.wasLowered = true;
     }
 
     static String lastPosition(Validator validator) {

@@ -129,6 +129,7 @@ final class NewClusters {
         }
         site.startAll();
         operator.links().move(operator, recovery);
+        operator.validators().forEach(validator -> validator.wasReset |= validator.wasLowered);
         if (site.has(Trait.FORTY_CHAINS)) {
             finishInTime(operator);
         } else {

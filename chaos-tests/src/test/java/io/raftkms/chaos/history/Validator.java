@@ -34,6 +34,8 @@ final class Validator implements AutoCloseable {
     boolean halted;
     /** Whether the chain has started again, and the cluster may still have a mark from before. */
     boolean wasReset;
+    /** Whether the mark was lowered after a reset. A recovery can bring the mark from before back. */
+    boolean wasLowered;
     /** The state file of the signer outside the cluster. It stays on its host after a takeover. */
     Path state;
     /** An earlier copy of that file. */
@@ -137,6 +139,7 @@ final class Validator implements AutoCloseable {
         chain = new LiveChain(settings, key.publicKey(), book);
         halted = false;
         wasReset = false;
+        wasLowered = false;
         forgetState();
     }
 
