@@ -96,7 +96,7 @@ public final class ClusterRecoverCommand extends NewClusterCommand {
             description =
                     "Read this bundle from `state export`. Repeat for every bundle that you have. Requires --old-ca."
                             + " A bundle lacks the settings in raftkms.toml. For a chain that was defined in that file, add"
-                            + " --chain-id, --validator and --key, and omit --invite.")
+                            + " its tables and its key file to each new home.")
     private List<Path> bundles = List.of();
 
     @Option(
@@ -220,11 +220,7 @@ public final class ClusterRecoverCommand extends NewClusterCommand {
                 .toList();
         Floors withMargin = (margin == null ? Floors.lowerBounds(sources) : Floors.of(sources, margin))
                 .sealing(key -> sealed.contains(key.chainId()) || movedOut.contains(key));
-        if (chainId == null) {
-            require(
-                    hasSettings || !defined.chains().isEmpty(),
-                    "the sources define no chain; add --chain-id and --validator, or --survivor");
-        } else {
+        if (chainId != null) {
             requireChain(withMargin, chainId);
         }
         Floors floors = (chainId == null ? withMargin : forHalt(withMargin, chainId))
@@ -306,7 +302,7 @@ public final class ClusterRecoverCommand extends NewClusterCommand {
                 steps::print);
     }
 
-    /** The new homes need no chain if the lost cluster defined its chains. */
+    /** The chains come from the lost cluster, or are added to the new homes later. */
     @Override
     protected boolean canBeginWithoutChain() {
         return true;
