@@ -1,5 +1,6 @@
 package io.raftkms.chaos.containers;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.raftkms.chaos.cluster.ChildProcess;
 import io.raftkms.chaos.cluster.Workplace;
 import io.raftkms.chaos.faults.Network;
@@ -45,12 +46,22 @@ final class TestBed implements AutoCloseable {
             testBed.cluster.begin();
             if (layout.relayed()) {
                 testBed.relay = Optional.of(testBed.cluster.homes().startRelay(testBed.directory));
+                testBed.awaitRelay();
             }
             return testBed;
         } catch (IOException | InterruptedException | RuntimeException failed) {
             testBed.close();
             throw failed;
         }
+    }
+
+    /** A node gives up after some seconds without a signer, and the relay's JVM can take longer than that to start. */
+    private void awaitRelay() {
+        ContainerCluster.awaiting("the relay").until(() -> {
+            String status = cluster.attempt(cluster.awaitLeaderName(), "cluster", "status", "--json")
+                    .getStdout();
+            return !new ObjectMapper().readTree(status).path("relays").isEmpty();
+        });
     }
 
     /** Waits until all members are up and ready, and moves every chain to heights that no node has asked for. */
