@@ -5,7 +5,6 @@ import io.raftkms.chaos.cluster.Member;
 import io.raftkms.chaos.faults.Fault;
 import io.raftkms.chaos.faults.Nemesis;
 import io.raftkms.chaos.history.SocketTap.Moment;
-import io.raftkms.consensus.message.MessageCode;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
@@ -25,6 +24,7 @@ final class Changes {
     private static final Duration PARTITION = Duration.ofSeconds(3);
 
     private static final int REFUSALS = 3;
+    private static final String MARK_UNCONFIRMED = "RK-2519";
 
     private final Site site;
     private final Shell shell;
@@ -94,7 +94,7 @@ final class Changes {
             // The chain moves between two runs. A second dry run tells whether that explains a refusal.
             // A real run cannot be taken back, so it may only overtake the one refusal that new blocks end.
             boolean moved = reply.ok()
-                    ? dry.get().kind().endsWith(MessageCode.MARK_UNCONFIRMED.toString())
+                    ? dry.get().kind().endsWith(MARK_UNCONFIRMED)
                     : !shell.run(again.get(), line + " --dry-run").ok();
             if (!moved) {
                 Reply refusal = reply.ok() ? dry.get() : reply;
