@@ -90,8 +90,8 @@ final class ClusterSurvey {
     /**
      * The cluster as a new member sees it.
      *
-     * @param members those for the new member's raftkms.toml, with the new member last. The file allows each port once,
-     *     so a silent member at the address of another is left out
+     * @param members those for the new member's raftkms.toml, sorted by name, with the new member last. The file allows
+     *     each port once, so a silent member at the address of another is left out
      * @param predecessor the member whose address the new member takes
      * @param like the member whose settings are taken over: the one with the median timeout
      * @param revoked the serial numbers that most of the answering members refuse
@@ -152,7 +152,7 @@ final class ClusterSurvey {
                 listed.add(member);
             }
         });
-        listed.sort(Comparator.comparing(current::indexOf));
+        listed.sort(Comparator.comparing(member -> member.id().name()));
         listed.add(self);
         return new Found(
                 listed,

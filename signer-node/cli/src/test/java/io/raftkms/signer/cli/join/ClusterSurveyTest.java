@@ -89,6 +89,13 @@ class ClusterSurveyTest {
     }
 
     @Test
+    void listsTheMembersByNameInWhateverOrderTheyAreReported() {
+        answer(List.of(C, A, B), A, B, C);
+
+        assertThat(survey(B).forNewMember(NEW).members()).containsExactly(A, B, C, NEW);
+    }
+
+    @Test
     void listsAnAddressOnceAfterAnInterruptedReplacement() {
         Member successor = member("d", 3);
         answer(List.of(A, B, C, successor), A, B, successor);
