@@ -241,7 +241,7 @@ final class World {
         return (importedBlindly || (importedOldFile && at.step() == Step.PROPOSAL))
                 && leader.state()
                         .flatMap(KeyState::doubt)
-                        .filter(doubt -> doubt.trust() == MarkTrust.NEXT_BLOCK || doubt.trust() == MarkTrust.NEXT_VOTE)
+                        .filter(doubt -> doubt.trust().initial() == MarkTrust.NEXT_BLOCK)
                         .isPresent();
     }
 

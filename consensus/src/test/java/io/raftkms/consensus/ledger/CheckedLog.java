@@ -3,6 +3,7 @@ package io.raftkms.consensus.ledger;
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.rule.Asks;
 import io.raftkms.consensus.rule.Decision;
+import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.consensus.rule.MarkTrust;
 import io.raftkms.consensus.rule.RefusalReason;
 import java.util.ArrayList;
@@ -32,7 +33,7 @@ final class CheckedLog {
         if (!accepted(transition.answer())) {
             require(transition.moved().isEmpty(), "a refused command moved a mark");
             require(
-                    transition.next() == before || isEvidence(transition.answer(), before),
+                    transition.next() == before || isEvidence(entry.command(), transition.answer(), before),
                     "a refused command changed the state");
         } else if (entry.command() instanceof Command.Reserve reserve) {
             ByteString bytes = Asks.released(((Answer.Decided) transition.answer()).decision())
@@ -77,19 +78,21 @@ final class CheckedLog {
     }
 
     /** Whether the ledger records the refused request as evidence of the chain's height. */
-    private static boolean isEvidence(Answer answer, LedgerState state) {
+    private static boolean isEvidence(Command command, Answer answer, LedgerState state) {
         return answer instanceof Answer.Decided decided
                 && decided.decision() instanceof Decision.Refuse refuse
                 && (refuse.reason() == RefusalReason.UNCONFIRMED
-                        || (refuse.reason() == RefusalReason.HEIGHT_REGRESSION && trustsNextBlock(state))
+                        || (refuse.reason() == RefusalReason.HEIGHT_REGRESSION && trustsNextBlock(command, state))
                         || (refuse.reason() == RefusalReason.BEYOND_JUMP_LIMIT && state.hasConfirmations()));
     }
 
-    private static boolean trustsNextBlock(LedgerState state) {
+    private static boolean trustsNextBlock(Command command, LedgerState state) {
         return state.version() >= 5
-                && state.keys().stream()
-                        .flatMap(key -> key.doubt().stream())
-                        .anyMatch(doubt -> doubt.trust() == MarkTrust.NEXT_BLOCK);
+                && command instanceof Command.OnKey request
+                && state.key(request.key())
+                        .flatMap(KeyState::doubt)
+                        .filter(doubt -> doubt.trust() == MarkTrust.NEXT_BLOCK)
+                        .isPresent();
     }
 
     private static Entry throughCodec(Entry entry) {
