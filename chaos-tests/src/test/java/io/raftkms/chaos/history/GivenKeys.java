@@ -55,6 +55,10 @@ final class GivenKeys {
                 .isEmpty();
     }
 
+    static boolean isStored(Member member, String fileName) {
+        return !files(List.of(member), fileName).isEmpty();
+    }
+
     private List<String> lostAmong(List<Member> members) throws IOException, InterruptedException {
         List<String> lost = new ArrayList<>();
         for (Map.Entry<String, String> key : chainsByAddress.entrySet()) {

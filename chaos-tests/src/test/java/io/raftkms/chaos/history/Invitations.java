@@ -18,6 +18,7 @@ final class Invitations {
     private static final int REMOVED = 24;
     private static final String NOT_COMPARED = "RK-1231";
     private static final String USED = "RK-2604";
+    private static final String ADVISED_SENDER = "(?<=On )\\w+(?=, run: raftkms chain push)";
     /** A replacement sends several changes: it adds, pushes keys, moves leadership and removes. */
     private static final int CHANGES_OF_A_REPLACEMENT = 4;
 
@@ -149,12 +150,20 @@ final class Invitations {
         Predicate<Reply> wentThrough = reply -> reply.ok() || reply.text().contains(consent);
         Member stays = host == old ? other(site, old, newcomer) : host;
         operator.changes().strikeAnyOf(CHANGES_OF_A_REPLACEMENT, operator.random());
+        String line = unconfirmed + compared + (site.has(Trait.SHARES) ? " --wait 0" : " --wait 30");
         Reply reply = operator.changes()
                 .run(
                         host,
                         () -> stays,
-                        unconfirmed + compared + (site.has(Trait.SHARES) ? " --wait 0" : " --wait 30"),
-                        wentThrough);
+                        line,
+                        wentThrough.or(one -> !one.all(ADVISED_SENDER).isEmpty()));
+        if (!wentThrough.test(reply) && !reply.all(ADVISED_SENDER).isEmpty()) {
+            // The host was down while a chain was added, so another member has to send that key.
+            for (String sender : reply.all(ADVISED_SENDER)) {
+                operator.changeOn(site.cluster().member(sender), "chain push" + operator.receivers());
+            }
+            reply = operator.changes().run(host, () -> stays, line, wentThrough);
+        }
         if (!reply.ok() && wentThrough.test(reply)) {
             Shell.Running waiting = operator.shell().start(host, unconfirmed + compared + " --wait 60");
             Patience.within(

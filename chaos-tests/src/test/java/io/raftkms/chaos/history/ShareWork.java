@@ -8,6 +8,8 @@ import java.util.stream.Collectors;
 
 /** Refreshes and repairs shares, and changes their threshold. */
 final class ShareWork {
+    private static final String KEY_IN_USE = "RK-2535";
+
     private ShareWork() {}
 
     static Result refresh(Operator operator) throws Exception {
@@ -67,12 +69,23 @@ final class ShareWork {
         if (reply.ok()) {
             operator.site().awaitAgreement();
             for (Member member : operator.site().members()) {
-                operator.changeOn(member, "key delete " + validator.key.address() + " --backup-exists")
-                        .required();
+                deleteOldForm(operator, member, validator.key.address(), toShares ? ".key" : ".share");
             }
             operator.keys().check();
         }
         return reply;
+    }
+
+    /** If an interrupted attempt has deleted the old form, the repetition finds only the form that signs, and refuses. */
+    private static void deleteOldForm(Operator operator, Member member, String address, String ending)
+            throws Exception {
+        Reply reply = operator.changeOn(member, "key delete " + address + " --backup-exists");
+        if (!reply.kind().endsWith(KEY_IN_USE)) {
+            reply.required();
+        }
+        if (GivenKeys.isStored(member, address + ending)) {
+            throw new Finding.Fatal(Check.KEYS, "the old form is left after " + reply.kind(), reply.text());
+        }
     }
 
     private static String resharing(int threshold, List<Member> holders) {
