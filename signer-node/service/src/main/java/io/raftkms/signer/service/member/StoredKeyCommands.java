@@ -165,8 +165,10 @@ final class StoredKeyCommands {
                             MessageCode.KEY_DELETION_REFUSED,
                             "chain " + id.chainId() + " still uses key " + address,
                             Advice.of(
-                                    "Remove the chain first, or cancel its rotation to this key. For a chain in"
-                                            + " raftkms.toml, also delete its tables and reload. See: ",
+                                    "If you are cleaning up after a conversion, keep the chain: the status warns while a"
+                                            + " member has the old form. To delete the key altogether, first remove the"
+                                            + " chain, or cancel its rotation to this key. For a chain in raftkms.toml,"
+                                            + " also delete its tables and reload. See: ",
                                     Remedy.local("chain remove").with("--help").asOptional()));
                 });
     }
