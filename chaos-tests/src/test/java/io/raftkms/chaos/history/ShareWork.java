@@ -64,8 +64,11 @@ final class ShareWork {
 
     private static Reply convert(Operator operator, Validator validator, boolean toShares) throws Exception {
         String backup = " --key " + validator.key.file();
-        Reply reply = operator.change("chain set " + validator.id()
-                + (toShares ? " --threshold 2" : " --whole" + backup) + operator.receivers());
+        // Only the member that began a split can finish it.
+        Reply reply = operator.changeOn(
+                operator.anyMember(),
+                "chain set " + validator.id() + (toShares ? " --threshold 2" : " --whole" + backup)
+                        + operator.receivers());
         if (reply.ok()) {
             operator.site().awaitAgreement();
             for (Member member : operator.site().members()) {
