@@ -15,6 +15,7 @@ import io.raftkms.signer.simulator.Observer;
 import io.raftkms.signer.simulator.SimulatedValidator;
 import io.raftkms.signer.simulator.SimulatedValidator.BadReplyException;
 import java.io.IOException;
+import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
@@ -22,6 +23,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import org.awaitility.Awaitility;
 
 /**
  * One run of a node that listens for a remote signer. Its thread carries the requests of a {@link ChainModel} over the
@@ -31,6 +33,8 @@ final class ListeningNode {
     private static final NodeTimings REAL = NodeTimings.defaults();
     /** The time that a service manager takes to start a node again. */
     private static final Duration RESTART = Duration.ofMillis(500);
+
+    private static final Duration PORT_FREE = Duration.ofSeconds(10);
 
     private final ChainModel model;
     private final int index;
@@ -58,9 +62,23 @@ final class ListeningNode {
         thread.setDaemon(true);
     }
 
-    void start() throws IOException {
-        listener.listen(Duration.ZERO);
+    void start() {
+        listenWhenFree(listener);
         thread.start();
+    }
+
+    /** A process that this JVM is starting holds a copy of every socket, so a closed port can stay in use for a moment. */
+    static void listenWhenFree(SimulatedValidator node) {
+        Awaitility.await("the node's port")
+                .dontCatchUncaughtExceptions()
+                .pollInSameThread()
+                .pollDelay(Duration.ZERO)
+                .atMost(PORT_FREE)
+                .ignoreException(BindException.class)
+                .until(() -> {
+                    node.listen(Duration.ZERO);
+                    return true;
+                });
     }
 
     /** Lets the node send no further request. */

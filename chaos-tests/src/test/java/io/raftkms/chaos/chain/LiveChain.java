@@ -156,7 +156,7 @@ public final class LiveChain implements AutoCloseable {
         }
     }
 
-    private void listen(int index, boolean loseWal) throws IOException {
+    private void listen(int index, boolean loseWal) {
         change(() -> model.startNode(index, loseWal));
         ListeningNode node = new ListeningNode(
                 model, index, signerPorts.get(index), () -> lastRemoteSignature = Optional.of(Instant.now()));
@@ -185,7 +185,7 @@ public final class LiveChain implements AutoCloseable {
     }
 
     /** Makes the RPC server sick, or replaces the nodes with a sick one, until {@link #heal}. */
-    public synchronized void fallSick(Sickness sickness) throws IOException {
+    public synchronized void fallSick(Sickness sickness) {
         if (sickness.isOfRpc()) {
             rpc.setSickness(Optional.of(sickness));
             return;
@@ -199,7 +199,7 @@ public final class LiveChain implements AutoCloseable {
                 .withTimings(new NodeTimings(real.accept(), real.io(), Duration.ofDays(1), 1, Duration.ZERO));
         SimulatedValidator node =
                 new SimulatedValidator(settings, Observer.none(), new SecureRandom(), Clock.systemUTC());
-        node.listen(Duration.ZERO);
+        ListeningNode.listenWhenFree(node);
         Thread thread = new Thread(() -> misbehave(node, sickness), settings.name());
         thread.setDaemon(true);
         thread.start();
