@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** The keys that the members were given, and {@link Check#KEYS}: the check reads their files, not their status. */
 final class GivenKeys {
@@ -97,9 +96,14 @@ final class GivenKeys {
                 && ConsensusKey.read(exported).address().equals(address);
     }
 
+    /** The directories in which a member keeps keys and shares. They need not exist. */
+    static List<Path> directories(Member member) {
+        return List.of(member.home().resolve("pushed-keys"), member.home().resolve("secrets"));
+    }
+
     private static List<Path> files(List<Member> members, String name) {
         return members.stream()
-                .flatMap(member -> Stream.of("pushed-keys", "secrets").map(member.home()::resolve))
+                .flatMap(member -> directories(member).stream())
                 .map(directory -> directory.resolve(name))
                 .filter(Files::exists)
                 .toList();

@@ -151,19 +151,7 @@ final class Invitations {
         Member stays = host == old ? other(site, old, newcomer) : host;
         operator.changes().strikeAnyOf(CHANGES_OF_A_REPLACEMENT, operator.random());
         String line = unconfirmed + compared + (site.has(Trait.SHARES) ? " --wait 0" : " --wait 30");
-        Reply reply = operator.changes()
-                .run(
-                        host,
-                        () -> stays,
-                        line,
-                        wentThrough.or(one -> !one.all(ADVISED_SENDER).isEmpty()));
-        if (!wentThrough.test(reply) && !reply.all(ADVISED_SENDER).isEmpty()) {
-            // The host was down while a chain was added, so another member has to send that key.
-            for (String sender : reply.all(ADVISED_SENDER)) {
-                operator.changeOn(site.cluster().member(sender), "chain push" + operator.receivers());
-            }
-            reply = operator.changes().run(host, () -> stays, line, wentThrough);
-        }
+        Reply reply = runWithAdvisedPushes(operator, host, stays, line, wentThrough);
         if (!reply.ok() && wentThrough.test(reply)) {
             Shell.Running waiting = operator.shell().start(host, unconfirmed + compared + " --wait 60");
             Patience.within(
@@ -180,6 +168,20 @@ final class Invitations {
                 () -> operator.shell().run("join " + invitation(site, place) + " --home " + site.newPath("home")),
                 USED,
                 "an invitation worked twice");
+    }
+
+    /** A host that was down while a chain was added lacks its key. The command then names a member that has to send it. */
+    private static Reply runWithAdvisedPushes(
+            Operator operator, Member host, Member stays, String line, Predicate<Reply> wentThrough) throws Exception {
+        Predicate<Reply> advisesPush = reply -> !reply.all(ADVISED_SENDER).isEmpty();
+        Reply reply = operator.changes().run(host, () -> stays, line, wentThrough.or(advisesPush));
+        if (wentThrough.test(reply) || !advisesPush.test(reply)) {
+            return reply;
+        }
+        for (String sender : reply.all(ADVISED_SENDER)) {
+            operator.changeOn(operator.site().cluster().member(sender), "chain push" + operator.receivers());
+        }
+        return operator.changes().run(host, () -> stays, line, wentThrough);
     }
 
     private static Path invitation(Site site, Place place) {

@@ -83,8 +83,7 @@ final class KeyWork {
 
     private static List<Path> keyFiles(Member member) throws IOException {
         List<Path> found = new ArrayList<>();
-        for (Path directory :
-                List.of(member.home().resolve("pushed-keys"), member.home().resolve("secrets"))) {
+        for (Path directory : GivenKeys.directories(member)) {
             if (Files.isDirectory(directory)) {
                 try (Stream<Path> files = Files.list(directory)) {
                     files.filter(file -> file.getFileName().toString().matches("[0-9A-F]{40}\\.(key|share)"))
