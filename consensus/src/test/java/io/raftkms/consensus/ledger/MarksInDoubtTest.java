@@ -165,6 +165,17 @@ class MarksInDoubtTest {
     }
 
     @Test
+    void aSnapshotRemembersThatANodeCatchesUp() throws SnapshotFormatException {
+        state = state.withVersion(5);
+        enrol(20);
+        ask(precommit(19, 0, NIL));
+
+        state = SnapshotCodec.decode(SnapshotCodec.encode(state, 1, index)).state();
+
+        assertThat(ask(proposal(21, 0, 'A'))).isEqualTo(REFUSED);
+    }
+
+    @Test
     void aNodeThatHasCaughtUpWithAWaitingChainProposesAfterItsFirstVote() {
         state = state.withVersion(5);
         enrol(20);

@@ -51,6 +51,13 @@ class ValueTypesTest {
     }
 
     @Test
+    void onlyAVoteWithoutABlockIsForNil() {
+        assertThat(Ask.prevote(1, 0, Ask.NIL).on("a").isForNil()).isTrue();
+        assertThat(Ask.prevote(1, 0, 'A').on("a").isForNil()).isFalse();
+        assertThat(Ask.proposal(1, 0, 'A').on("a").isForNil()).isFalse();
+    }
+
+    @Test
     void boundsSignBytes() {
         HeightRoundStep at = new HeightRoundStep(1, 0, Step.PREVOTE);
 
