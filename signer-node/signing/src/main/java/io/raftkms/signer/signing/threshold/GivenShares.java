@@ -258,17 +258,31 @@ final class GivenShares implements AutoCloseable {
         return given;
     }
 
+    /** Loads one copy of a record. Returns false, and changes nothing, if that copy is damaged. */
     private static boolean read(byte[] file, int offset, OfKey given) {
         byte[] content = Arrays.copyOfRange(Arrays.copyOf(file, SECOND_COPY + COPY_BYTES), offset, offset + COPY_BYTES);
         ByteBuffer bytes = ByteBuffer.wrap(content);
         if (bytes.getLong() != checksum(content)) {
             return false;
         }
-        given.acceptedLowering = bytes.getLong();
-        given.floor = position(bytes);
-        for (int left = bytes.get(); left > 0; left--) {
-            given.hashes.put(position(bytes), ByteString.copyFrom(bytes, Sha256.BYTES));
+        long acceptedLowering = bytes.getLong();
+        HeightRoundStep floor;
+        Map<HeightRoundStep, ByteString> hashes = new HashMap<>();
+        try {
+            floor = position(bytes);
+            int count = Byte.toUnsignedInt(bytes.get());
+            if (count > CAPACITY) {
+                return false;
+            }
+            for (int read = 0; read < count; read++) {
+                hashes.put(position(bytes), ByteString.copyFrom(bytes, Sha256.BYTES));
+            }
+        } catch (IllegalArgumentException impossiblePosition) {
+            return false;
         }
+        given.acceptedLowering = acceptedLowering;
+        given.floor = floor;
+        given.hashes.putAll(hashes);
         return true;
     }
 

@@ -21,12 +21,16 @@ import io.raftkms.signer.signing.threshold.ShareHolders.Holder;
 import io.raftkms.signer.signing.threshold.wire.ShareWire.Reply;
 import io.raftkms.signer.signing.threshold.wire.ShareWire.Subject;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
 import java.util.OptionalLong;
 import java.util.function.IntFunction;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import java.util.zip.CRC32;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -267,6 +271,24 @@ class ShareRuleTest {
 
     @Test
     void keepsItsRecordThroughAPowerFailureThatTearsTheFirstCopy() throws Exception {
+        assertRefusesAfterDamage(record -> new byte[100]);
+    }
+
+    /** The offsets are those of the floor's height, its step, the count, and the first position's step. */
+    @ParameterizedTest
+    @ValueSource(ints = {16, 28, 29, 42})
+    void usesTheSecondCopyIfTheFirstHasAMatchingChecksumAndAnImpossibleValue(int offset) throws Exception {
+        assertRefusesAfterDamage(record -> {
+            byte[] copy = Arrays.copyOfRange(record, 0, record.length - GivenShares.SECOND_COPY);
+            copy[offset] = (byte) 0xff;
+            CRC32 crc = new CRC32();
+            crc.update(copy, Long.BYTES, copy.length - Long.BYTES);
+            return ByteBuffer.wrap(copy).putLong(0, crc.getValue()).array();
+        });
+    }
+
+    /** @param damage returns the bytes that overwrite the start of the file */
+    private void assertRefusesAfterDamage(UnaryOperator<byte[]> damage) throws Exception {
         Holder b = members.get("b");
         assertGiven(members.reserved(5));
         Path record;
@@ -277,7 +299,7 @@ class ShareRuleTest {
             b.keys.check();
             return Files.size(record) > GivenShares.SECOND_COPY;
         });
-        Files.write(record, new byte[100], StandardOpenOption.WRITE);
+        Files.write(record, damage.apply(Files.readAllBytes(record)), StandardOpenOption.WRITE);
         b.restart();
 
         assertRefused(ask(members.reservedAgain(5)), "recorded different bytes");
