@@ -290,7 +290,8 @@ class ShareRuleTest {
     /** @param damage returns the bytes that overwrite the start of the file */
     private void assertRefusesAfterDamage(UnaryOperator<byte[]> damage) throws Exception {
         Holder b = members.get("b");
-        assertGiven(members.reserved(5));
+        ByteString first = members.reserved(5);
+        assertGiven(first);
         Path record;
         try (Stream<Path> files = Files.list(b.home.resolve("given-shares"))) {
             record = files.findFirst().orElseThrow();
@@ -302,6 +303,7 @@ class ShareRuleTest {
         Files.write(record, damage.apply(Files.readAllBytes(record)), StandardOpenOption.WRITE);
         b.restart();
 
+        assertGiven(first);
         assertRefused(ask(members.reservedAgain(5)), "recorded different bytes");
         assertGiven(members.reserved(6));
     }
