@@ -7,7 +7,7 @@ import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.HexFormat;
 
-/** The cost that one input may cause: one second, and four mebibytes for each reader, whatever the input says. */
+/** The cost that one input may cause: one second, and four mebibytes for each reader unless the decoder allows more. */
 final class Bounds {
     private static final Duration TIME = Duration.ofSeconds(1);
     private static final long BYTES = 4L << 20;
@@ -25,6 +25,7 @@ final class Bounds {
     }
 
     private static boolean within(Decoder decoder, byte[] input) {
+        long allowed = decoder.readings() * (BYTES + (long) decoder.bytesPerByte() * input.length);
         long bytes = THREADS.getCurrentThreadAllocatedBytes();
         long nanos = System.nanoTime();
         try {
@@ -33,6 +34,6 @@ final class Bounds {
             throw new AssertionError(decoder + " fails on " + HexFormat.of().formatHex(input) + ": " + defect, defect);
         }
         return System.nanoTime() - nanos <= TIME.toNanos()
-                && THREADS.getCurrentThreadAllocatedBytes() - bytes <= decoder.readings() * BYTES;
+                && THREADS.getCurrentThreadAllocatedBytes() - bytes <= allowed;
     }
 }

@@ -9,10 +9,11 @@ import java.util.List;
  * @param name name of its corpus, and of its method in {@link DecodersFuzzTest}
  * @param from where its bytes come from
  * @param readings number of readers that take the input one after the other; each may use the cost of one input
+ * @param bytesPerByte memory that each reader may allocate for each byte of input, on top of the fixed limit
  * @param reads the classes that read the bytes, without {@code io.raftkms.}; {@link DecodersTest} compares them with
  *     the code
  */
-public record Decoder(String name, String from, Decoding decoding, int readings, List<String> reads) {
+public record Decoder(String name, String from, Decoding decoding, int readings, int bytesPerByte, List<String> reads) {
     /** Longest input. Longer inputs are refused because of their length, before they are decoded. */
     static final int MAX_INPUT = 64 * 1024;
 
@@ -23,11 +24,15 @@ public record Decoder(String name, String from, Decoding decoding, int readings,
     }
 
     static Decoder of(String name, String from, Decoding decoding, String... reads) {
-        return new Decoder(name, from, decoding, 1, List.of(reads));
+        return new Decoder(name, from, decoding, 1, 0, List.of(reads));
     }
 
     Decoder readTimes(int number) {
-        return new Decoder(name, from, decoding, number, reads);
+        return new Decoder(name, from, decoding, number, bytesPerByte, reads);
+    }
+
+    Decoder allocatingPerByte(int bytes) {
+        return new Decoder(name, from, decoding, readings, bytes, reads);
     }
 
     @Override

@@ -48,10 +48,13 @@ final class OperatorDecoders {
     static List<Decoder> all() {
         return List.of(
                 Decoder.of(
-                        "configuration",
-                        "raftkms.toml, tmkms.toml, relay.toml",
-                        bytes -> ScratchFile.with("raftkms.toml", bytes, OperatorDecoders::configuration),
-                        "signer.config.ConfigurationFile"),
+                                "configuration",
+                                "raftkms.toml, tmkms.toml, relay.toml",
+                                bytes -> ScratchFile.with("raftkms.toml", bytes, OperatorDecoders::configuration),
+                                "signer.config.ConfigurationFile")
+                        .readTimes(2)
+                        // tomlj allocates about 5 KiB for each byte of a file that consists of syntax errors.
+                        .allocatingPerByte(8 << 10),
                 Decoder.of(
                         "adminBody",
                         "requests and replies on the admin socket",

@@ -157,8 +157,9 @@ public final class ConfigurationFile {
     private static ConfigurationReading reading(
             TomlParseResult toml, String text, Path file, BiFunction<TomlTable, Reading, ConfigurationReading> tables) {
         if (toml.hasErrors()) {
+            List<String> lines = text.lines().toList();
             return new ConfigurationReading.Invalid(
-                    toml.errors().stream().map(error -> syntax(error, text)).toList());
+                    toml.errors().stream().map(error -> syntax(error, lines)).toList());
         }
         return tables.apply(toml, new Reading(file));
     }
@@ -191,18 +192,18 @@ public final class ConfigurationFile {
     }
 
     /** The parser quotes what follows the mistake, which may be a part of a password. */
-    private static Problem syntax(TomlParseError error, String file) {
+    private static Problem syntax(TomlParseError error, List<String> lines) {
         String text = QUOTED.matcher(error.getMessage()).replaceFirst("Unexpected text,");
         Spot spot = Section.spot(error.position(), Spot.START);
-        String pasted = pasted(file, spot)
+        String pasted = pasted(lines, spot)
                 .map(character -> "; this line contains " + character)
                 .orElse("");
         return new Problem(spot, MessageCode.CONFIGURATION_SYNTAX, text + pasted);
     }
 
     /** A character at this place that only looks like the right one, or else the first of its line. */
-    private static Optional<String> pasted(String file, Spot spot) {
-        String line = file.lines().skip(spot.line() - 1L).findFirst().orElse("");
+    private static Optional<String> pasted(List<String> lines, Spot spot) {
+        String line = spot.line() <= lines.size() ? lines.get(spot.line() - 1) : "";
         return PastedCharacter.in(line.substring(Math.min(spot.column() - 1, line.length())))
                 .or(() -> PastedCharacter.in(line));
     }
