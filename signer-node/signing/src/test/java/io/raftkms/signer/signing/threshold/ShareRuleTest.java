@@ -278,17 +278,36 @@ class ShareRuleTest {
     @ParameterizedTest
     @ValueSource(ints = {16, 28, 29, 42})
     void usesTheSecondCopyIfTheFirstHasAMatchingChecksumAndAnImpossibleValue(int offset) throws Exception {
-        assertRefusesAfterDamage(record -> {
-            byte[] copy = Arrays.copyOfRange(record, 0, record.length - GivenShares.SECOND_COPY);
-            copy[offset] = (byte) 0xff;
-            CRC32 crc = new CRC32();
-            crc.update(copy, Long.BYTES, copy.length - Long.BYTES);
-            return ByteBuffer.wrap(copy).putLong(0, crc.getValue()).array();
-        });
+        assertRefusesAfterDamage(record -> withImpossibleValue(record, offset));
     }
 
-    /** @param damage returns the bytes that overwrite the start of the file */
+    @Test
+    void anImpossibleCountDoesNotHideTheRecordedHashes() throws Exception {
+        assertGiven(restartWithDamage(record -> withImpossibleValue(record, 29)));
+    }
+
+    private static byte[] withImpossibleValue(byte[] record, int offset) {
+        byte[] copy = Arrays.copyOfRange(record, 0, record.length - GivenShares.SECOND_COPY);
+        copy[offset] = (byte) 0xff;
+        CRC32 crc = new CRC32();
+        crc.update(copy, Long.BYTES, copy.length - Long.BYTES);
+        return ByteBuffer.wrap(copy).putLong(0, crc.getValue()).array();
+    }
+
+    /** No request may come before the lowering, because it would rebuild a lost record from the ledger. */
     private void assertRefusesAfterDamage(UnaryOperator<byte[]> damage) throws Exception {
+        restartWithDamage(damage);
+
+        assertRefused(ask(members.reservedAgain(5)), "recorded different bytes");
+        assertGiven(members.reserved(6));
+    }
+
+    /**
+     * Signs at height 5, damages the record and restarts the member. Returns the signed bytes.
+     *
+     * @param damage returns the bytes that overwrite the start of the file
+     */
+    private ByteString restartWithDamage(UnaryOperator<byte[]> damage) throws Exception {
         Holder b = members.get("b");
         ByteString first = members.reserved(5);
         assertGiven(first);
@@ -302,9 +321,6 @@ class ShareRuleTest {
         });
         Files.write(record, damage.apply(Files.readAllBytes(record)), StandardOpenOption.WRITE);
         b.restart();
-
-        assertGiven(first);
-        assertRefused(ask(members.reservedAgain(5)), "recorded different bytes");
-        assertGiven(members.reserved(6));
+        return first;
     }
 }
