@@ -49,6 +49,15 @@ final class BlockStore {
         this.blockTime = blockTime;
     }
 
+    BlockStore copy() {
+        BlockStore copy = new BlockStore(blockTime);
+        copy.stored.putAll(stored);
+        copy.earliest = earliest;
+        copy.newest = newest;
+        copy.lastVoted = lastVoted;
+        return copy;
+    }
+
     /** A block id that differs for each number. */
     static Block blockId(long number) {
         return new Block(hash("block " + number), 1, hash("parts " + number));

@@ -29,6 +29,9 @@ import java.util.function.Function;
  *
  * <p>Every step also waits up to five seconds for each request of a connected node, so a slow machine costs no vote. A late
  * precommit joins its commit until the next height begins. Locks and vote extensions are not modeled.
+ *
+ * <p>Each of our nodes has its own {@link View}. A node without peers stays at its height, and the chain does not wait for
+ * it. A signature that it receives is in the book at once, but reaches the network only when the node has peers again.
  */
 public final class ChainModel {
     static final int JAIL_WINDOW = 100;
@@ -68,11 +71,11 @@ public final class ChainModel {
         age = settings.age();
         publicKey = publicKeyHex.toLowerCase(Locale.ROOT);
         nodeKey = publicKey;
+        blocks = new BlockStore(settings.blockTime());
+        open(settings.initialHeight());
         for (int node = 0; node < settings.nodes(); node++) {
             nodes.add(new NodeModel(this, new Random(random.nextLong()), node > 0));
         }
-        blocks = new BlockStore(settings.blockTime());
-        open(settings.initialHeight());
     }
 
     /** Genesis: the first height begins one block time from now. */
@@ -91,6 +94,40 @@ public final class ChainModel {
     /** Stops all nodes. Their outstanding requests must not be answered. */
     public void stopNodes() {
         nodes.forEach(NodeModel::stop);
+    }
+
+    /** Stops a node and its RPC. Its outstanding request must not be answered. */
+    public void stopNode(int node) {
+        nodes.get(node).stop();
+    }
+
+    /** Cuts a node off from the network until {@link #regainPeers}, even if it restarts. It still reaches its signer. */
+    public void losePeers(int node) {
+        nodes.get(node).setPeers(false);
+    }
+
+    /** As soon as the node runs, it catches up and gossips the signatures that it holds. */
+    public void regainPeers(int node) {
+        nodes.get(node).setPeers(true);
+    }
+
+    public boolean hasPeers(int node) {
+        return nodes.get(node).hasPeers();
+    }
+
+    /** Whether a node runs and serves RPC. A starting node does so only after its signer has given it a public key. */
+    public boolean isUp(int node) {
+        return nodes.get(node).isUp();
+    }
+
+    /** The height of the newest block that a node has; 0 if there is none. */
+    public long height(int node) {
+        return nodes.get(node).view().blocks().newest();
+    }
+
+    /** The highest signature that a node has received and has not gossiped. The node loses it with its WAL. */
+    public Optional<Position> heldBy(int node) {
+        return nodes.get(node).highestHeld();
     }
 
     /** Says whether a node has a live connection to its signer. Only then does the chain wait for the node. */
@@ -117,7 +154,7 @@ public final class ChainModel {
             nodeKey = key.hex();
             asking.learnKey(key.hex());
         } else if (request instanceof Request.Sign sign && answer instanceof Answer.Signed signed) {
-            valid = receive(sign, signed);
+            valid = receive(asking, sign, signed);
             if (!valid) {
                 asking.fail(request, "invalid signature");
             }
@@ -141,7 +178,7 @@ public final class ChainModel {
         }
     }
 
-    private boolean receive(Request.Sign request, Answer.Signed answer) {
+    private boolean receive(NodeModel node, Request.Sign request, Answer.Signed answer) {
         Message message = request.message().withTime(answer.time());
         SignedMessage signed = new SignedMessage(message, request.publicKey(), answer.signature());
         if (!signed.verifies()) {
@@ -149,15 +186,21 @@ public final class ChainModel {
         }
         book.add(answer.signer(), life, signed);
         // A node keeps its own time in a proposal, so its peers reject a signature over an earlier time.
-        boolean usable = !message.isProposal() || message.equals(request.message());
-        if (usable && activeKey.isPresent()) {
-            roundOf(message.at())
-                    .ifPresent(round -> round.ours.putIfAbsent(message.at().step(), signed));
+        if (!message.isProposal() || message.equals(request.message())) {
+            node.receive(signed);
+        }
+        return true;
+    }
+
+    /** A signature of our validator reaches the network. */
+    void gossip(SignedMessage signed) {
+        Position at = signed.message().at();
+        if (activeKey.isPresent()) {
+            view().roundOf(at).ifPresent(round -> round.ours.putIfAbsent(at.step(), signed));
         }
         commitThatLacksUs()
-                .filter(block -> block.precommitPosition().equals(message.at()))
+                .filter(block -> block.precommitPosition().equals(at))
                 .ifPresent(block -> blocks.put(block.with(signed)));
-        return true;
     }
 
     /** The newest block, while our missing precommit can still join its commit. */
@@ -170,6 +213,9 @@ public final class ChainModel {
 
     /** Takes every step that is due. It makes at most one block, however far the clock has moved. */
     public void advance() {
+        if (started) {
+            nodes.forEach(node -> node.advanceAlone(now(), timeout()));
+        }
         while (started && !awaitsNode() && canEndStep()) {
             Round round = round();
             switch (round.step) {
@@ -320,10 +366,9 @@ public final class ChainModel {
         blocks.prune();
     }
 
-    /** Stops the nodes, and starts the chain again at height 1, neither halted nor with our validator in jail. */
+    /** Stops and wipes the nodes, and starts the chain again at height 1, without a halt, a jailing or lost peers. */
     public void reset() {
         stopNodes();
-        nodes.forEach(NodeModel::forgetWal);
         life++;
         started = true;
         halted = false;
@@ -331,6 +376,7 @@ public final class ChainModel {
         recentMisses.clear();
         blocks = new BlockStore(settings.blockTime());
         open(1);
+        nodes.forEach(NodeModel::wipe);
     }
 
     /**
@@ -395,37 +441,25 @@ public final class ChainModel {
         return clock.instant().minus(age);
     }
 
-    Round round() {
+    private Round round() {
         return rounds.get(rounds.size() - 1);
     }
 
-    /** Empty unless the position is at the open height. */
-    Optional<Round> roundOf(Position at) {
-        return at.height() == round().height ? Optional.of(rounds.get((int) at.round())) : Optional.empty();
+    /** What the network knows. */
+    View view() {
+        return new View(blocks, rounds, activeKey, halted ? Optional.of(round().step) : Optional.empty());
     }
 
-    List<Round> rounds() {
-        return List.copyOf(rounds);
-    }
-
-    BlockStore blocks() {
-        return blocks;
+    NodeModel node(int node) {
+        return nodes.get(node);
     }
 
     LiveChain.Settings settings() {
         return settings;
     }
 
-    Optional<String> activeKey() {
-        return activeKey;
-    }
-
     /** The key that a node last got from its signer. */
     String nodeKey() {
         return nodeKey;
-    }
-
-    boolean halted() {
-        return halted;
     }
 }

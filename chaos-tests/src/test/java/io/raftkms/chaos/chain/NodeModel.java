@@ -4,7 +4,10 @@ import io.raftkms.chaos.judge.Canonical.Block;
 import io.raftkms.chaos.judge.Canonical.Position;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -22,6 +25,8 @@ import java.util.Random;
  * <tr><td>fell behind while it was blocked<td>a precommit at each of the last heights, for nil unless it prevoted the block
  * <tr><td>restarts with its WAL<td>the open round again, with the same blocks unless the request failed
  * <tr><td>restarts without its WAL<td>the open round again, with another proposal and the opposite votes
+ * <tr><td>has no peers<td>the steps of its round that need no further message from the network
+ * <tr><td>restarts without peers<td>no signature, because it stays in block sync, unless we have a third of the power
  * </table>
  */
 final class NodeModel {
@@ -35,6 +40,7 @@ final class NodeModel {
     private enum State {
         STOPPED,
         STARTING,
+        SYNCING,
         RUNNING
     }
 
@@ -42,6 +48,12 @@ final class NodeModel {
     private final Random random;
     private final boolean sometimesLate;
     private final Map<Position, Block> wal = new HashMap<>();
+    /** The signatures that the node has received without peers. They are part of its WAL. */
+    private final List<SignedMessage> held = new ArrayList<>();
+    /** Present unless the node is up and has peers. */
+    private Optional<View> frozen;
+
+    private boolean peers = true;
     private State state = State.STOPPED;
     private boolean connected;
     private String key = "";
@@ -60,23 +72,107 @@ final class NodeModel {
         this.chain = chain;
         this.random = random;
         this.sometimesLate = sometimesLate;
+        frozen = Optional.of(chain.view().frozen());
     }
 
     void start(boolean loseWal) {
         stop();
         state = State.STARTING;
         lastAsked = NOWHERE;
-        forgotUpTo = loseWal ? chain.round().position(Position.PRECOMMIT) : NOWHERE;
+        forgotUpTo = loseWal ? (peers ? chain.view() : view()).round().position(Position.PRECOMMIT) : NOWHERE;
         if (loseWal) {
             forgetWal();
         }
     }
 
-    void forgetWal() {
+    private void forgetWal() {
         wal.clear();
+        for (SignedMessage signed : held) {
+            Position at = signed.message().at();
+            view().roundOf(at).ifPresent(round -> round.ours.remove(at.step(), signed));
+        }
+        held.clear();
+    }
+
+    /** Gives a stopped node the genesis of a chain that starts again. */
+    void wipe() {
+        forgetWal();
+        peers = true;
+        frozen = Optional.of(chain.view().frozen());
+    }
+
+    View view() {
+        return frozen.orElseGet(chain::view);
+    }
+
+    private void freeze() {
+        frozen = frozen.or(() -> Optional.of(chain.view().frozen()));
+    }
+
+    void setPeers(boolean present) {
+        peers = present;
+        if (!present) {
+            freeze();
+        } else if (isUp()) {
+            join();
+        }
+    }
+
+    private void join() {
+        frozen = Optional.empty();
+        held.forEach(chain::gossip);
+        held.clear();
+        if (state != State.RUNNING) {
+            beginConsensus();
+        }
+    }
+
+    /** Block sync has asked for nothing. */
+    private void beginConsensus() {
+        state = State.RUNNING;
+        height = view().round().height;
+        needsKey = false;
+    }
+
+    void advanceAlone(Instant now, Duration timeout) {
+        if (state == State.RUNNING) {
+            frozen.ifPresent(view -> view.advanceAlone(now, timeout));
+        }
+    }
+
+    void receive(SignedMessage signed) {
+        if (peers) {
+            chain.gossip(signed);
+            return;
+        }
+        held.add(signed);
+        Position at = signed.message().at();
+        view().roundOf(at).ifPresent(round -> round.ours.putIfAbsent(at.step(), signed));
+    }
+
+    Optional<Position> highestHeld() {
+        return held.stream().map(signed -> signed.message().at()).max(Comparator.naturalOrder());
+    }
+
+    boolean hasPeers() {
+        return peers;
+    }
+
+    boolean isUp() {
+        return state == State.RUNNING || isSyncing();
+    }
+
+    boolean isSyncing() {
+        return state == State.SYNCING;
+    }
+
+    /** The key that the node last got from its signer. */
+    String key() {
+        return key;
     }
 
     void stop() {
+        freeze();
         state = State.STOPPED;
         connected = false;
         pending = Optional.empty();
@@ -91,6 +187,7 @@ final class NodeModel {
     boolean isAwaited(Instant now) {
         return state == State.RUNNING
                 && connected
+                && peers
                 && sent.map(since -> now.isBefore(since.plus(TIMEOUT)))
                         .orElseGet(() -> prepare().isPresent());
     }
@@ -103,7 +200,7 @@ final class NodeModel {
         if (pending.orElseThrow() instanceof Request.Sign sign) {
             Message message = sign.message();
             wal.put(message.at(), message.block());
-            chain.roundOf(message.at())
+            view().roundOf(message.at())
                     .ifPresent(round -> round.asked.put(message.at().step(), message.block()));
         }
         return pending;
@@ -122,11 +219,16 @@ final class NodeModel {
 
     void learnKey(String publicKey) {
         key = publicKey;
-        if (state == State.STARTING) {
-            // Block sync asks for nothing.
-            state = State.RUNNING;
-            height = chain.round().height;
-            needsKey = false;
+        if (state != State.STARTING) {
+            return;
+        }
+        if (peers) {
+            join();
+        } else if (chain.settings().isNeeded() && isOurs(view().activeKey())) {
+            // CometBFT leaves block sync if its own validator blocks the chain.
+            beginConsensus();
+        } else {
+            state = State.SYNCING;
         }
     }
 
@@ -140,7 +242,7 @@ final class NodeModel {
     private Optional<Request> prepare() {
         if (pending.isEmpty()) {
             pending = switch (state) {
-                case STOPPED -> Optional.empty();
+                case STOPPED, SYNCING -> Optional.empty();
                 case STARTING -> Optional.of(new Request.PublicKey(true));
                 case RUNNING -> catchUp().or(this::refreshKey).or(this::followRound);
             };
@@ -149,10 +251,10 @@ final class NodeModel {
     }
 
     private Optional<Request> catchUp() {
-        long open = chain.round().height;
+        long open = view().round().height;
         height = Math.max(height, open - MAX_HEIGHTS_BEHIND);
         while (height < open) {
-            BlockStore.Committed block = chain.blocks().at(height).orElseThrow();
+            BlockStore.Committed block = view().blocks().at(height).orElseThrow();
             if (isOurs(block.ourKey()) && !chain.jailed() && isNew(block.precommitPosition())) {
                 boolean hasBlock = block.id().equals(wal.get(new Position(height, block.round(), Position.PREVOTE)));
                 return ask(block.precommitPosition(), hasBlock ? block.id() : Block.NIL);
@@ -173,10 +275,10 @@ final class NodeModel {
     }
 
     private Optional<Request> followRound() {
-        Round round = chain.round();
+        Round round = view().round();
         for (int step = round.wePropose ? Position.PROPOSAL : Position.PREVOTE; step <= round.step; step++) {
             Position at = round.position(step);
-            if (isOurs(chain.activeKey()) && isNew(at)) {
+            if (isOurs(view().activeKey()) && isNew(at)) {
                 return ask(at, wal.containsKey(at) ? wal.get(at) : choose(round, step));
             }
         }
@@ -216,7 +318,11 @@ final class NodeModel {
         if (state != State.STOPPED && !connected) {
             text.append(", not connected");
         }
-        if (state == State.RUNNING && !isOurs(chain.activeKey())) {
+        if (!peers) {
+            text.append(", no peers since block ").append(view().blocks().newest());
+        }
+        highestHeld().ifPresent(at -> text.append(", holds ").append(at));
+        if (state == State.RUNNING && !isOurs(view().activeKey())) {
             text.append(", its key is not in the set");
         }
         pending.ifPresent(request -> text.append(", asks for ").append(subject(request)));

@@ -7,14 +7,14 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** One round of the open height, as the network knows it. */
+/** One round of the open height, as the network or a node without peers knows it. */
 final class Round {
     /** The step before the proposal, in which the network waits for a timeout. */
     static final int WAITING = 0;
 
     final long height;
     final int number;
-    /** For each step, the first signature of our validator that reached the network. */
+    /** For each step, the first signature of our validator that has arrived. */
     final Map<Integer, SignedMessage> ours = new HashMap<>();
     /** For each step, the block that one of our nodes last asked to have signed. */
     final Map<Integer, Block> asked = new HashMap<>();
@@ -35,6 +35,17 @@ final class Round {
         this.height = height;
         this.number = number;
         this.begins = begins;
+    }
+
+    Round copy() {
+        Round copy = new Round(height, number, begins);
+        copy.ours.putAll(ours);
+        copy.asked.putAll(asked);
+        copy.step = step;
+        copy.wePropose = wePropose;
+        copy.proposal = proposal;
+        copy.polka = polka;
+        return copy;
     }
 
     Position position(int atStep) {

@@ -52,8 +52,36 @@ public final class RpcAnswers {
 
     private final ChainModel chain;
 
+    /** Empty for the independent node. */
+    private final Optional<NodeModel> node;
+
+    /** The answers of an independent node, which always runs and has peers. */
     public RpcAnswers(ChainModel chain) {
+        this(chain, Optional.empty());
+    }
+
+    private RpcAnswers(ChainModel chain, Optional<NodeModel> node) {
         this.chain = chain;
+        this.node = node;
+    }
+
+    /** The answer of one of our nodes, from its own view; empty unless the node {@linkplain ChainModel#isUp is up}. */
+    public static Optional<Response> ofNode(ChainModel chain, int node, URI uri) {
+        return Optional.of(chain.node(node))
+                .filter(NodeModel::isUp)
+                .map(up -> new RpcAnswers(chain, Optional.of(up)).get(uri));
+    }
+
+    private View view() {
+        return node.map(NodeModel::view).orElseGet(chain::view);
+    }
+
+    private long newest() {
+        return view().blocks().newest();
+    }
+
+    private boolean isSyncing() {
+        return node.filter(NodeModel::isSyncing).isPresent();
     }
 
     static byte[] addressOf(String publicKey) {
@@ -64,8 +92,8 @@ public final class RpcAnswers {
     public Response get(URI uri) {
         return switch (uri.getPath()) {
             case "/status" -> result(status());
-            case "/commit" -> atHeight(uri, chain.height(), this::commit);
-            case "/validators" -> atHeight(uri, chain.round().height, this::validators);
+            case "/commit" -> atHeight(uri, newest(), this::commit);
+            case "/validators" -> atHeight(uri, view().round().height, this::validators);
             case "/consensus_state" -> result(consensusState());
             default -> new Response(404, "404 page not found");
         };
@@ -74,7 +102,7 @@ public final class RpcAnswers {
     private Response atHeight(URI uri, long highest, LongFunction<ObjectNode> answer) {
         Matcher given = HEIGHT.matcher(Objects.requireNonNullElse(uri.getQuery(), ""));
         long height = given.find() ? Long.parseLong(given.group(1)) : highest;
-        long lowest = chain.height() == 0 ? highest : chain.blocks().earliest();
+        long lowest = newest() == 0 ? highest : view().blocks().earliest();
         if (height <= 0) {
             return error("height must be greater than 0, but got " + height);
         }
@@ -91,16 +119,17 @@ public final class RpcAnswers {
     private ObjectNode status() {
         ObjectNode result = object();
         result.putObject("node_info").put("network", chain.settings().id()).put("version", "0.38.26");
-        ObjectNode sync = result.putObject("sync_info").put("catching_up", false);
-        putBlock(sync, "latest", chain.height());
-        putBlock(sync, "earliest", chain.blocks().earliest());
-        boolean active = chain.activeKey().filter(chain.nodeKey()::equals).isPresent();
-        putValidator(result.putObject("validator_info"), new Validator(0, chain.nodeKey(), active ? ourPower() : 0));
+        ObjectNode sync = result.putObject("sync_info").put("catching_up", isSyncing());
+        putBlock(sync, "latest", newest());
+        putBlock(sync, "earliest", view().blocks().earliest());
+        String key = node.map(NodeModel::key).orElseGet(chain::nodeKey);
+        boolean active = view().activeKey().filter(key::equals).isPresent();
+        putValidator(result.putObject("validator_info"), new Validator(0, key, active ? ourPower() : 0));
         return result;
     }
 
     private void putBlock(ObjectNode sync, String prefix, long height) {
-        Optional<BlockStore.Committed> block = chain.blocks().at(height);
+        Optional<BlockStore.Committed> block = view().blocks().at(height);
         sync.put(
                         prefix + "_block_hash",
                         block.map(found -> upper(found.id().hash())).orElse(""))
@@ -113,9 +142,9 @@ public final class RpcAnswers {
     }
 
     private ObjectNode commit(long height) {
-        BlockStore.Committed block = chain.blocks().at(height).orElseThrow();
+        BlockStore.Committed block = view().blocks().at(height).orElseThrow();
         List<Validator> set = set(block.ourKey());
-        boolean canonical = height < chain.height();
+        boolean canonical = height < newest();
         ObjectNode result = object().put("canonical", canonical);
         ObjectNode signed = result.putObject("signed_header");
         signed.putObject("header")
@@ -168,7 +197,7 @@ public final class RpcAnswers {
 
     private ObjectNode validators(long height) {
         List<Validator> set =
-                set(chain.blocks().at(height).map(BlockStore.Committed::ourKey).orElseGet(chain::activeKey));
+                set(view().blocks().at(height).map(BlockStore.Committed::ourKey).orElseGet(view()::activeKey));
         ObjectNode result = object().put("block_height", String.valueOf(height));
         ArrayNode list = result.putArray("validators");
         set.forEach(validator -> putValidator(list.addObject().put("proposer_priority", "0"), validator));
@@ -184,20 +213,24 @@ public final class RpcAnswers {
     }
 
     private ObjectNode consensusState() {
-        Round open = chain.round();
-        List<Validator> set = set(chain.activeKey());
+        // A node replays its WAL only when it leaves block sync.
+        List<Round> known = isSyncing()
+                ? List.of(new Round(view().round().height, 0, view().rounds().get(0).begins))
+                : view().rounds();
+        Round open = known.get(known.size() - 1);
+        List<Validator> set = set(view().activeKey());
         ObjectNode result = object();
         ObjectNode state = result.putObject("round_state")
                 .put("height/round/step", open.height + "/" + open.number + "/" + roundStepType(open))
-                .put("start_time", chain.rounds().get(0).begins.toString())
+                .put("start_time", known.get(0).begins.toString())
                 .put("proposal_block_hash", upper(open.proposal.hash()));
         ArrayNode rounds = state.putArray("height_vote_set");
-        for (Round round : chain.rounds()) {
+        for (Round round : known) {
             ObjectNode votes = rounds.addObject().put("round", round.number);
             putVotes(votes.putArray("prevotes"), set, round, Position.PREVOTE);
             putVotes(votes.putArray("precommits"), set, round, Position.PRECOMMIT);
         }
-        int number = open.wePropose && chain.activeKey().isPresent() ? 0 : 1;
+        int number = open.wePropose && view().activeKey().isPresent() ? 0 : 1;
         Validator proposer = set.stream()
                 .filter(validator -> validator.number() == number)
                 .findFirst()
@@ -216,12 +249,11 @@ public final class RpcAnswers {
     }
 
     private void putVotes(ArrayNode texts, List<Validator> set, Round round, int step) {
-        boolean stalled = chain.halted() && round.number == chain.round().number && step == round.step;
         for (Validator validator : set) {
             Optional<SignedMessage> vote = Optional.empty();
             if (validator.isOurs()) {
                 vote = round.ourSignature(step);
-            } else if (step <= round.step && (!stalled || validator.number() == 1)) {
+            } else if (!isSyncing() && view().hasVoteOf(validator.number(), round, step)) {
                 Block block = step == Position.PREVOTE ? round.proposal : round.polka;
                 vote = Optional.of(filler(validator, round.position(step), block, round.begins));
             }

@@ -99,7 +99,16 @@ final class SteppedChain {
                 .toList();
     }
 
-    /** The result of an RPC call; a missing node after an error. */
+    /** The result of an RPC call to one of our nodes, which must be up. */
+    JsonNode rpc(int node, String path) throws IOException {
+        return new ObjectMapper()
+                .readTree(RpcAnswers.ofNode(model, node, URI.create(path))
+                        .orElseThrow()
+                        .body())
+                .path("result");
+    }
+
+    /** The result of an RPC call to the independent node; a missing node after an error. */
     JsonNode rpc(String path) throws IOException {
         return new ObjectMapper()
                 .readTree(new RpcAnswers(model).get(URI.create(path)).body())
