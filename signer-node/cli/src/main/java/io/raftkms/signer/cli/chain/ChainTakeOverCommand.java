@@ -47,7 +47,7 @@ import picocli.CommandLine.Spec;
             "If the cluster can read the chain through RPC, you do not need your old signer's state file. A relay"
                     + " provides RPC by default. To take over without a state file, start the command while the old"
                     + " signer is still running. Stop that signer when the command tells you to. If the command is"
-                    + " interrupted, run it again."
+                    + " interrupted, run it again. If RPC cannot be read then, the command takes the height from you."
         },
         exitCodeList = {
             ExitHelp.OK

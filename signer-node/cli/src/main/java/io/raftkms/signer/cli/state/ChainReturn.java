@@ -82,6 +82,10 @@ final class ChainReturn {
         if (asked.isEmpty()) {
             return;
         }
+        asked.stream()
+                .filter(chain -> chain.reason() != null)
+                .forEach(chain -> err.println("warning: " + chain.chainId() + ": " + chain.reason()));
+        err.flush();
         if (!yes) {
             Table table = new Table("%-5s  %8s  %12s", "chain", "old data", "newest block");
             asked.forEach(chain -> table.row(chain.chainId(), chain.oldHeight(), chain.height()));
@@ -90,8 +94,9 @@ final class ChainReturn {
             record.oldMembers().forEach(member -> err.println("fenced " + member.member() + ": " + member.how()));
             err.println(RecoveryRecord.WARNING);
             if (wanted.chainWaits()) {
-                err.println("You also guarantee that the chain is halted, and that the old data or the RPC node has the"
-                        + " key's last vote. Otherwise the key can double-sign.");
+                err.println(
+                        "You also guarantee that the chain is halted, and that the old data or a node that was read has the"
+                                + " key's last vote. Otherwise the key can double-sign.");
             }
             err.flush();
             QUESTION.require(
@@ -107,6 +112,10 @@ final class ChainReturn {
         List<String> typed = new ArrayList<>();
         for (Chain chain : lines(line -> MessageCode.WATCH_NOT_DONE.code().equals(line.code()))) {
             err.println(chain.chainId() + ": " + chain.reason());
+            if (wanted.chainWaits()) {
+                err.println("Give the height only if that node is lost for good, and you know what the key has signed."
+                        + " Otherwise the key can double-sign.");
+            }
             err.flush();
             String height;
             do {

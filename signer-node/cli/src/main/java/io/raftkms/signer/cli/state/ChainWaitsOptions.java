@@ -25,9 +25,9 @@ public final class ChainWaitsOptions {
 
     @Option(
             names = "--ignore-rpc",
-            description = "With --chain-waits: do not ask the RPC node whether the chain is really waiting for this"
-                    + " validator. Use this option only if the RPC node is stuck, or does not serve"
-                    + " /consensus_state.")
+            description = "With --chain-waits: continue although RPC cannot show that the chain is waiting for this"
+                    + " validator. Use this option only if a node is stuck, is lost for good, or does not serve"
+                    + " /consensus_state. A vote that a node does show still counts.")
     private boolean ignoreRpc;
 
     public boolean given() {

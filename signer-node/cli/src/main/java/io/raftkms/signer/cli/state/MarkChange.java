@@ -120,7 +120,8 @@ public final class MarkChange {
                         "%s, says %s.%nThe file must have been copied after the old signer was stopped.%n",
                         file, Text.mark(plan.result().mark())));
         console.printf("If two signers use one key, they can double-sign, and the validator is slashed.%n");
-        question.require("stopped", "Type \"stopped\" if the old signer is permanently stopped: ", "\"stopped\"");
+        question.require(
+                Statement.STOPPED, "Type \"stopped\" if the old signer is permanently stopped: ", "\"stopped\"");
         files.ifPresent(StateImport::requireUnchanged);
         return "";
     }
@@ -137,6 +138,8 @@ public final class MarkChange {
 
     private final class Session implements PlanLoop.Surroundings {
         private boolean leaderSeen;
+        /** A height that the operator has typed before its question. */
+        private Optional<String> earlyHeight = Optional.empty();
 
         /** Nobody is asked to stop a signer for a cluster that has no leader. */
         @Override
@@ -160,9 +163,10 @@ public final class MarkChange {
         public String ask(PlanReport plan) {
             return switch (Statement.valueOf(plan.question().statement())) {
                 case OLD_SIGNER_STOPPED -> askWhetherStopped(plan);
+                case ALREADY_STOPPED -> System.console() == null ? "" : askWhetherAlreadyStopped();
                 case CHAIN_HEIGHT ->
-                    new TerminalQuestion(MessageCode.NOT_CONFIRMED, "--height or --yes")
-                            .ask("Look up the chain's height in a block explorer, and type it: ");
+                    earlyHeight.orElseGet(() -> new TerminalQuestion(MessageCode.NOT_CONFIRMED, "--height or --yes")
+                            .ask("Look up the chain's height in a block explorer, and type it: "));
                 case HALTED_HEIGHT -> askHaltedHeight(plan.question().height());
                 case ACCEPT_HALT -> {
                     ChainReading.askToAcceptHalt();
@@ -174,6 +178,27 @@ public final class MarkChange {
                 }
                 default -> throw new IllegalStateException("unexpected question " + plan.question());
             };
+        }
+
+        /** An operator who repeats a takeover expects the question for the height first. */
+        private String askWhetherAlreadyStopped() {
+            TerminalQuestion question = new TerminalQuestion(MessageCode.NOT_CONFIRMED, "--old-signer-stopped");
+            Console console = question.console();
+            console.printf("Without RPC, the command cannot check that the validator will vote again, so do not stop an"
+                    + " old signer that still runs.%n");
+            String prompt = "Type \"stopped\" if the old signer is already permanently stopped, or else press Enter: ";
+            String typed = question.ask(prompt);
+            if (typed.matches("[0-9]+")) {
+                earlyHeight = Optional.of(typed);
+                console.printf("The command will take %s as the chain's height.%n", typed);
+                typed = question.ask(prompt);
+            }
+            if (typed.equals(Statement.STOPPED)) {
+                nodeSteps.ifPresent(steps -> console.printf(
+                        "Make sure that you have taken these steps, and start the node when the key is enrolled:%n%s%n",
+                        steps));
+            }
+            return typed;
         }
 
         @Override

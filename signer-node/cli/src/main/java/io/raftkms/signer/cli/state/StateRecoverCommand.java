@@ -83,13 +83,14 @@ final class StateRecoverCommand extends BaseCommand {
             names = "--height",
             paramLabel = "ID=HEIGHT",
             description = "For a chain without RPC, give its newest block. Read the height in a block explorer after"
-                    + " you have fenced the old members. Repeat for several chains.")
+                    + " you have fenced the old members. Repeat for several chains. With --chain-waits, you also"
+                    + " confirm that no node that cannot be read has a later vote of the key.")
     private List<String> heights = List.of();
 
     @Option(
             names = "--chain-waits",
             description = "Confirm that the selected chain is halted and waits for this validator. Use this option only"
-                    + " if the old data or the RPC node has the validator's last vote.")
+                    + " if the old data, a node behind a relay or an RPC node has the validator's last vote.")
     private boolean chainWaits;
 
     @Option(

@@ -17,8 +17,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Where a chain is read. The nodes behind its relays are read only if it has no address: an operator who names an RPC node
- * has chosen whom to believe, and a relay that claims a newer block must not replace that node.
+ * Where a chain is read. The nodes behind its relays are trusted only if it has no address: an operator who names an RPC node
+ * has chosen whom to believe, and a relay that claims a newer block must not replace that node. They can still show what a key
+ * has signed.
  *
  * @param addresses the chain's {@code rpc}, and those that an operator gave to a command
  * @param authorities are trusted for all addresses
@@ -100,17 +101,27 @@ public record RpcSources(
      * @throws IllegalArgumentException if the chain has no RPC, or an address is not an HTTP address
      */
     public ChainRpc reader(RelayedRpc relayed, Duration limit) {
-        return usesRelays()
-                ? ownNodeFirst(relayed, limit)
-                : ChainRpc.of(chainId, direct(limit).toList());
+        return ChainRpc.of(chainId, trusted(relayed, limit));
+    }
+
+    /** The nodes that may supply the height, a halt, and the absence of a vote. */
+    List<NodeRpc> trusted(RelayedRpc relayed, Duration limit) {
+        return (usesRelays() ? relayed(relayed, limit) : direct(limit)).toList();
+    }
+
+    /** The other known nodes. */
+    List<NodeRpc> untrusted(RelayedRpc relayed, Duration limit) {
+        return usesRelays() ? List.of() : relayed(relayed, limit).toList();
     }
 
     /** As {@link #reader}, but of the nodes behind the relays even if there are addresses, and of those first. */
     ChainRpc ownNodeFirst(RelayedRpc relayed, Duration limit) {
         return ChainRpc.of(
-                chainId,
-                Stream.concat(relays.stream().map(node -> new NodeRpc(node, chainId, relayed, limit)), direct(limit))
-                        .toList());
+                chainId, Stream.concat(relayed(relayed, limit), direct(limit)).toList());
+    }
+
+    private Stream<NodeRpc> relayed(RelayedRpc relayed, Duration limit) {
+        return relays.stream().map(node -> new NodeRpc(node, chainId, relayed, limit));
     }
 
     private Stream<NodeRpc> direct(Duration limit) {

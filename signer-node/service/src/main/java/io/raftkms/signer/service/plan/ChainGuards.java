@@ -52,7 +52,7 @@ public final class ChainGuards {
                     throw belowSignature(
                             "the commit of block " + signed.at().height() + " on chain " + key.chainId()
                                     + " contains a signature from " + address
-                                    + ChainSignatures.caveat(signed.onlyClaimed()),
+                                    + ChainSignatures.caveat(signed.onlyClaimed()) + " at node " + signed.node(),
                             mark,
                             next.apply(signed));
                 });
@@ -64,23 +64,27 @@ public final class ChainGuards {
     /**
      * Refuses a mark below a vote at the height that is being decided. After a lowering, the ledger itself may hold that
      * vote.
-     *
-     * @return why the votes could not be read
      */
-    Optional<String> requireNoVoteAbove(KeyState state, Function<HeightRoundStep, Advice> next) {
-        Evidence<HeightRoundStep> evidence = chain.openVote().asOf(asked);
-        evidence.found()
-                .filter(vote -> isAbove(
-                        SeenVote.found(vote, true),
-                        state.recent().at(vote).isPresent() ? Authorship.OWN : Authorship.FOREIGN,
+    void requireNotAbove(Optional<OpenVotes.Vote> highest, KeyState state, Function<HeightRoundStep, Advice> next) {
+        highest.filter(vote -> isAbove(
+                        SeenVote.found(vote.at(), true),
+                        state.recent().at(vote.at()).isPresent() ? Authorship.OWN : Authorship.FOREIGN,
                         state.reached()))
                 .ifPresent(vote -> {
                     throw belowSignature(
-                            "a node of chain " + key.chainId() + " has a vote by " + address + " at " + vote,
+                            "node " + vote.node() + " of chain " + key.chainId() + " has a vote by " + address + " at "
+                                    + vote.at(),
                             state.reached(),
-                            next.apply(vote));
+                            next.apply(vote.at()));
                 });
-        return trouble(evidence);
+    }
+
+    /** Why the trusted nodes do not show that there is no further vote at the height that is being decided. */
+    Optional<String> whyVotesAreUnread() {
+        OpenVotes votes = chain.openVotes();
+        return votes.trouble()
+                .or(() -> new Evidence.Absent<>(votes.readAt()).asOf(asked).trouble())
+                .filter(why -> chain.hasRpc());
     }
 
     private static boolean isAbove(SeenVote vote, Authorship author, HeightRoundStep mark) {

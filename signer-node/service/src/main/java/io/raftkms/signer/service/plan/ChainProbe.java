@@ -25,11 +25,36 @@ public interface ChainProbe {
     /** The validators of the newest block. */
     Evidence<ValidatorSet> validators();
 
-    /** The key's highest signature in a commit above the mark. A repeated answer may be below a mark that has risen. */
+    /**
+     * The key's highest signature above the mark in a commit of any known node. A repeated answer may be below a mark that
+     * has risen.
+     */
     Evidence<Signature> signatureAbove(HeightRoundStep mark);
 
-    /** The key's last vote at the height that is being decided. No commit has such a vote yet. */
-    Evidence<HeightRoundStep> openVote();
+    /** The key's last votes at the height that is being decided, as each known node shows them. */
+    default OpenVotes openVotes() {
+        Evidence<HeightRoundStep> vote = openVote();
+        return new OpenVotes(
+                vote.trouble().isPresent()
+                        ? java.util.List.of()
+                        : java.util.List.of(new OpenVotes.Shown(
+                                "node",
+                                true,
+                                vote.found().map(HeightRoundStep::height).orElse(1L),
+                                vote.found())),
+                vote.trouble().map(why -> new OpenVotes.Unread(true, why)).stream()
+                        .toList(),
+                java.util.OptionalLong.empty(),
+                vote.readAt());
+    }
+
+    /** The highest of those votes. */
+    default Evidence<HeightRoundStep> openVote() {
+        OpenVotes votes = openVotes();
+        return votes.highest().isEmpty() && votes.trouble().isPresent()
+                ? new Evidence.Unreadable<>(votes.trouble().get(), votes.readAt())
+                : Evidence.of(votes.highest().map(OpenVotes.Vote::at), votes.readAt());
+    }
 
     /** Why the chain may not go on without the key; absent if recent commits have enough other votes. */
     Evidence<String> dependence();
@@ -43,8 +68,9 @@ public interface ChainProbe {
     /**
      * @param onlyClaimed whether it is part of an aggregate, which cannot be verified
      * @param newest the chain's height during the search
+     * @param node the node that has the commit
      */
-    record Signature(HeightRoundStep at, boolean onlyClaimed, long newest) {}
+    record Signature(HeightRoundStep at, boolean onlyClaimed, long newest, String node) {}
 
     /**
      * A chain that makes no blocks.

@@ -44,7 +44,12 @@ public record Intent(
     }
 
     boolean has(Statement statement) {
-        return stated.contains(statement) || replies.containsKey(statement);
+        return stated.contains(statement)
+                || replies.containsKey(statement)
+                || (statement == Statement.OLD_SIGNER_STOPPED
+                        && reply(Statement.ALREADY_STOPPED)
+                                .filter(reply -> reply.typed().equals(Statement.STOPPED))
+                                .isPresent());
     }
 
     Optional<Reply> reply(Statement statement) {
@@ -60,9 +65,10 @@ public record Intent(
         return mayAsk() && !has(statement);
     }
 
-    /** Whether no earlier plan has led to a question or a submission. */
+    /** Whether no earlier plan has passed the checks, and led to a question or a submission. */
     boolean isFirstPlan() {
-        return replies.isEmpty() && (stage == Stage.PREPARATION || stage == Stage.DRY_RUN);
+        return Set.of(Statement.ALREADY_STOPPED).containsAll(replies.keySet())
+                && (stage == Stage.PREPARATION || stage == Stage.DRY_RUN);
     }
 
     String chainId() {

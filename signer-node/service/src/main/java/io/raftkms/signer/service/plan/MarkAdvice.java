@@ -9,6 +9,7 @@ import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.consensus.rule.KnownVersions;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.service.origin.FirstMarks;
+import java.util.List;
 import java.util.Optional;
 
 /** What to do about a mark that is below a signature, once no other signer runs. */
@@ -16,7 +17,25 @@ final class MarkAdvice {
     private static final int QUIET_BLOCKS = 3;
     private static final String IMPORT = "import the state file of the signer that ran last";
 
+    /** What to do about {@link #mayHoldVote}. The command that does without the node follows. */
+    static final String READ_EVERY_NODE = "Start that node and its relay, or wait until it is in sync, and repeat the"
+            + " command. If the node is lost for good, make sure that it never starts again, and that no other"
+            + " validator has received a vote of this key for that height. Then run: ";
+
     private MarkAdvice() {}
+
+    /** @param doubts see {@link OpenVotes#doubts} */
+    static String mayHoldVote(List<String> doubts, long height) {
+        return "a node that may hold the key's last vote does not show its votes for height " + height + ": "
+                + String.join("; ", doubts);
+    }
+
+    static Remedy raise(String chainId, HeightRoundStep mark) {
+        return Remedy.run("state raise")
+                .chain(chainId)
+                .with("--height", mark.height())
+                .withIf(!mark.endsHeight(), "--round", mark.round(), "--step", mark.step());
+    }
 
     /** The advised mark has no margin, because the chain may wait for this validator at the next height. */
     static Advice afterSignature(KeyId key, Facts facts, ChainProbe.Signature found) {
@@ -47,7 +66,7 @@ final class MarkAdvice {
         }
         String lowered = state.get().lowering().isEmpty()
                 ? ""
-                : " If the chain was restarted at a lower height, `rpc` must name a node of the restarted chain.";
+                : " If the chain was restarted at a lower height, `rpc` and every relay must lead to a node of the restarted chain.";
         return Advice.of(
                 IMPORT + " (with --raise)." + lowered + " If that file is lost, run: ",
                 Remedy.run("state raise").chain(key.chainId()).with("--height", found.newest()));
@@ -76,10 +95,9 @@ final class MarkAdvice {
                 ? Remedy.run("state init")
                         .chain(intent.chainId())
                         .with("--height", vote.height(), "--round", vote.round(), "--step", vote.step())
-                : Remedy.run("state raise")
-                        .chain(intent.chainId())
-                        .with("--height", vote.height(), "--round", vote.round(), "--step", vote.step())
-                        .withIf(intent.has(Statement.CHAIN_WAITS), "--chain-waits");
+                : raise(intent.chainId(), vote)
+                        .withIf(intent.has(Statement.CHAIN_WAITS), "--chain-waits")
+                        .withIf(intent.has(Statement.IGNORE_RPC), "--ignore-rpc");
         return Advice.of(
                 IMPORT
                         + ". If that file is lost, make sure that the key has signed nothing after this vote. Then run: ",

@@ -32,8 +32,17 @@ public sealed interface Plan {
      * The operator has to make a statement first.
      *
      * @param height the height that the statement is about; 0 if there is none
+     * @param warnings what the operator must know before answering
      */
-    record Ask(Statement statement, long height) implements Plan {
+    record Ask(Statement statement, long height, List<String> warnings) implements Plan {
+        public Ask {
+            warnings = List.copyOf(warnings);
+        }
+
+        public Ask(Statement statement, long height) {
+            this(statement, height, List.of());
+        }
+
         public Ask(Statement statement) {
             this(statement, 0);
         }

@@ -117,6 +117,9 @@ public final class Planner {
         }
         if (inUse.isEmpty()) {
             state.ifPresent(this::requireUnsealable);
+            if (claim instanceof Claim.ChainHeight && takeOver.mayHaveBeenInterrupted()) {
+                return new Plan.Ask(Statement.ALREADY_STOPPED);
+            }
             Optional<Failure> obstacle = intent.isFirstPlan() ? obstacle() : Optional.empty();
             if (obstacle.isPresent()) {
                 return new Plan.Wait(obstacle.get());
@@ -283,7 +286,7 @@ public final class Planner {
         if (intent.isFirstPlan()) {
             takeOver.requireRunningChain(stated.orElse(0L));
         }
-        long newest = takeOver.height();
+        long newest = takeOver.height(stated.isPresent());
         long floor = Math.max(newest, stated.orElseGet(takeOver::typedHeight));
         rehearse(Claims.chainHeight(key, Math.max(1, floor), facts), MessageCode.IMPORT_REFUSED);
         if (stated.isEmpty() && intent.lacks(Statement.CHAIN_HEIGHT)) {
@@ -348,7 +351,7 @@ public final class Planner {
                     Advice.of("If the chain was reset, give a state file that was written after the reset."));
         }
         rehearse(chain.raise(rehearsed, floor), MessageCode.RAISE_REFUSED);
-        chain.requireNoVoteAbove(after());
+        chain.requireNoVoteAbove(after(), floor, stated.isPresent());
         requireNoSignatureAbove(after().reached());
         if (stated.isEmpty() && intent.lacks(Statement.HALTED_HEIGHT)) {
             return new Plan.Ask(Statement.HALTED_HEIGHT, floor.height() + (floor.step() == Step.PRECOMMIT ? 1 : 0));
@@ -426,7 +429,9 @@ public final class Planner {
         boolean signsAtOnce = !after.paused()
                 && after.doubt().map(doubt -> doubt.trust().allowsSigning()).orElse(true);
         if (signsAtOnce && changesKey()) {
-            guards.requireNoVoteAbove(after, vote -> MarkAdvice.afterVote(intent, facts, vote))
+            guards.requireNotAbove(
+                    facts.chain().openVotes().highest(), after, vote -> MarkAdvice.afterVote(intent, facts, vote));
+            guards.whyVotesAreUnread()
                     .filter(why -> unchecked.isEmpty())
                     .ifPresent(why ->
                             say("note: could not check the newest votes on chain " + key.chainId() + ": " + why));

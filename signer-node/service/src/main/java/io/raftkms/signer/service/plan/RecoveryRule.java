@@ -36,7 +36,8 @@ import java.util.function.Predicate;
  * <tr><td>not enrolled, and the leader lacks the key<td>refuse
  * <tr><td>not enrolled<td>enrol as paused at the lower bound; the node's requests confirm nothing
  * <tr><td>confirmed, sealed or paused since<td>done
- * <tr><td>the operator says that the chain waits<td>refuse on evidence against it; ask; sign above the last known vote
+ * <tr><td>the operator says that the chain waits<td>refuse on evidence against it; wait for a node that cannot be
+ *     read, unless the operator gives the height; ask; sign above the last vote that any node shows
  * <tr><td>the operator gives the height, and RPC shows no running chain<td>ask; the node confirms a mark above it
  * <tr><td>RPC cannot be read<td>wait; refuse if there is none
  * <tr><td>the height and the fencing are not confirmed<td>ask
@@ -243,7 +244,7 @@ public final class RecoveryRule {
         OptionalLong given = facts.claims().givenHeight();
         Optional<String> blind = halt.trouble()
                 .or(() -> halt.found().flatMap(ChainProbe.Halt::doubt))
-                .or(() -> chain.openVote().trouble());
+                .or(() -> chain.openVotes().trouble());
         if (given.isEmpty() && (blind.isPresent() || newest.isEmpty())) {
             return new Plan.Wait(Failure.of(
                     MessageCode.WATCH_NOT_DONE,
@@ -267,6 +268,18 @@ public final class RecoveryRule {
                             Remedy.run("state recover")
                                     .chain(facts.chainId())
                                     .with("--chain-waits", "--rpc", Placeholder.URL)));
+        }
+        List<String> doubts = chain.openVotes().doubts(shown + 1);
+        if (given.isEmpty() && !doubts.isEmpty()) {
+            return new Plan.Wait(Failure.of(
+                    MessageCode.WATCH_NOT_DONE,
+                    MarkAdvice.mayHoldVote(doubts, shown + 1),
+                    Advice.of(
+                            MarkAdvice.READ_EVERY_NODE,
+                            again(facts)
+                                    .with("--chain-waits", "--height", facts.chainId() + "=" + shown)
+                                    .withIf(chain.hasGivenNodes(), "--rpc", Placeholder.URL)
+                                    .asOptional())));
         }
         return byOperator(facts, state, Math.max(shown, given.orElse(0)), chain);
     }
@@ -301,19 +314,36 @@ public final class RecoveryRule {
                     Advice.of("Give the chain's newest block, and at least "
                             + (state.mark().height() - 1) + "."));
         }
+        // A node that was cut off looks like a halted chain, but another node has the later blocks.
+        Optional<ChainProbe.Signature> later = chain.signatureAbove(HeightRoundStep.endOf(newest))
+                .found()
+                .filter(signed -> signed.at().height() > newest);
+        if (later.isPresent()) {
+            return new Plan.Refuse(
+                    waits ? MessageCode.CHAIN_NOT_WAITING : MessageCode.RECOVERY_REFUSED,
+                    "node " + later.get().node() + " has block "
+                            + later.get().at().height() + " with a signature of the key, above block " + newest,
+                    Advice.of(
+                            "Correct the height if you gave one. Otherwise, use a node that has the chain's newest block: ",
+                            again(facts).withIf(waits, "--chain-waits").with("--rpc", Placeholder.URL)));
+        }
+        OpenVotes votes = chain.openVotes();
+        Optional<HeightRoundStep> lastVote = votes.highest(newest + 1).map(OpenVotes.Vote::at);
         if (!facts.claims().confirmedHeight().equals(OptionalLong.of(newest))) {
-            return new Plan.Ask(waits ? Statement.CHAIN_WAITS : Statement.CHAIN_HEIGHT, newest);
+            return waits
+                    ? new Plan.Ask(Statement.CHAIN_WAITS, newest, warnings(votes, newest + 1))
+                    : new Plan.Ask(Statement.CHAIN_HEIGHT, newest);
         }
         List<HeightRoundStep> known = new ArrayList<>(List.of(LOWEST, state.mark(), HeightRoundStep.endOf(newest)));
-        chain.openVote().found().ifPresent(known::add);
+        lastVote.ifPresent(known::add);
         Enrolment.Floor floor = at(Collections.max(known));
         // The cluster may have been lost between a reservation and its signature, and the chain then needs that vote.
         // But a later leader may have signed other bytes there, so a node must show that it has no such vote.
         boolean needsLastVote = waits
                 && state.lacksStateFile()
                 && floor.at().equals(facts.old().lowerBound())
-                && chain.openVote().trouble().isEmpty()
-                && !chain.openVote().found().equals(Optional.of(floor.at()));
+                && votes.trouble().isEmpty()
+                && !lastVote.equals(Optional.of(floor.at()));
         Command vouch = new Command.Raise(
                 state.key(),
                 needsLastVote ? new Enrolment.Floor(floor.at(), facts.old().signBytes()) : floor,
@@ -321,6 +351,19 @@ public final class RecoveryRule {
                 true);
         return release(
                 facts, state, waits ? List.of(vouch, new Command.Raise(state.key(), floor, true)) : List.of(vouch));
+    }
+
+    /** Names the nodes on which the mark depends although they are not trusted, or cannot be read. */
+    private static List<String> warnings(OpenVotes votes, long open) {
+        List<String> warnings = new ArrayList<>();
+        votes.highest(open)
+                .filter(vote -> !vote.trusted())
+                .ifPresent(vote -> warnings.add("only node " + vote.node() + " reports the key's vote at " + vote.at()
+                        + ", and the key will sign above that vote"));
+        if (!votes.doubts(open).isEmpty()) {
+            warnings.add(MarkAdvice.mayHoldVote(votes.doubts(open), open));
+        }
+        return warnings;
     }
 
     /** A planned pause becomes a complete one: the ledger cannot loosen a pause without a moment of none. */

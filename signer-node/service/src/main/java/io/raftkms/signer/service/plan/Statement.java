@@ -4,6 +4,11 @@ package io.raftkms.signer.service.plan;
 public enum Statement {
     /** The previous signer of the key is permanently stopped. */
     OLD_SIGNER_STOPPED,
+    /**
+     * The previous signer was stopped before the command began. The reply {@link #STOPPED} counts as {@link
+     * #OLD_SIGNER_STOPPED}, and any other reply as if nothing had been asked.
+     */
+    ALREADY_STOPPED,
     /** New blocks must be watched first. The reply says that the watch has found no signature of the key. */
     WATCH_BLOCKS,
     /** The chain is at the height that RPC shows. */
@@ -12,7 +17,7 @@ public enum Statement {
     CHAIN_WAITS,
     /** The chain is halted at the height that was found. */
     HALTED_HEIGHT,
-    /** The RPC node is stuck, so it cannot tell whether the chain waits. */
+    /** A node is stuck or lost, so RPC cannot tell whether the chain waits, or that the key has no vote there. */
     IGNORE_RPC,
     /** The mark may be set even if it keeps the chain halted. */
     ACCEPT_HALT,
@@ -21,5 +26,8 @@ public enum Statement {
     /** The key may be sealed, which ends its signing in this cluster. */
     SEAL,
     /** No member of the lost cluster can sign again. */
-    FENCED
+    FENCED;
+
+    /** What an operator types to confirm that the previous signer is stopped. */
+    public static final String STOPPED = "stopped";
 }

@@ -28,7 +28,8 @@ import java.util.stream.Stream;
  * <tr><td>neither key is an active validator<td>warn<td>warn
  * <tr><td>the key is sealed far above the chain<td>warn<td>warn
  * <tr><td>the key is sealed and paused<td>warn<td>warn
- * <tr><td>no state file, and the chain is unreadable, halted or needs the key<td>refuse<td>refuse, unless it looks reset
+ * <tr><td>no state file, and the chain is unreadable<td>refuse<td>warn, and take the operator's height
+ * <tr><td>no state file, and the chain is halted or needs the key<td>refuse<td>refuse, unless it looks reset
  * </table>
  */
 final class TakeOverChecks {
@@ -49,6 +50,27 @@ final class TakeOverChecks {
         this.guards = guards;
         this.notes = notes;
         this.id = intent.chainId();
+    }
+
+    /**
+     * Whether to ask if the old signer is already stopped. The steps of a takeover stop the node, which is often the only RPC,
+     * and it cannot start again before the key is enrolled.
+     */
+    boolean mayHaveBeenInterrupted() {
+        return intent.isFirstPlan()
+                && intent.lacks(Statement.OLD_SIGNER_STOPPED)
+                && intent.lacks(Statement.ALREADY_STOPPED)
+                && chain.hasRpc()
+                && whyBlind()
+                        .map(why -> {
+                            say(id + " cannot be read: " + why);
+                            return true;
+                        })
+                        .orElse(false);
+    }
+
+    private Optional<String> whyBlind() {
+        return chain.dependence().asOf(facts.asked()).trouble();
     }
 
     /** What keeps the cluster from serving the node. A member opens a key a moment after it has got the definition. */
@@ -168,7 +190,19 @@ final class TakeOverChecks {
                             Remedy.run("chain set").with(id, "--rpc", Placeholder.URL)));
         }
         // The key returns at its seal, and signs nothing on such a chain until an operator lowers the mark.
-        if (looksReset() && intent.has(Statement.OLD_SIGNER_STOPPED) && stated - height() <= NEAR) {
+        if (looksReset() && intent.has(Statement.OLD_SIGNER_STOPPED) && stated - shownHeight() <= NEAR) {
+            return;
+        }
+        if (intent.has(Statement.OLD_SIGNER_STOPPED) && whyBlind().isPresent()) {
+            guards.height().ifPresent(newest -> requireNear(stated, newest));
+            notes.accept(Advice.of(
+                    "warning: " + id + " cannot be read: " + whyBlind().get()
+                            + ". The key signs nothing before RPC has confirmed its mark, and nothing at or below the"
+                            + " height that you give. If RPC does not return when the node has started, give the old"
+                            + " signer's state file: ",
+                    Remedy.run("chain take-over")
+                            .with(id, "--state", Placeholder.STATE_FILE)
+                            .asOptional()));
             return;
         }
         readable(chain.dependence()).or(() -> halt(stated)).ifPresent(why -> {
@@ -178,15 +212,19 @@ final class TakeOverChecks {
                     withFile(
                             "This takeover needs a state file, and also --chain-waits if the chain is halted by then. So "));
         });
-        long newest = height();
+        long newest = shownHeight();
+        requireNear(stated, newest);
+        say(id + " is at height " + newest
+                + ", and its recent commits have more than two thirds of the voting power without this key");
+    }
+
+    private void requireNear(long stated, long newest) {
         if (stated - newest > NEAR) {
             throw refused(
                     "--height is " + stated + ", but RPC shows " + id + " at height " + newest,
                     Advice.of("Check the height. If the height is right, the RPC node is behind. In that case, give a"
                             + " different node with --rpc."));
         }
-        say(id + " is at height " + newest
-                + ", and its recent commits have more than two thirds of the voting power without this key");
     }
 
     /** Once the old signer is stopped, a block that this check waits for is a missed block. */
@@ -196,13 +234,31 @@ final class TakeOverChecks {
                 : readable(chain.halt()).map(halt -> halt.doubt().orElse("it is halted at height " + halt.waitsAt()));
     }
 
-    /** The highest block that RPC has shown. After a question the old signer may be stopped, so a failed read is ignored. */
-    long height() {
+    /**
+     * The lowest mark that RPC allows; 0 if it has shown no block, and the operator gives the height.
+     *
+     * @param stated whether the operator has given a height as an option
+     */
+    long height(boolean stated) {
+        if (shownHeight() == 0 && guards.height().isEmpty() && !stated && !isHeightTyped()) {
+            throw refused(
+                    id + " cannot be read, so the command needs the chain's height",
+                    Advice.of("Look the height up in a block explorer, and run: ", withHeight()));
+        }
+        return shownHeight();
+    }
+
+    private boolean isHeightTyped() {
+        return intent.reply(Statement.CHAIN_HEIGHT).isPresent() || intent.lacks(Statement.CHAIN_HEIGHT);
+    }
+
+    /** The highest block that RPC has shown, or 0. After a question the old signer may be stopped, so a read may fail. */
+    private long shownHeight() {
         return Stream.concat(
                         guards.height().stream(),
                         intent.replies().values().stream().map(Intent.Reply::shown))
                 .max(Comparator.naturalOrder())
-                .orElseThrow(() -> unreadable(chain.status().trouble().orElse("the node is catching up")));
+                .orElse(0L);
     }
 
     /** The height that the operator has typed, or 0. The chain has gone on since the question. */
@@ -213,11 +269,20 @@ final class TakeOverChecks {
         }
         String digits = reply.get().typed().strip();
         long typed = digits.matches("[0-9]{1,18}") ? Long.parseLong(digits) : -1;
-        if (typed < 0 || reply.get().shown() - typed > NEAR || typed - height() > NEAR) {
+        boolean isBlind = shownHeight() == 0 && guards.height().isEmpty();
+        if (isBlind && typed < 1) {
             throw new CommandException(
                     MessageCode.NOT_CONFIRMED,
-                    "RPC showed height " + reply.get().shown()
-                            + ", but your answer was not a number close to that height",
+                    "your answer was not a height",
+                    "Run the command again, and type the height with digits only.");
+        }
+        if (!isBlind && (typed < 0 || reply.get().shown() - typed > NEAR || typed - shownHeight() > NEAR)) {
+            throw new CommandException(
+                    MessageCode.NOT_CONFIRMED,
+                    "RPC showed height "
+                            + (reply.get().shown() == 0
+                                    ? shownHeight()
+                                    : reply.get().shown()) + ", but your answer was not a number close to that height",
                     "Run the command again, and type the height with digits only. If the explorer is far behind,"
                             + " reload its page or use a different explorer. If the explorer is far ahead, wait until"
                             + " the RPC node is in sync, or use a different RPC node.");
@@ -245,7 +310,18 @@ final class TakeOverChecks {
                                 .asOptional(),
                         "\n")
                 : Advice.of("Give another node with --rpc. ");
-        return refused(id + " cannot be read: " + why, Advice.of(otherNode, withFile("Without RPC, ")));
+        return refused(
+                id + " cannot be read: " + why,
+                Advice.of(
+                        otherNode,
+                        "If the old signer is already stopped, run: ",
+                        withHeight().asOptional(),
+                        "\n",
+                        withFile("Without RPC, ")));
+    }
+
+    private Remedy withHeight() {
+        return Remedy.run("chain take-over").with(id, "--old-signer-stopped", "--height", Placeholder.HEIGHT);
     }
 
     private Advice withFile(String introduction) {

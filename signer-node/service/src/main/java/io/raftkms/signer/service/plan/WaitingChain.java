@@ -2,12 +2,15 @@ package io.raftkms.signer.service.plan;
 
 import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.ledger.LedgerState;
+import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Placeholder;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.consensus.rule.KnownVersions;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.protocol.signbytes.Step;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -16,6 +19,16 @@ import java.util.function.Consumer;
 /**
  * The rules of {@link Statement#CHAIN_WAITS}. With this statement a key signs at the halted height although its mark is
  * unconfirmed. Whatever RPC shows against the statement refuses it with a {@link CommandException}.
+ *
+ * <table>
+ * <caption>The votes at the halted height; the first matching row applies</caption>
+ * <tr><td>a node has a vote above the mark<td>refuse, even with {@link Statement#IGNORE_RPC}
+ * <tr><td>{@link Statement#IGNORE_RPC}<td>name the nodes that cannot be read
+ * <tr><td>the trusted nodes answer, but show no votes<td>refuse
+ * <tr><td>the mark is from a state file, which has the last vote<td>name the nodes that cannot be read
+ * <tr><td>the operator gives the mark, and the only node cannot be read<td>name it; it is stopped during a takeover
+ * <tr><td>a node cannot be read<td>refuse, because it may hold the last vote
+ * </table>
  */
 final class WaitingChain {
     /** No floor can be at height 0. This one costs only the first proposal of a chain. */
@@ -54,9 +67,15 @@ final class WaitingChain {
                 heights.add(height);
             });
         }
-        for (long height : facts.holders().get().refusedHeights()) {
+        // A node that is behind the halted height has lost its peers, and says nothing about the chain.
+        long lowest = heights.isEmpty() ? 0 : heights.first();
+        List<Long> refused = facts.holders().get().refusedHeights();
+        boolean oneWaits = refused.contains(lowest);
+        for (long height : refused) {
             say.accept("A validator node was last refused at height " + height + ".");
-            heights.add(height);
+            if (height >= lowest || !oneWaits) {
+                heights.add(height);
+            }
         }
         if (heights.size() > 1) {
             throw notWaiting("the nodes of chain " + intent.chainId() + " are at different heights: " + heights);
@@ -95,17 +114,42 @@ final class WaitingChain {
         }
     }
 
-    /** A node that answers but does not show its votes must not pass for a node that has none. */
-    void requireNoVoteAbove(KeyState after) {
-        if (nodeAnswers()) {
-            guards.requireNoVoteAbove(after, vote -> MarkAdvice.afterVote(intent, facts, vote))
-                    .ifPresent(why -> {
-                        throw new CommandException(
-                                MessageCode.WATCH_NOT_DONE,
-                                "the votes for the halted height cannot be read: " + why + "; nothing was changed",
-                                "Give the address of another node with --rpc. If you have no other node, and you know"
-                                        + " what the key has signed, add --ignore-rpc.");
-                    });
+    /**
+     * The table of this class.
+     *
+     * @param floor the chain waits right above it
+     * @param stated whether the operator has given the floor
+     */
+    void requireNoVoteAbove(KeyState after, HeightRoundStep floor, boolean stated) {
+        if (intent.stage() == Stage.SUBMISSION) {
+            return;
+        }
+        OpenVotes votes = facts.chain().openVotes();
+        guards.requireNotAbove(
+                votes.highest(floor.nextHeight()), after, vote -> MarkAdvice.afterVote(intent, facts, vote));
+        guards.whyVotesAreUnread().filter(why -> nodeAnswers()).ifPresent(why -> {
+            throw new CommandException(
+                    MessageCode.WATCH_NOT_DONE,
+                    "the votes for the halted height cannot be read: " + why + "; nothing was changed",
+                    "Give the address of another node with --rpc. If you have no other node, and you know"
+                            + " what the key has signed, add --ignore-rpc.");
+        });
+        List<String> doubts = votes.doubts(floor.nextHeight());
+        boolean isOnlyNode = votes.shown().isEmpty() && doubts.size() == 1;
+        boolean isVouchedFor = !readsRpc || intent.claim() instanceof Claim.FromFiles || (stated && isOnlyNode);
+        if (!doubts.isEmpty() && !isVouchedFor) {
+            throw new CommandException(
+                    MessageCode.WATCH_NOT_DONE,
+                    MarkAdvice.mayHoldVote(doubts, floor.nextHeight()) + "; nothing was changed",
+                    Advice.of(
+                            MarkAdvice.READ_EVERY_NODE,
+                            MarkAdvice.raise(intent.chainId(), floor)
+                                    .with("--chain-waits", "--ignore-rpc")
+                                    .withIf(facts.chain().hasGivenNodes(), "--rpc", Placeholder.URL)
+                                    .asOptional()));
+        }
+        if (!doubts.isEmpty()) {
+            say.accept("warning: " + MarkAdvice.mayHoldVote(doubts, floor.nextHeight()));
         }
     }
 

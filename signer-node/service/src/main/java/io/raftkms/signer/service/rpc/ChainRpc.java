@@ -22,7 +22,8 @@ import java.util.stream.Collectors;
  * work, so keep it for repeated reads: an address that hangs then costs its time limit only once.
  */
 public final class ChainRpc {
-    private static final Comparator<NodeStatus> NEWEST_FIRST = Comparator.comparing(NodeStatus::catchingUp)
+    /** A node that is catching up comes after all others. */
+    public static final Comparator<NodeStatus> NEWEST_FIRST = Comparator.comparing(NodeStatus::catchingUp)
             .thenComparing(Comparator.comparingLong(NodeStatus::height).reversed());
 
     private final String chainId;
@@ -120,9 +121,27 @@ public final class ChainRpc {
         return status;
     }
 
-    /** The precommits for a block, from the first node that has the block. */
+    /**
+     * The precommits for a block: the complete commit if a node has it, or else the first commit that a node has. A cache
+     * can keep the unfinished commit at one address.
+     */
     public Commit commit(long height) throws IOException, InterruptedException {
-        return fromAny(node -> node.commit(chainId, height));
+        Commit first = fromAny(node -> node.commit(chainId, height));
+        Address asked = preferred;
+        for (Address other : inOrder()) {
+            if (!first.isFinal() && !other.equals(asked) && other.hasBlockAbove(height)) {
+                try {
+                    Commit commit = other.node.commit(chainId, height);
+                    if (commit.isFinal()) {
+                        preferred = other;
+                        return commit;
+                    }
+                } catch (IOException unreadable) {
+                    // The unfinished commit has to do.
+                }
+            }
+        }
+        return first;
     }
 
     /**
@@ -250,6 +269,10 @@ public final class ChainRpc {
 
         boolean isFailing() {
             return failure.isPresent();
+        }
+
+        boolean hasBlockAbove(long height) {
+            return answer.filter(status -> status.height() > height).isPresent();
         }
 
         boolean isAsked() {

@@ -1,5 +1,6 @@
 package io.raftkms.signer.service.plan;
 
+import static io.raftkms.signer.service.plan.Statement.ALREADY_STOPPED;
 import static io.raftkms.signer.service.plan.Statement.CHAIN_HEIGHT;
 import static io.raftkms.signer.service.plan.Statement.CHAIN_WAITS;
 import static io.raftkms.signer.service.plan.Statement.HALTED_HEIGHT;
@@ -47,6 +48,8 @@ class PlannerTest {
     private static final KeyId KEY = new KeyId("chain-1", new RecordedKey(1).publicKey());
     private static final String ADDRESS = ConsensusAddress.of(KEY.publicKey()).hex();
     private static final Claim FROM_CHAIN = new Claim.ChainHeight(Optional.empty());
+    private static final Claim DETECTED = new Claim.HigherMark(Optional.empty());
+    private static final Claim END_OF_100 = new Claim.HigherMark(Optional.of(HeightRoundStep.endOf(100)));
     private static final Claim NEW_CHAIN = new Claim.FirstMark(new Enrolment.NewChain(1));
     private static final Optional<Failure> OBSTACLE = Optional.of(Failure.of(MessageCode.TAKE_OVER_REFUSED, "absent"));
 
@@ -90,7 +93,7 @@ class PlannerTest {
         chain.readAt = Instant.EPOCH.minusSeconds(1);
 
         assertThat(planned(Intent.of(KEY, NEW_CHAIN)).unchecked()).isPresent();
-        assertRefused(Intent.takeOver(KEY, FROM_CHAIN), MessageCode.TAKE_OVER_REFUSED);
+        assertRefused(answer(Intent.takeOver(KEY, FROM_CHAIN), ALREADY_STOPPED, ""), MessageCode.TAKE_OVER_REFUSED);
     }
 
     @Test
@@ -348,6 +351,130 @@ class PlannerTest {
         assertRefused(Intent.of(KEY, new Claim.Resumption()), MessageCode.PAUSE_REFUSED);
         assertRefused(Intent.of(KEY, file(100)), MessageCode.ENROLMENT_ELSEWHERE);
         assertRefused(Intent.takeOver(KEY, FROM_CHAIN), MessageCode.ENROLMENT_ELSEWHERE);
+    }
+
+    @Test
+    void unreadableChainRefusesATakeOverUnlessTheOldSignerIsAlreadyStopped() {
+        chain.unreadable = true;
+        Intent intent = Intent.takeOver(KEY, FROM_CHAIN);
+
+        assertRefused(intent.at(Stage.DRY_RUN), MessageCode.TAKE_OVER_REFUSED);
+        assertRefused(answer(intent, ALREADY_STOPPED, "no"), MessageCode.TAKE_OVER_REFUSED);
+
+        holders = new Holders(Optional.empty(), OBSTACLE, List.of(), List.of());
+        Intent stopped = answer(intent, ALREADY_STOPPED, Statement.STOPPED);
+        assertRefused(answer(stopped, CHAIN_HEIGHT, "0"), MessageCode.NOT_CONFIRMED);
+        carryOut(answer(stopped, CHAIN_HEIGHT, "77"));
+
+        assertThat(state().mark()).isEqualTo(HeightRoundStep.endOf(77));
+        assertThat(state().doubt().orElseThrow().trust()).isEqualTo(MarkTrust.WITHOUT_FILE);
+    }
+
+    @Test
+    void runningOldSignerGetsEveryCheckIfRpcReturnsDuringTheQuestion() {
+        chain.unreadable = true;
+        Intent intent = answer(Intent.takeOver(KEY, FROM_CHAIN), ALREADY_STOPPED, "");
+        chain.unreadable = false;
+        chain.needsKey = "it has half of the power";
+
+        assertRefused(intent, MessageCode.TAKE_OVER_REFUSED);
+    }
+
+    @Test
+    void rpcThatReturnsDuringTheQuestionChecksTheTypedHeight() {
+        chain.unreadable = true;
+        Intent stopped = answer(Intent.takeOver(KEY, FROM_CHAIN), ALREADY_STOPPED, Statement.STOPPED);
+        Intent tooHigh = answer(stopped, CHAIN_HEIGHT, "1000");
+        Intent tooLow = answer(stopped, CHAIN_HEIGHT, "10");
+        chain.unreadable = false;
+
+        assertRefused(tooHigh, MessageCode.NOT_CONFIRMED);
+        carryOut(tooLow);
+        assertThat(state().mark()).isEqualTo(HeightRoundStep.endOf(100));
+    }
+
+    @Test
+    void scriptMustGiveTheHeightOfAnUnreadableChain() {
+        chain.unreadable = true;
+
+        assertRefused(
+                Intent.takeOver(KEY, FROM_CHAIN, OLD_SIGNER_STOPPED, CHAIN_HEIGHT), MessageCode.TAKE_OVER_REFUSED);
+        carryOut(Intent.takeOver(KEY, new Claim.ChainHeight(Optional.of(77L)), OLD_SIGNER_STOPPED));
+
+        assertThat(state().mark()).isEqualTo(HeightRoundStep.endOf(77));
+        assertThat(state().lacksStateFile()).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true", "false"})
+    void voteThatOnlyASecondNodeHasRefusesEveryWayToTheHaltedHeight(boolean trusted) {
+        chain.halted = true;
+        chain.secondNodeHas(precommit(101), trusted);
+        assertRefused(
+                Intent.of(KEY, file(100), OLD_SIGNER_STOPPED, CHAIN_WAITS, HALTED_HEIGHT),
+                MessageCode.MARK_BELOW_SIGNATURE);
+
+        apply(new Command.Enrol(KEY, floor(90)));
+        assertRefused(Intent.of(KEY, DETECTED, CHAIN_WAITS, HALTED_HEIGHT), MessageCode.MARK_BELOW_SIGNATURE);
+        chain.unreadable = true;
+        assertRefused(Intent.of(KEY, END_OF_100, CHAIN_WAITS, IGNORE_RPC), MessageCode.MARK_BELOW_SIGNATURE);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true", "false"})
+    void silentNodeRefusesTheHaltedHeightUntilItAnswersOrIsGivenUp(boolean trusted) {
+        apply(new Command.Enrol(KEY, floor(90)));
+        chain.halted = true;
+        chain.thirdNodeIsSilent(trusted);
+        Intent yes = Intent.of(KEY, DETECTED, CHAIN_WAITS, HALTED_HEIGHT);
+
+        assertRefused(Intent.of(KEY, END_OF_100, CHAIN_WAITS), MessageCode.WATCH_NOT_DONE);
+        assertRefused(yes, MessageCode.WATCH_NOT_DONE);
+        Failure refusal = ((Plan.Refuse) plan(yes)).failure();
+        assertThat(refusal.detail()).contains("node third");
+        assertThat(refusal.advice().remedies())
+                .singleElement()
+                .satisfies(remedy -> assertThat(remedy.words())
+                        .containsSequence("--height", "100", "--chain-waits", "--ignore-rpc"));
+        assertThat(plan(Intent.of(KEY, END_OF_100, CHAIN_WAITS, IGNORE_RPC))).isInstanceOf(Plan.Submit.class);
+
+        chain.silentNodes.clear();
+        assertThat(plan(yes)).isInstanceOf(Plan.Submit.class);
+    }
+
+    @Test
+    void stateFileMakesUpForASilentNode() {
+        chain.halted = true;
+        chain.thirdNodeIsSilent(true);
+        Intent intent = Intent.takeOver(KEY, file(100), OLD_SIGNER_STOPPED, CHAIN_WAITS, HALTED_HEIGHT);
+
+        assertThat(planned(intent).notes()).anyMatch(note -> note.sentence().contains("node third"));
+        assertThat(plan(intent)).isInstanceOf(Plan.Submit.class);
+    }
+
+    @Test
+    void givenHeightMakesUpForTheOnlyNodeButYesDoesNot() {
+        apply(new Command.Enrol(KEY, floor(90)));
+        chain.unreadable = true;
+        holders = new Holders(Optional.empty(), Optional.empty(), List.of(), List.of(101L));
+
+        assertRefused(Intent.of(KEY, DETECTED, CHAIN_WAITS, HALTED_HEIGHT), MessageCode.WATCH_NOT_DONE);
+        assertThat(plan(Intent.of(KEY, END_OF_100, CHAIN_WAITS))).isInstanceOf(Plan.Submit.class);
+
+        chain.thirdNodeIsSilent(true);
+        assertRefused(Intent.of(KEY, END_OF_100, CHAIN_WAITS), MessageCode.WATCH_NOT_DONE);
+    }
+
+    @Test
+    void nodeThatIsBehindDoesNotHideTheHaltedHeight() {
+        apply(new Command.Enrol(KEY, floor(90)));
+        chain.halted = true;
+        Intent intent = Intent.of(KEY, DETECTED, CHAIN_WAITS);
+
+        holders = new Holders(Optional.empty(), Optional.empty(), List.of(), List.of(93L, 101L));
+        assertThat(plan(intent)).isEqualTo(new Plan.Ask(HALTED_HEIGHT, 101));
+        holders = new Holders(Optional.empty(), Optional.empty(), List.of(), List.of(101L, 108L));
+        assertRefused(intent, MessageCode.CHAIN_NOT_WAITING);
     }
 
     private Intent answer(Intent intent, Statement expected, String typed) {

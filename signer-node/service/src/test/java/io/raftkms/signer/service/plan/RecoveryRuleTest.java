@@ -8,6 +8,7 @@ import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.ledger.Entry;
 import io.raftkms.consensus.ledger.KeySelection;
 import io.raftkms.consensus.ledger.LedgerState;
+import io.raftkms.consensus.message.CommandException.Failure;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.rule.Decision;
 import io.raftkms.consensus.rule.KeyId;
@@ -25,9 +26,6 @@ import io.raftkms.signer.RecordedKey;
 import io.raftkms.signer.service.plan.RecoveryRule.Claims;
 import io.raftkms.signer.service.plan.RecoveryRule.Facts;
 import io.raftkms.signer.service.plan.RecoveryRule.OldKey;
-import io.raftkms.signer.service.rpc.NodeStatus;
-import io.raftkms.signer.service.rpc.ValidatorSet;
-import java.security.Signature;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -35,6 +33,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The plans are applied to a real ledger. */
 class RecoveryRuleTest {
@@ -48,7 +48,8 @@ class RecoveryRuleTest {
     private static final Claims CONFIRMED = new Claims(false, NONE, NEWEST);
     private static final Claims WAITS = new Claims(true, NONE, NEWEST);
 
-    private final Chain chain = new Chain();
+    private final ScriptedChain chain =
+            new ScriptedChain(ConsensusAddress.of(KEY.publicKey()).hex());
     private OldKey old = oldKey(false, Optional.empty(), false);
     private List<KeyId> held = List.of(KEY);
     private LedgerState ledger = LedgerState.EMPTY;
@@ -56,6 +57,7 @@ class RecoveryRuleTest {
 
     @BeforeEach
     void upgrade() {
+        chain.newest = 500;
         apply(new Command.FinalizeUpgrade(KnownVersions.newest()));
     }
 
@@ -128,11 +130,11 @@ class RecoveryRuleTest {
     void theOldKeyOfARotationIsNeededOnlyWhileTheChainUsesIt() {
         held = List.of(NEXT);
         assertRefused(new Claims(false, NEWEST, NEWEST), MessageCode.CONFIGURATION_NO_KEY);
-        chain.readable = false;
+        chain.unreadable = true;
         assertThat(run(Claims.NONE)).isInstanceOf(Plan.Wait.class);
 
-        chain.readable = true;
-        chain.active = NEXT;
+        chain.unreadable = false;
+        chain.powers = Map.of(ConsensusAddress.of(NEXT.publicKey()).hex(), 1L);
         run(Claims.NONE);
         assertThat(state().sealed()).isTrue();
         old = old.succeededBy(NEXT, Optional.empty());
@@ -142,7 +144,7 @@ class RecoveryRuleTest {
 
     @Test
     void withoutRpcTheOperatorGivesTheFloorAndTheNodeConfirmsIt() {
-        chain.readable = false;
+        chain.unreadable = true;
         assertThat(run(Claims.NONE)).isInstanceOf(Plan.Wait.class);
         assertRefused(new Claims(false, OptionalLong.of(50), NONE), MessageCode.RECOVERY_REFUSED);
         assertThat(run(new Claims(false, NEWEST, NONE))).isEqualTo(new Plan.Ask(Statement.CHAIN_HEIGHT, 500));
@@ -161,16 +163,16 @@ class RecoveryRuleTest {
     void aChainThatTurnsOutToWaitSignsAboveItsLastKnownVote() {
         run(CONFIRMED);
         assertRefused(WAITS, MessageCode.CHAIN_NOT_WAITING);
-        chain.readable = false;
+        chain.unreadable = true;
         assertThat(run(WAITS)).isInstanceOf(Plan.Wait.class);
 
-        chain.readable = true;
+        chain.unreadable = false;
         chain.halted = true;
-        chain.vote = Optional.of(new HeightRoundStep(501, 2, Step.PREVOTE));
+        chain.vote = new HeightRoundStep(501, 2, Step.PREVOTE);
         assertThat(run(new Claims(true, NONE, OptionalLong.of(499))))
                 .isEqualTo(new Plan.Ask(Statement.CHAIN_WAITS, 500));
         assertThat(run(WAITS)).isEqualTo(new Plan.Done());
-        assertKey(chain.vote.orElseThrow(), MarkTrust.WAITING_CHAIN, false);
+        assertKey(chain.vote, MarkTrust.WAITING_CHAIN, false);
     }
 
     @Test
@@ -227,16 +229,67 @@ class RecoveryRuleTest {
                 .isEqualTo(new Decision.Reuse(BOUND, RESERVED));
 
         ledger = resumed;
-        chain.vote = Optional.of(BOUND);
+        chain.vote = BOUND;
         run(new Claims(true, NONE, newest));
         assertKey(BOUND, MarkTrust.WAITING_CHAIN, false);
         assertThat(state().reservations()).isEmpty();
 
         ledger = resumed;
-        chain.readable = false;
+        chain.unreadable = true;
         run(new Claims(true, newest, newest));
         assertKey(BOUND, MarkTrust.WAITING_CHAIN, false);
         assertThat(state().reservations()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void theVoteThatOnlyASecondNodeHasBecomesTheMark(boolean trusted) {
+        HeightRoundStep vote = new HeightRoundStep(501, 0, Step.PREVOTE);
+        chain.halted = true;
+        chain.secondNodeHas(vote, trusted);
+
+        Plan.Ask question = (Plan.Ask) run(new Claims(true, NONE, NONE));
+        assertThat(question.warnings()).hasSize(trusted ? 0 : 1).allMatch(warning -> warning.contains("second"));
+        run(WAITS);
+
+        assertKey(vote, MarkTrust.WAITING_CHAIN, false);
+    }
+
+    @Test
+    void anUntrustedNodeCannotRaiseTheMarkAboveTheHaltedHeight() {
+        chain.halted = true;
+        chain.secondNodeHas(new HeightRoundStep(9000, 0, Step.PREVOTE), false);
+
+        assertThat(run(WAITS)).isInstanceOf(Plan.Wait.class);
+        run(new Claims(true, NEWEST, NEWEST));
+
+        assertKey(HeightRoundStep.endOf(500), MarkTrust.WAITING_CHAIN, false);
+    }
+
+    @Test
+    void aSilentNodeHoldsTheHaltedHeightBackUntilTheOperatorGivesIt() {
+        chain.halted = true;
+        chain.thirdNodeIsSilent(false);
+
+        Failure reason = ((Plan.Wait) run(WAITS)).reason();
+        assertThat(reason.code()).isEqualTo(MessageCode.WATCH_NOT_DONE);
+        assertThat(reason.detail()).contains("node third");
+        assertThat(reason.advice().remedies().get(0).words()).containsSequence("--height", "chain-1=500");
+        assertKey(BOUND, MarkTrust.WITHOUT_FILE, true);
+
+        assertThat(((Plan.Ask) run(new Claims(true, NEWEST, NONE))).warnings()).hasSize(1);
+        run(new Claims(true, NEWEST, NEWEST));
+        assertKey(HeightRoundStep.endOf(500), MarkTrust.WAITING_CHAIN, false);
+    }
+
+    @Test
+    void aLaterSignatureOnAnyNodeRefutesTheHeight() {
+        chain.halted = true;
+        chain.signed = new HeightRoundStep(507, 0, Step.PRECOMMIT);
+
+        assertRefused(WAITS, MessageCode.CHAIN_NOT_WAITING);
+        assertRefused(new Claims(false, NEWEST, NEWEST), MessageCode.RECOVERY_REFUSED);
+        assertKey(BOUND, MarkTrust.WITHOUT_FILE, true);
     }
 
     private static OldKey oldKey(boolean sealed, Optional<Pause> pause, boolean lackedStateFile) {
@@ -279,68 +332,5 @@ class RecoveryRuleTest {
         assertThat(run(claims))
                 .isInstanceOfSatisfying(
                         Plan.Refuse.class, refusal -> assertThat(refusal.code()).isEqualTo(code));
-    }
-
-    private static final class Chain implements ChainProbe {
-        long newest = 500;
-        boolean readable = true;
-        boolean halted;
-        KeyId active = KEY;
-        Optional<HeightRoundStep> vote = Optional.empty();
-
-        private <T> Evidence<T> read(Optional<T> value) {
-            return readable ? Evidence.of(value, Instant.EPOCH) : new Evidence.Unreadable<>("refused", Instant.EPOCH);
-        }
-
-        @Override
-        public boolean hasRpc() {
-            return true;
-        }
-
-        @Override
-        public boolean usesRelays() {
-            return true;
-        }
-
-        @Override
-        public boolean hasGivenNodes() {
-            return false;
-        }
-
-        @Override
-        public Evidence<NodeStatus> status() {
-            return read(Optional.of(new NodeStatus(newest, Instant.EPOCH, 1, false, "")));
-        }
-
-        @Override
-        public Evidence<ValidatorSet> validators() {
-            return read(Optional.of(new ValidatorSet(
-                    newest, Map.of(ConsensusAddress.of(active.publicKey()).hex(), 1L))));
-        }
-
-        @Override
-        public Evidence<Signature> signatureAbove(HeightRoundStep mark) {
-            return read(Optional.empty());
-        }
-
-        @Override
-        public Evidence<HeightRoundStep> openVote() {
-            return read(vote);
-        }
-
-        @Override
-        public Evidence<String> dependence() {
-            return read(Optional.empty());
-        }
-
-        @Override
-        public boolean isOnTime(long height) {
-            return readable && !halted;
-        }
-
-        @Override
-        public Evidence<Halt> halt() {
-            return read(halted ? Optional.of(new Halt(newest + 1, Optional.empty())) : Optional.empty());
-        }
     }
 }

@@ -5,8 +5,11 @@ import io.raftkms.signer.service.rpc.NodeStatus;
 import io.raftkms.signer.service.rpc.ValidatorSet;
 import java.security.Signature;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /** A chain whose answers a test sets. At first it runs at block 100, and has no vote of the key. */
 final class ScriptedChain implements ChainProbe {
@@ -22,6 +25,8 @@ final class ScriptedChain implements ChainProbe {
     boolean unreadable;
     boolean hidesVotes;
     Instant readAt = Instant.EPOCH;
+    final List<OpenVotes.Shown> otherNodes = new ArrayList<>();
+    final List<OpenVotes.Unread> silentNodes = new ArrayList<>();
 
     ScriptedChain(String address) {
         powers = Map.of(address, 1L, OTHER, 9L);
@@ -54,12 +59,28 @@ final class ScriptedChain implements ChainProbe {
 
     @Override
     public Evidence<Signature> signatureAbove(HeightRoundStep mark) {
-        return read(signed == null ? null : new Signature(signed, false, newest));
+        return read(signed == null ? null : new Signature(signed, false, newest, "first"));
     }
 
     @Override
-    public Evidence<HeightRoundStep> openVote() {
-        return hidesVotes ? new Evidence.Unreadable<>("no votes", readAt) : read(vote);
+    public OpenVotes openVotes() {
+        List<OpenVotes.Shown> shown = new ArrayList<>(otherNodes);
+        List<OpenVotes.Unread> unread = new ArrayList<>(silentNodes);
+        if (unreadable || hidesVotes) {
+            unread.add(new OpenVotes.Unread(true, "node first: no votes"));
+        } else {
+            shown.add(new OpenVotes.Shown("first", true, newest + 1, Optional.ofNullable(vote)));
+        }
+        return new OpenVotes(shown, unread, unreadable ? OptionalLong.empty() : OptionalLong.of(newest), readAt);
+    }
+
+    /** A second node, which is deciding the height of this vote, has the vote. */
+    void secondNodeHas(HeightRoundStep at, boolean trusted) {
+        otherNodes.add(new OpenVotes.Shown("second", trusted, at.height(), Optional.of(at)));
+    }
+
+    void thirdNodeIsSilent(boolean trusted) {
+        silentNodes.add(new OpenVotes.Unread(trusted, "node third: no answer"));
     }
 
     @Override
