@@ -96,6 +96,10 @@ public final class ChainApplyCommand extends ChangingCommand<ChainApplyCommand.R
         }
         Change first = plan.changes().get(0);
         cluster.check(first.before(), first.chain());
+        List<DefineChainsRequest.Change> changes = plan.changes().stream()
+                .map(change -> new DefineChainsRequest.Change(change.before(), change.chain()))
+                .toList();
+        new NodeSuccession(cluster.connection()).warningAbout(changes).ifPresent(this::say);
         if (dryRun()) {
             return plan;
         }
@@ -106,9 +110,7 @@ public final class ChainApplyCommand extends ChangingCommand<ChainApplyCommand.R
                     .require("yes", "Type yes to apply these changes: ", "yes");
         }
         cluster.upgradeIfDue();
-        cluster.defineAll(plan.changes().stream()
-                .map(change -> new DefineChainsRequest.Change(change.before(), change.chain()))
-                .toList());
+        cluster.defineAll(changes);
         return plan;
     }
 

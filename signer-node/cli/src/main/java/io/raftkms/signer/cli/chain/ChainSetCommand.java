@@ -5,6 +5,7 @@ import io.raftkms.signer.cli.console.ExitHelp;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.service.api.ChainDefinition;
 import io.raftkms.signer.service.api.ChainDraft;
+import io.raftkms.signer.service.api.DefineChainsRequest.Change;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
@@ -112,6 +113,9 @@ public final class ChainSetCommand extends ChangingCommand<ChainSetCommand.Resul
             throw usage(e.getMessage());
         }
         known.requireAllowed(wanted);
+        new NodeSuccession(cluster.connection())
+                .warningAbout(List.of(new Change(before, wanted)))
+                .ifPresent(this::say);
         boolean changed = cluster.define(before, wanted);
         List<NodeSteps.NodeLine> added = new ArrayList<>(known.nodeLines(wanted));
         added.removeAll(known.nodeLines(before));

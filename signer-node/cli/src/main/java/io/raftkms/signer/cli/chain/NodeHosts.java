@@ -13,7 +13,6 @@ import io.raftkms.signer.service.api.DefineChainsRequest;
 import io.raftkms.signer.service.api.RelayDefinition;
 import io.raftkms.signer.service.report.ClusterReport;
 import io.raftkms.signer.service.report.LinkFacts;
-import io.raftkms.signer.service.report.StandbyNodes;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
@@ -120,13 +119,16 @@ public final class NodeHosts {
                                     .with(Placeholder.NAME, "--for", relay)
                                     .asOptional()));
         }
-        List<String> depending = StandbyNodes.dependingOn(status, relay).stream()
-                .filter(id -> chains.stream().anyMatch(chain -> chain.id().equals(id)))
-                .toList();
+        List<String> depending = new NodeSuccession(cluster.connection())
+                .dependingOn(relay, status).stream()
+                        .filter(id ->
+                                chains.stream().anyMatch(chain -> chain.id().equals(id)))
+                        .toList();
         if (!depending.isEmpty()) {
             throw new CommandException(
                     MessageCode.DEFINITION_REFUSED,
-                    "relay " + relay + " has the only node that is signing for " + String.join(", ", depending),
+                    "relay " + relay + " has the only working node of " + String.join(", ", depending)
+                            + "; nothing was changed",
                     "Wait until another node has caught up and asks for votes, and run this command again. To retire"
                             + " the host anyway, stop its relay first.");
         }

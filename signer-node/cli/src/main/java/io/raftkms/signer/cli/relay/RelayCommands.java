@@ -5,6 +5,7 @@ import io.raftkms.consensus.message.ExitCode;
 import io.raftkms.consensus.names.SocketAddressText;
 import io.raftkms.consensus.tls.RelayIdentity;
 import io.raftkms.signer.cli.certificate.CertificateCommand;
+import io.raftkms.signer.cli.chain.NodeSuccession;
 import io.raftkms.signer.cli.connection.MemberCommand;
 import io.raftkms.signer.cli.connection.MemberConnection;
 import io.raftkms.signer.cli.console.BaseCommand;
@@ -22,6 +23,7 @@ import io.raftkms.signer.cli.init.NewClusterCommand;
 import io.raftkms.signer.service.api.RevokeReport;
 import io.raftkms.signer.service.api.RevokeRequest;
 import io.raftkms.signer.service.calls.AdminRoute;
+import io.raftkms.signer.service.report.ClusterReport;
 import io.raftkms.signer.service.report.RelayReport;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -293,17 +295,20 @@ final class RelayCommands {
         @Override
         protected RevokeReport ask(MemberConnection connection) {
             String relay = nameOf(this, name);
-            List<String> heard = connection.status().relays().stream()
-                    .map(RelayReport::name)
-                    .distinct()
-                    .toList();
+            ClusterReport status = connection.status();
+            List<String> heard =
+                    status.relays().stream().map(RelayReport::name).distinct().toList();
             // A mistyped name would leave the stolen certificate valid, and the operator reassured.
             require(
                     unheard || heard.contains(relay) || isAdmitted(connection, relay),
                     "no member has heard from relay " + relay + " in the last few minutes"
                             + (heard.isEmpty() ? "" : ", only from " + String.join(", ", heard))
                             + "; if the name is right, add --unheard");
-            return connection.call(AdminRoute.REVOKE_RELAY, new RevokeRequest(relay));
+            // The relay's host may be in an intruder's hands, so nothing delays or refuses a revocation.
+            RevokeReport report = connection.call(AdminRoute.REVOKE_RELAY, new RevokeRequest(relay));
+            NodeSuccession.warning(new NodeSuccession(connection).dependingOn(relay, status))
+                    .ifPresent(this::say);
+            return report;
         }
 
         private static boolean isAdmitted(MemberConnection connection, String relay) {

@@ -69,7 +69,7 @@ final class StandbyCommands {
             name = "retire",
             description = {
                 "Remove a relay from all chains. The nodes on its host then get no more signatures.",
-                "The command changes nothing if a chain would lose its last node, or the only node that is signing."
+                "The command changes nothing if a chain would lose its last node, or the only node that keeps up."
                         + " The relay stays admitted."
             },
             exitCodeList = {

@@ -77,7 +77,8 @@ public final class ChainReading {
         return new ChainReading(sources.with(given), through(member), clock, say);
     }
 
-    private static RelayedRpc through(MemberConnection member) {
+    /** Reads the nodes behind relays through a member. */
+    public static RelayedRpc through(MemberConnection member) {
         return (node, chainId, question, limit) -> {
             RelayReadRequest request = new RelayReadRequest(
                     node.relay(),

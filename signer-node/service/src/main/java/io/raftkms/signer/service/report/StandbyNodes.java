@@ -16,7 +16,8 @@ import java.util.stream.Collectors;
 
 /**
  * Finds the nodes that could not take over from the node that signs. No node is the primary: each is the standby of the
- * others. A chain that does not sign is left to {@link ChainJudge}.
+ * others. A chain that does not sign is left to {@link ChainJudge}. These rows only warn, so they forgive a short lag:
+ * {@link LeavingNode} decides whether a node may be taken away.
  *
  * <table>
  * <caption>The first row that applies to a node</caption>
@@ -87,24 +88,9 @@ public final class StandbyNodes {
                         chain -> new StandbyNodes(chain).unfit(report).size()));
     }
 
-    /** The chains that sign now, and have no other node that could take over from those of this relay. */
-    public static List<String> dependingOn(ClusterReport report, String relay) {
-        return ChainEvidence.all(report).stream()
-                .filter(chain -> new StandbyNodes(chain).dependsOn(relay))
-                .map(ChainEvidence::id)
-                .toList();
-    }
-
     /** With several keys, the nodes may belong to different validators. */
     private boolean isJudged() {
         return chain.signs() && chain.inUse().size() == 1;
-    }
-
-    private boolean dependsOn(String relay) {
-        return isJudged()
-                && chain.links().stream()
-                        .filter(link -> !relay.equals(relayOf(link)))
-                        .noneMatch(link -> link.admitted() && keepsUp(link));
     }
 
     private List<Unfit> unfit(ClusterReport report) {
@@ -175,7 +161,7 @@ public final class StandbyNodes {
         return link.holder().kind() == HolderKind.RELAY ? link.holder().name() : null;
     }
 
-    private static Optional<Long> askedHeight(HeldLink link) {
+    static Optional<Long> askedHeight(HeldLink link) {
         return PositionText.read(link.link().lastAsked()).map(HeightRoundStep::height);
     }
 

@@ -9,7 +9,9 @@ import io.raftkms.signer.service.api.KeyReport;
 import io.raftkms.signer.service.api.LedgerReport;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,13 +26,15 @@ class StandbyNodesTest {
     private List<String> declared = List.of("val-1", "val-2");
     private List<LinkFacts> direct = List.of();
     private long firstSignedMs = 1_000;
+    private boolean standbyHasBlocks = true;
 
     @ParameterizedTest(name = "{0}")
     @CsvSource(textBlock = """
             healthy,                           admitted, 600, 1000,   1000, false, 0, true
             always second,                     admitted, 600, 1000,       , false, 0, true
-            three blocks behind,               admitted, 600,  997,  90000, false, 0, true
-            a short lag on a fast chain,       admitted, 600,  950,  20000, false, 0, true
+            three blocks behind,               admitted, 600,  997,  90000, false, 0, false
+            a short lag on a fast chain,       admitted, 600,  950,  20000, false, 0, false
+            eight blocks behind,               admitted, 600,  992,  16000, false, 0, false
             restarting,                        dialing,    5,  999,   9000, true,  0, false
             just connected,                    admitted,   5,     ,       , false, 0, false
             just added,                        dialing,    0,     ,       , false, 0, false
@@ -55,8 +59,76 @@ class StandbyNodesTest {
         assertThat(report.chain("one").orElseThrow().chainState()).as(name).isEqualTo(ChainState.SIGNING);
         assertThat(report.verdict().warnings()).hasSize(unfit);
         assertThat(StandbyNodes.countUnfit(report)).isEqualTo(Map.of("one", unfit));
-        assertThat(StandbyNodes.dependingOn(report, "val-1").isEmpty()).isEqualTo(canTakeOver);
-        assertThat(StandbyNodes.dependingOn(report, "val-2")).isEmpty();
+        assertThat(depending(report, "val-1", report).isEmpty()).isEqualTo(canTakeOver);
+        assertThat(depending(report, "val-2", report)).isEmpty();
+    }
+
+    @Test
+    void onAFastChainTheStandbyReachesTheHeightInItsNextReport() {
+        chains = IntStream.range(0, 40).mapToObj(i -> "chain-" + i).toList();
+        ClusterReport first = report(relay("val-2", 900, id -> link(id, NODE, "admitted", 600, 991L, 10L, false)));
+        ClusterReport next = report(List.of(
+                relay("val-1", 0, id -> link(id, NODE, "admitted", 600, 1010L, 10L, false)),
+                relay(
+                        "val-2",
+                        900,
+                        id -> link(id, NODE, "admitted", 600, id.equals("chain-7") ? 991L : 1001L, 10L, false))));
+
+        assertThat(depending(first, "val-1", first)).hasSize(40);
+        assertThat(depending(first, "val-1", next)).containsExactly("chain-7");
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource(textBlock = """
+            at the open height,     admitted, 900, 1000, 600000, false, true
+            stuck before the halt,  admitted, 900,  992, 616000, true,  false
+            down,                   dialing,  100, 1000, 600000, true,  false
+            synced since the halt,  admitted, 100,  992, 616000, true,  true
+            still syncing,          admitted, 100,     ,       , false, false
+            """)
+    void judgesTheStandbyDuringALongHalt(
+            String name,
+            String state,
+            long sinceSeconds,
+            Long height,
+            Long signedMs,
+            boolean hasBlocks,
+            boolean canTakeOver) {
+        firstSignedMs = 600_000;
+        standbyHasBlocks = hasBlocks;
+        ClusterReport report =
+                report(relay("val-2", 0, id -> link(id, NODE, state, sinceSeconds, height, signedMs, false)));
+
+        assertThat(depending(report, "val-1", report).isEmpty()).as(name).isEqualTo(canTakeOver);
+    }
+
+    @Test
+    void aDeadNodeOrRelayCanLeaveWhateverTheStandbyDoes() {
+        RelayReport stuck = relay("val-2", 0, id -> link(id, NODE, "admitted", 600, 992L, 16_000L, false));
+        for (RelayReport dead : List.of(
+                relay("val-1", 0, id -> link(id, NODE, "dialing", 1, 1000L, 2_000L, true)),
+                relay("val-1", 6_000, id -> link(id, NODE, "admitted", 600, 1000L, 100L, false)))) {
+            ClusterReport report = report(List.of(dead, stuck));
+
+            assertThat(depending(report, "val-1", report)).isEmpty();
+        }
+    }
+
+    @Test
+    void aDirectNodeReplacesTheNodeOfARelayAndTheOtherWayAround() {
+        String address = "tcp://10.0.0.6:26658";
+        direct = List.of(link("one", address, "admitted", 600, 1008L, 100L, false));
+
+        assertThat(depending(report(), "val-1", report())).isEmpty();
+        assertThat(depending(report(), address, report())).containsExactly("one");
+    }
+
+    private List<String> depending(ClusterReport first, String name, ClusterReport later) {
+        List<LeavingNode> leaving =
+                LeavingNode.in(first, chains.stream().collect(Collectors.toMap(id -> id, id -> Set.of(name))));
+        return LeavingNode.notReplaced(leaving, later, (node, other) -> standbyHasBlocks).stream()
+                .map(LeavingNode::chainId)
+                .toList();
     }
 
     @Test
