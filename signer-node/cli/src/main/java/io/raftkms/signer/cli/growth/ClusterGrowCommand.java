@@ -210,15 +210,11 @@ public final class ClusterGrowCommand extends BaseCommand {
                     () -> homes.write(planned, directory, connection.ledger().keys()));
             return alone(directory, () -> {
                 homes.copyPushedKeys(growth, directory, this::say);
-                // Planned again, because a key may have been sealed or paused while the command waited for the answer.
                 return new GrowReport(
                         growth,
                         directory,
                         done(handover)
-                                .or(() -> Optional.of(seal.run(
-                                        growth.clusterId(),
-                                        seal.plan(growth, neverUsedElsewhere),
-                                        homes.definitions()))));
+                                .or(() -> Optional.of(seal.run(growth, neverUsedElsewhere, homes.definitions()))));
             });
         }
     }

@@ -86,10 +86,11 @@ final class GrowthSeal {
     /**
      * Seals the keys one after the other. Repeating what an earlier run did has the same effect.
      *
-     * @param clusterId the new cluster
      * @param chains the definitions that the new cluster gets
      */
-    HandoverKeys run(String clusterId, GrowthReport plan, List<ChainDefinition> chains) {
+    HandoverKeys run(Growth growth, boolean neverUsedElsewhere, List<ChainDefinition> chains) {
+        // Planned again, because a key may have been sealed or paused while the command waited for the answer.
+        GrowthReport plan = plan(growth, neverUsedElsewhere);
         List<Handover.Key> done = new ArrayList<>();
         try {
             for (KeyReport key : plan.moved()) {
@@ -102,7 +103,9 @@ final class GrowthSeal {
                         handover.write(key, sealed.content()).toString(),
                         Sha256.hex(sealed.content())));
             }
-            return handover.finish(clusterId, done, chains, plan.sealed());
+            // A node's request can lower the trust in a mark until the seal. No file can be imported before the finish.
+            plan(growth, neverUsedElsewhere);
+            return handover.finish(growth.clusterId(), done, chains, plan.sealed());
         } catch (IOException e) {
             throw new CommandException(
                     MessageCode.FILE_NOT_WRITTEN,

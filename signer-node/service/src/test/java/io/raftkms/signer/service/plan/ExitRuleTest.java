@@ -156,6 +156,25 @@ class ExitRuleTest {
         assertThat(growth(KEYS.get("alarm"), false)).contains(MessageCode.GROWTH_REFUSED);
     }
 
+    @ParameterizedTest
+    @CsvSource({"NONE, false", "WITHOUT_FILE, false", "NEXT_VOTE, false", "NEXT_BLOCK, true", "WAITING_CHAIN, true"})
+    void aGrowthMovesOnlyAMarkThatTheImportTrustsNoMore(MarkTrust trust, boolean moves) {
+        KeyState key = IMPORTED.doubted(trust, 2);
+        Optional<MessageCode> expected = moves ? Optional.empty() : Optional.of(MessageCode.MARK_UNCONFIRMED);
+
+        assertThat(growth(key, false)).isEqualTo(expected);
+        assertThat(growth(key.closed(), true)).isEqualTo(expected);
+        assertThat(growth(key.confirmed(12), false)).isEmpty();
+    }
+
+    @Test
+    void aGrowthBeforeTheFirstBlockNeedsTheTrustOfANewChain() {
+        KeyState key = KeyState.enrolled(ID, new Enrolment.NewChain(1));
+
+        assertThat(growth(key.doubted(MarkTrust.WAITING_CHAIN, 1), false)).isEmpty();
+        assertThat(growth(key.doubted(MarkTrust.NEXT_BLOCK, 1), false)).contains(MessageCode.MARK_UNCONFIRMED);
+    }
+
     private static Optional<MessageCode> growth(KeyState key, boolean begun) {
         GrowthRequest request = new GrowthRequest(
                 List.of(new GrowthRequest.Key(ID.chainId(), ID.publicKey().hex(), begun)), false);
