@@ -82,6 +82,7 @@ final class NewAuthorityCommand extends BaseCommand {
             text.println("Pipe " + directory.resolve("ca.pem") + " into " + Remedy.named("cluster cert trust")
                     + " on every member and every relay. Then renew each member's certificate with this CA. See"
                     + " docs/members.md#replace-a-lost-ca.");
+            text.println("Afterward, export a new bundle: the new CA cannot verify an older bundle.");
         });
         return ExitCode.OK.code();
     }

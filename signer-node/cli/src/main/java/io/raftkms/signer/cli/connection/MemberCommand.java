@@ -33,7 +33,13 @@ public abstract class MemberCommand<T> extends BaseCommand {
         Configuration configuration = config.configuration();
         check(configuration);
         try (MemberConnection connection = new MemberConnection(configuration, err())) {
-            T report = ask(connection);
+            T report;
+            try {
+                report = ask(connection);
+            } finally {
+                // Also after a failure: a repeated command may find nothing left to change.
+                connection.bundleNote(environment.clock().instant()).ifPresent(result::note);
+            }
             result.print(report, out -> print(report, out));
             finish(report);
         }

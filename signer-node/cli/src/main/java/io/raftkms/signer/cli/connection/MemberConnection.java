@@ -22,6 +22,7 @@ import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -45,6 +46,7 @@ public final class MemberConnection implements AutoCloseable {
     private final Configuration configuration;
     private final PrintWriter err;
     private final AdminClient client;
+    private final BundleNote bundle = new BundleNote();
 
     /** @param err for what the operator should know while a command waits */
     public MemberConnection(Configuration configuration, PrintWriter err) {
@@ -95,12 +97,26 @@ public final class MemberConnection implements AutoCloseable {
 
     /** Runs a command that any member accepts. */
     public <Q, T> T call(AdminRoute<Q, T> route, Q request) {
-        return answered(() -> client.call(route, request));
+        return heard(route, request, answered(() -> client.call(route, request)));
     }
 
     /** Runs a command that any member accepts, and that may take this long. */
     public <Q, T> T call(AdminRoute<Q, T> route, Q request, Duration limit) {
-        return answered(() -> client.call(route, request, limit));
+        return heard(route, request, answered(() -> client.call(route, request, limit)));
+    }
+
+    private <Q, T> T heard(AdminRoute<Q, T> route, Q request, T answer) {
+        bundle.heard(route, request, answer);
+        return answer;
+    }
+
+    /** A line for the operator if the calls so far have outdated the bundles that exist. Never fails. */
+    public Optional<String> bundleNote(Instant now) {
+        try {
+            return bundle.isDue() ? bundle.line(ledger().keys(), configuration, now) : Optional.empty();
+        } catch (CommandException noAnswer) {
+            return Optional.empty();
+        }
     }
 
     /** Lets the member read its configuration again. */
@@ -156,7 +172,7 @@ public final class MemberConnection implements AutoCloseable {
         while (true) {
             String leader = awaitLeader(this::onlyMembers).leader();
             try {
-                return askLeader(route, request, limit, command);
+                return heard(route, request, askLeader(route, request, limit, command));
             } catch (CommandException failed) {
                 if (System.nanoTime() - deadline > 0 || !metHandover(failed, leader)) {
                     throw failed;

@@ -30,6 +30,14 @@ public final class ResultOption {
         printed = true;
     }
 
+    /** Prints a hint to standard error, unless a script has asked for JSON and may read both streams as one. */
+    public void note(String line) {
+        if (!asJson) {
+            command.commandLine().getErr().println(line);
+            command.commandLine().getErr().flush();
+        }
+    }
+
     /** A script expects one document, so a failure that follows a result is only on standard error. */
     void printFailure(FailureReport failure) {
         if (asJson && !printed) {

@@ -112,6 +112,7 @@ final class StateExportCommand extends BaseCommand {
             Written written = plan(connection, file)
                     .map(planned -> leave(connection, planned, file))
                     .orElseGet(() -> export(connection, file));
+            connection.bundleNote(environment.clock().instant()).ifPresent(result::note);
             result.print(written, to -> print(written, to));
         }
         return ExitCode.OK.code();

@@ -128,6 +128,7 @@ final class StateImportCommand extends BaseCommand {
                     .from(importing)
                     .run(chainWaits.addTo(request));
             EnrolmentReport report = !dryRun && !chainWaits.given() ? confirmed(connection, imported) : imported;
+            connection.bundleNote(environment.clock().instant()).ifPresent(result::note);
             result.print(report, out -> {
                 importing.takeDescription().ifPresent(out::println);
                 StateCommand.print(report, out);
