@@ -1,5 +1,6 @@
 package io.raftkms.signer.cli.chain;
 
+import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.ExitCode;
 import io.raftkms.consensus.message.MessageCode;
@@ -14,11 +15,13 @@ import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.service.api.ChainDefinition;
 import io.raftkms.signer.service.api.ExitReport;
 import io.raftkms.signer.service.api.ExitRequest;
+import io.raftkms.signer.service.api.KeyReport;
 import io.raftkms.signer.service.api.LedgerReport;
 import io.raftkms.signer.service.api.RaiseRequest;
 import io.raftkms.signer.service.api.RenameReport;
 import io.raftkms.signer.service.api.RenameRequest;
 import io.raftkms.signer.service.calls.AdminRoute;
+import io.raftkms.signer.service.origin.FirstMarks;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Optional;
@@ -42,7 +45,8 @@ import picocli.CommandLine.Parameters;
         description = {
             "Move a chain's key, nodes and settings to a new chain id. The command seals the key"
                     + " for the old chain id, and removes the old chain from the cluster.",
-            "If the command is interrupted, run it again."
+            "If the command is interrupted, run it again. To return to the old chain id, swap the two ids and add"
+                    + " --has-signed."
         },
         exitCodeList = {
             ExitHelp.OK + "the chain has the new id",
@@ -73,6 +77,9 @@ final class ChainRenameCommand extends ChangingCommand<ChainRenameCommand.Result
 
     @Mixin
     private ChainRemoval removal;
+
+    /** Present if the key returns to an id under which it was sealed. */
+    private Optional<Advice> sealed = Optional.empty();
 
     /**
      * @param mark of the key on the new chain; null if that is only prepared
@@ -126,10 +133,29 @@ final class ChainRenameCommand extends ChangingCommand<ChainRenameCommand.Result
             }
             mark = newChain.enrol(connection, wanted.key(), dryRun(), sameCommand(), this::say);
         }
+        if (mark == null) {
+            sealed = KeyHolders.find(connection.ledger().keys(), wanted.key())
+                    .filter(KeyHolders::isSealed)
+                    .map(key -> wayBack(key).at(connection.configuration().file()));
+        }
         Remedy next = Remedy.run("chain take-over")
                 .with(newId)
                 .at(connection.configuration().file());
         return new Result(newId, removed, mark, mark == null ? next.toString() : null, dryRun());
+    }
+
+    /** A takeover needs new blocks or a file above the seal, and a chain that waits for this validator gives neither. */
+    private Advice wayBack(KeyReport key) {
+        String file = FirstMarks.stateFile(newId, key.publicKey().substring(0, 8)) + "-height-"
+                + key.mark().height() + "-sealed.json";
+        return Advice.of(
+                "If no other signer has used the key on " + newId
+                        + " since then, run these commands on the leader:\n  ",
+                Remedy.run("state export").chain(newId).with("--final", "--yes", "--out", file),
+                "\n  ",
+                Remedy.run("state import").chain(newId).with("--never-used-elsewhere", "--old-signer-stopped", file),
+                "\nIf the chain is halted and waits for this validator, add --chain-waits to the import, and then restart"
+                        + " the node.");
     }
 
     private RenameReport plan(MemberConnection connection, boolean isNew) {
@@ -226,6 +252,10 @@ final class ChainRenameCommand extends ChangingCommand<ChainRenameCommand.Result
                     + ": nothing is signed at or below " + Text.mark(result.mark()));
         } else if (result.dryRun()) {
             out.println("would prepare " + newId + " for a takeover");
+        } else if (sealed.isPresent()) {
+            out.println(newId + " has its nodes and settings again, but its key is still sealed.");
+            out.println(sealed.get().sentence());
+            out.println("If another signer has used the key, run instead: " + result.next());
         } else {
             out.println(newId + " is prepared, and signs nothing yet. Next: " + result.next());
         }

@@ -4,6 +4,7 @@ import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.protocol.files.ImportedState;
 import io.raftkms.protocol.files.StateFile;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
@@ -39,6 +40,11 @@ record ChosenFile(SignerFile file, Enrolment enrolment, String note) {
      * @throws CommandException if a file is damaged, or belongs to another key or chain
      */
     static ChosenFile among(List<SignerFile> files, KeyId key, Consumer<String> say) {
+        return among(files, key, Optional.empty(), say);
+    }
+
+    /** @param state if the key was sealed before the chain's first block, its own export has height 0 */
+    static ChosenFile among(List<SignerFile> files, KeyId key, Optional<KeyState> state, Consumer<String> say) {
         Predicate<SignerFile> proves = file -> read(file, key) instanceof ImportedState.Reusable;
         boolean proven = files.stream().anyMatch(proves);
         files.forEach(file -> requireOwn(file, key, proven));
@@ -64,7 +70,12 @@ record ChosenFile(SignerFile file, Enrolment enrolment, String note) {
                 .filter(Objects::nonNull)
                 .findFirst()
                 .orElse(null);
-        return of(new SignerFile(highest.path(), highest.content(), handedOverTo), key);
+        return of(
+                new SignerFile(highest.path(), highest.content(), handedOverTo),
+                key,
+                handedOverTo != null
+                        || state.filter(one -> one.sealed() && one.mark().height() == 0)
+                                .isPresent());
     }
 
     private static void requireOwn(SignerFile file, KeyId key, boolean proven) {
@@ -80,7 +91,7 @@ record ChosenFile(SignerFile file, Enrolment enrolment, String note) {
         }
     }
 
-    private static ChosenFile of(SignerFile file, KeyId key) {
+    private static ChosenFile of(SignerFile file, KeyId key, boolean mayBeEmpty) {
         ImportedState found = read(file, key);
         if (found instanceof ImportedState.Reusable reusable) {
             return new ChosenFile(file, new Enrolment.Floor(reusable.at(), Optional.of(reusable.signBytes())), null);
@@ -91,7 +102,7 @@ record ChosenFile(SignerFile file, Enrolment enrolment, String note) {
                     new Enrolment.Floor(only.at(), Optional.empty()),
                     "imported only the position, without the last signature, because " + only.why());
         }
-        if (file.handedOverTo() == null) {
+        if (!mayBeEmpty) {
             throw nothingSigned();
         }
         return new ChosenFile(file, new Enrolment.NewChain(1), null);
@@ -99,6 +110,11 @@ record ChosenFile(SignerFile file, Enrolment enrolment, String note) {
 
     private static ImportedState read(SignerFile file, KeyId key) {
         return ImportedState.of(file.parse(), key.chainId(), key.publicKey());
+    }
+
+    /** Whether the file has height 0. */
+    boolean isEmpty() {
+        return enrolment instanceof Enrolment.NewChain;
     }
 
     /** The program that wrote the file. */

@@ -5,6 +5,7 @@ import io.raftkms.consensus.ledger.LedgerState;
 import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Placeholder;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.consensus.rule.KeyId;
@@ -40,6 +41,13 @@ final class Claims {
             return new Command.Enrol(key, chosen.enrolment());
         }
         if (state.get().sealed()) {
+            if (chosen.isEmpty() && state.get().mark().height() == 0) {
+                // The key was sealed before the chain's first block, and no floor can be at height 0.
+                if (!intent.has(Statement.NEVER_USED_ELSEWHERE)) {
+                    throw atTheSeal(intent, chosen, state.get());
+                }
+                return new Command.Unseal(key, floor(RecoveryRule.LOWEST), true);
+            }
             // An export can be read as a position above the seal, at which nobody has signed.
             boolean unused =
                     SealedFile.of(state.get()).isUnusedExport(chosen.file().content());
@@ -47,6 +55,9 @@ final class Claims {
             HeightRoundStep seal = state.get().mark();
             boolean atBareSeal = chosen.enrolment().mark().equals(seal)
                     && state.get().recent().at(seal).isEmpty();
+            if ((unused || chosen.enrolment().mark().equals(seal)) && !intent.has(Statement.NEVER_USED_ELSEWHERE)) {
+                throw atTheSeal(intent, chosen, state.get());
+            }
             return new Command.Unseal(
                     key,
                     unused || atBareSeal ? floor(state.get().mark()) : chosen.floor(),
@@ -56,6 +67,25 @@ final class Claims {
             return new Command.Raise(key, chosen.floor(), false, true);
         }
         return mayRaise ? new Command.Raise(key, chosen.floor()) : new Command.Enrol(key, chosen.enrolment());
+    }
+
+    /** The file may be this cluster's own export. Only the operator knows whether another signer has had the key. */
+    private static CommandException atTheSeal(Intent intent, ChosenFile chosen, KeyState sealed) {
+        String path = chosen.file().path();
+        return new CommandException(
+                MessageCode.IMPORT_REFUSED,
+                "the key is sealed at " + sealed.mark() + ", and the state file shows no vote above the seal",
+                Advice.of(
+                        "If another signer has used the key, give that signer's newest state file. If none has, run on"
+                                + " the leader: ",
+                        Remedy.run("state import")
+                                .chain(intent.chainId())
+                                .with("--public-key", sealed.key().publicKey().hex(), "--never-used-elsewhere")
+                                .withIf(intent.has(Statement.OLD_SIGNER_STOPPED), "--old-signer-stopped")
+                                .withIf(intent.has(Statement.CHAIN_WAITS), "--chain-waits")
+                                .with(path.isEmpty() ? Placeholder.STATE_FILE : path)
+                                .onLeader()
+                                .asOptional()));
     }
 
     static Command chainHeight(KeyId key, long height, Facts facts) {

@@ -26,8 +26,9 @@ import java.util.Optional;
  * <table>
  * <caption>The first row that matches</caption>
  * <tr><td>renamed and enrolled<td>done, unless the initial height differs: then raise an unused mark, or refuse
- * <tr><td>the new id has a mark<td>refuse
+ * <tr><td>the new id has a mark, unless it is that of this key, and sealed<td>refuse
  * <tr><td>not begun, and the new id is in use, or the old chain is removed or sealed<td>refuse
+ * <tr><td>the key is sealed under the new id<td>done, and it stays sealed; refuse if the chain is said to be new
  * <tr><td>the old chain was only prepared, or the key may have signed under the new id<td>done: no enrolment
  * <tr><td>the old key is paused<td>refuse: the new key would not be
  * <tr><td>otherwise<td>enrol
@@ -51,7 +52,7 @@ public record RenameRule(
             return correction(enrolled.get());
         }
         for (KeyState key : keys) {
-            if (key.key().chainId().equals(newId)) {
+            if (key.key().chainId().equals(newId) && !isReturn()) {
                 return refuse(
                         newId + " already has a mark, at " + key.mark().asMark() + "; nothing was changed",
                         addInstead());
@@ -71,6 +72,17 @@ public record RenameRule(
                         "the key of " + old.id() + " is sealed, so another signer may have it",
                         Advice.of("Remove " + old.id() + ". ", addInstead()));
             }
+        }
+        if (isReturn()) {
+            return request.initialHeight() == null
+                    ? new Plan.Done()
+                    : refuse(
+                            newId + " already has a mark, at "
+                                    + key(wanted()).orElseThrow().mark().asMark()
+                                    + ", and its key is sealed; nothing was changed",
+                            Advice.of(
+                                    "To return to " + newId + ", run: ",
+                                    Remedy.run("chain rename").with(old.id(), newId, "--has-signed")));
         }
         // The old signer of a chain that was only prepared may still run, and may follow the chain to its new id.
         if (key(old).isEmpty() || request.initialHeight() == null) {
@@ -106,7 +118,9 @@ public record RenameRule(
                                 .relays(List.of())
                                 .definition(),
                 wanted(),
-                enrolled.map(key -> LedgerReport.Mark.of(key.mark())).orElse(null),
+                enrolled.filter(key -> !key.sealed())
+                        .map(key -> LedgerReport.Mark.of(key.mark()))
+                        .orElse(null),
                 enrolled.isEmpty() && key(old).isPresent(),
                 plan instanceof Plan.Submit submit && submit.command() instanceof Command.Raise);
     }
@@ -146,6 +160,14 @@ public record RenameRule(
                 : refuse(
                         id + " is already in use at " + key.mark().asMark() + ", below the given initial height",
                         Advice.of("Check initial_height in the genesis file."));
+    }
+
+    /** Whether the key was sealed under the new id, as after a rename that is called off, and no key signs there. */
+    private boolean isReturn() {
+        return key(wanted()).isPresent()
+                && keys.stream()
+                        .filter(key -> key.key().chainId().equals(request.newId()))
+                        .allMatch(KeyState::sealed);
     }
 
     /** Settings that were changed after the move are kept. */
