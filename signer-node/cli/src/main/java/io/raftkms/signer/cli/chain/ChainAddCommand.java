@@ -252,6 +252,15 @@ public final class ChainAddCommand extends ChangingCommand<ChainAddCommand.Resul
         });
         GivenKey given = keyOf(chain);
         opened.add(given);
+        if (exists
+                && before.next() != null
+                && before.next().publicKey().equals(given.publicKey().hex())) {
+            try {
+                return ofNextKey(chain, before, given, known);
+            } catch (IllegalArgumentException e) {
+                throw usage(e.getMessage());
+            }
+        }
         if (given.isExpanded() && given.threshold() == null) {
             given = given.inShares(
                     exists && before.threshold() != null
@@ -293,6 +302,18 @@ public final class ChainAddCommand extends ChangingCommand<ChainAddCommand.Resul
             notes.add("The key is paused if a block shows a second signer (stop_on_foreign_signature = true).");
         }
         return new Step(before, wanted, added(chain, shown, notes, exists, known), given);
+    }
+
+    /**
+     * Sends the new key of a pending rotation, in the form that the rotation has given it. After a recovery, that may be
+     * the only key that is left.
+     */
+    private Step ofNextKey(IncomingChain chain, ChainDefinition present, GivenKey given, KnownChains known) {
+        ChainDefinition shown = known.shares().applyTo(present);
+        GivenKey next = given.inForm(shown.next().threshold());
+        repeated(present.rotated().orElseThrow(), next, known);
+        List<String> notes = new ArrayList<>(List.of("This is the new key of the chain's pending rotation."));
+        return new Step(present, present, added(chain, shown, notes, true, known), next);
     }
 
     /** Only the key and the given options must agree, so the first command can be repeated after a {@code chain set}. */

@@ -124,6 +124,9 @@ final class ChainRotateCommand extends ChangingCommand<ChainRotateCommand.Result
     private HeldShares shares;
     private Path file;
 
+    /** Null unless the chain still needs the mark of an earlier cluster. No transaction is printed then. */
+    private Remedy nextStep;
+
     ChainRotateCommand(Environment environment) {
         super(environment);
     }
@@ -216,7 +219,13 @@ final class ChainRotateCommand extends ChangingCommand<ChainRotateCommand.Result
     private Result proceed(ChainClient cluster, ChainDefinition chain, List<KeyReport> ledger) {
         ChainDefinition after = chain.rotated().orElseThrow();
         RotationChecks checks = new RotationChecks(cluster.connection(), chain);
-        requireSigning(chain, ledger, checks);
+        // A recovery or a growth brings a pending rotation along, and the new key may be the only one that is left.
+        Optional<Remedy> enrolment = InheritedMark.command(
+                        cluster.connection().configuration().home(), chain)
+                .filter(command -> KeyHolders.find(ledger, chain.key()).isEmpty());
+        if (enrolment.isEmpty()) {
+            requireSigning(chain, ledger, checks);
+        }
         Integer threshold = shares.applyTo(after).threshold();
         try (GivenKey next = key.isGiven()
                 ? key.read(environment, form(threshold))
@@ -242,6 +251,10 @@ final class ChainRotateCommand extends ChangingCommand<ChainRotateCommand.Result
             KeyPush.Result pushed = sends
                     ? push.give(List.of(next), dryRun())
                     : push.complete(List.of(id), dryRun(), partly -> partly.print(err()));
+            if (enrolment.isPresent()) {
+                nextStep = enrolment.get().at(file);
+                return result(PENDING, after, pushed, null);
+            }
             if (dryRun()) {
                 checks.requireAllReached(pushed);
                 return result(PENDING, after, pushed, null);
@@ -398,7 +411,7 @@ final class ChainRotateCommand extends ChangingCommand<ChainRotateCommand.Result
                 ConsensusAddress.of(next).hex(),
                 json,
                 shares.applyTo(after).threshold(),
-                pending && !dryRun()
+                pending && !dryRun() && nextStep == null
                         ? "DAEMON tx staking rotate-cons-pub-key '" + json + "' --from OPERATOR --chain-id " + id
                         : null,
                 pending ? backup() : null,
@@ -417,8 +430,8 @@ final class ChainRotateCommand extends ChangingCommand<ChainRotateCommand.Result
                 out.println(id + " would rotate to a new key, " + form
                         + (result.backup() == null ? "." : ", with a backup in " + result.backup() + "."));
             case PENDING ->
-                out.println(id + (dryRun() ? " has a pending rotation" : " is ready to rotate") + " to key "
-                        + result.address() + ", " + form + ".");
+                out.println(id + (dryRun() || nextStep != null ? " has a pending rotation" : " is ready to rotate")
+                        + " to key " + result.address() + ", " + form + ".");
             case SWITCHED ->
                 out.println("The cluster already signs for " + id + " with the new key " + result.address()
                         + ". Do not send a transaction.");
@@ -429,6 +442,9 @@ final class ChainRotateCommand extends ChangingCommand<ChainRotateCommand.Result
                 out.println("  " + result.undo());
             }
             default -> out.println("No rotation of " + id + " is pending.");
+        }
+        if (nextStep != null) {
+            out.println("The chain has not returned yet. Next, run: " + nextStep);
         }
         if (result.transaction() != null) {
             if (result.backup() != null) {

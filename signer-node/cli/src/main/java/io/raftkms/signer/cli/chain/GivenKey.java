@@ -109,6 +109,11 @@ public final class GivenKey implements AutoCloseable {
         return expanded(expanded.orElseThrow(), chosen, piped);
     }
 
+    /** A whole key that is to be stored with this threshold, or whole if it is null. Any other key keeps its form. */
+    GivenKey inForm(Integer form) {
+        return seed.isPresent() ? new GivenKey(publicKey, form, seed, share, piped) : this;
+    }
+
     /** Splits a whole or expanded key; see {@link RepeatableSplit}. */
     List<KeyShare> split(List<String> holders, String id) {
         return expanded.isPresent()

@@ -25,6 +25,8 @@ public final class CarriedSettings {
     /** The start of a table. A table such as {@code [chain.key_format]} stays with its parent. */
     private static final Pattern TABLE = Pattern.compile("(?m)^(?=[ \\t]*\\[(?:\\[|[^.\\]\\n]*]))");
 
+    private static final Pattern CHAIN = Pattern.compile("[ \\t]*\\[\\[\\s*chain\\s*]][^\\n]*\\n");
+    private static final Pattern IN_CLUSTER = Pattern.compile("(?m)^[ \\t]*in_cluster\\s*=.*\\R?");
     private static final Pattern SETTING = Pattern.compile("([a-z_]+)\"?\\s*=\\s*[\"']([^\"'\\n]+)[\"']");
     private static final Pattern COMMENT = Pattern.compile("(?m)^[ \\t]*#.*$");
     /** Keys and shares have their own rules, and each member has its own audit anchor. */
@@ -42,13 +44,26 @@ public final class CarriedSettings {
         this.survivor = survivor;
         String text = Files.readString(survivor.file(), StandardCharsets.UTF_8)
                 .replaceAll("([\"'])" + Pattern.quote(survivor.home() + "/"), "$1");
-        List<KeySettings> leftOut = unusable.stream()
-                .filter(provider -> !defined.containsAll(provider.chainIds()))
-                .toList();
         this.template = TABLE.splitAsStream(text)
-                .map(table ->
-                        leftOut.stream().anyMatch(provider -> belongsTo(provider, table)) ? asComment(table) : table)
+                .map(table -> without(unusable, defined, table))
                 .collect(Collectors.joining());
+    }
+
+    /** A new member has no definitions yet, so only {@code in_cluster} lets it start with a chain that has no key. */
+    private String without(List<KeySettings> unusable, Set<String> defined, String table) {
+        List<KeySettings> owners = unusable.stream()
+                .filter(provider -> !provider.chainIds().isEmpty() && belongsTo(provider, table))
+                .toList();
+        if (owners.isEmpty()) {
+            return table;
+        }
+        if (table.strip().startsWith("[[providers")
+                || owners.stream().anyMatch(provider -> !defined.containsAll(provider.chainIds()))) {
+            return asComment(table);
+        }
+        return CHAIN.matcher(table).lookingAt()
+                ? CHAIN.matcher(IN_CLUSTER.matcher(table).replaceAll("")).replaceFirst("$0in_cluster = true\n")
+                : table;
     }
 
     private boolean belongsTo(KeySettings provider, String table) {

@@ -41,6 +41,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -280,12 +281,7 @@ public final class ClusterRecoverCommand extends NewClusterCommand {
 
     /** Retires the survivors after the last check, and before a new home exists. */
     private void write(ClusterPlan plan, RecoveryRecord record, List<Survivor> survivors, CarryOver.Carried carried) {
-        HomeOrigin origin = HomeOrigin.of(
-                HomeOrigin.RECOVER,
-                plan.clusterId(),
-                record.keys().stream()
-                        .map(key -> new HomeOrigin.Key(key.chainId(), key.publicKey()))
-                        .toList());
+        HomeOrigin origin = HomeOrigin.of(HomeOrigin.RECOVER, plan.clusterId(), usedKeys(record));
         Map<Path, byte[]> files = new LinkedHashMap<>(carried.files());
         byte[] content = RecoveryFile.encode(record);
         files.put(Path.of(RecoveryFile.NAME), content);
@@ -300,6 +296,18 @@ public final class ClusterRecoverCommand extends NewClusterCommand {
         result.print(
                 new Result(file.toString(), record, homes.json(), steps.relayCommands(), carried.missingKeys()),
                 steps::print);
+    }
+
+    /** The lost cluster may also have signed with the new key of a rotation that its data shows as pending. */
+    private static List<HomeOrigin.Key> usedKeys(RecoveryRecord record) {
+        return Stream.concat(
+                        record.keys().stream().map(key -> new HomeOrigin.Key(key.chainId(), key.publicKey())),
+                        record.definitions().stream()
+                                .filter(chain -> chain.next() != null)
+                                .map(chain -> new HomeOrigin.Key(
+                                        chain.id(), chain.next().publicKey())))
+                .distinct()
+                .toList();
     }
 
     /** The chains come from the lost cluster, or are added to the new homes later. */

@@ -10,6 +10,7 @@ import io.raftkms.signer.service.admin.ChainChanges;
 import io.raftkms.signer.service.api.ChainDefinition;
 import io.raftkms.signer.service.api.KeyFloor;
 import io.raftkms.signer.service.api.RecoveryRecord;
+import io.raftkms.signer.service.origin.OutdatedRelays;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -69,7 +70,8 @@ record RecoverySteps(
         record.definitions().stream()
                 .filter(chain -> chain.next() != null && !chain.removed())
                 .forEach(chain -> out.println("chain    " + chain.id() + ": a pending rotation also needs the key "
-                        + chain.next().publicKey() + ". If the new members lack it, run after the last step: "
+                        + chain.next().publicKey() + ". If the chain has switched, that key alone is enough. If the"
+                        + " new members lack it, run this after the last step, and then repeat that step: "
                         + Remedy.local("chain rotate").with(chain.id(), "--key", Placeholder.KEY_FILE)));
         record.admissions()
                 .forEach(relay -> out.println("relay    " + relay.name() + ": its key " + relay.fingerprint()
@@ -83,11 +85,27 @@ record RecoverySteps(
         out.println();
         out.println("Then:");
         NewClusterReport.printSteps(out, 1, steps());
+        printLaterChanges(out);
         out.println(
                 homes.invited()
                         ? "When every chain signs, shred the directories NAME.keys, here and on the hosts, if there are any."
                         : "To run a member as a service, move its home to /var/lib/raftkms, and enable the unit raftkms.");
         out.println("Keep " + file + ": it records who confirmed that each old member is destroyed or fenced.");
+    }
+
+    /** No source shows what the lost cluster did after it was written. */
+    private void printLaterChanges(PrintWriter out) {
+        if (record.definitions().stream().allMatch(ChainDefinition::removed)) {
+            return;
+        }
+        Path configuration = homes.configuration(homes.firstWithKeys());
+        out.println("The chains have the nodes and relays that they had when the sources were written.");
+        record.admissions()
+                .forEach(relay -> out.println("  "
+                        + OutdatedRelays.revoke(relay.name()).at(configuration).sentence()));
+        out.println("  " + OutdatedRelays.bringIn().at(configuration).sentence() + " After the first `"
+                + Remedy.named("state recover") + "`, give the chains their present nodes with `"
+                + Remedy.named("chain set") + "`, and repeat the recovery's last step.");
     }
 
     private String floor(KeyFloor key) {

@@ -32,6 +32,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -61,11 +62,24 @@ public final class RecoveryCommands implements RouteGroup {
     private final LedgerCommands ledger;
     private final String clusterId;
     private final Supplier<List<KeyId>> configured;
+    private final Function<KeyId, CompletableFuture<Optional<KeyId>>> successors;
 
     record RequestedKey(KeyId key, Enrolment.Floor floor, boolean sealed, boolean withoutFile) {}
 
+    /** For a cluster without rotations. */
     public RecoveryCommands(
             ClusterMember member, LedgerCommands ledger, String clusterId, Supplier<List<KeyId>> configured) {
+        this(member, ledger, clusterId, configured, key -> CompletableFuture.completedFuture(Optional.empty()));
+    }
+
+    /** @param successors see {@link ReturningChains#successor} */
+    public RecoveryCommands(
+            ClusterMember member,
+            LedgerCommands ledger,
+            String clusterId,
+            Supplier<List<KeyId>> configured,
+            Function<KeyId, CompletableFuture<Optional<KeyId>>> successors) {
+        this.successors = successors;
         this.member = member;
         this.ledger = ledger;
         this.clusterId = clusterId;
@@ -153,8 +167,11 @@ public final class RecoveryCommands implements RouteGroup {
             String fix = DefinedChain.isPrepared(member.ledger(), one.key())
                     ? "Send the key's backup to the members with " + Remedy.named("chain add")
                     : "Add the chain and its key to raftkms.toml on every member, and restart the members";
-            return CompletableFuture.completedFuture(
-                    leftOut(one, "this member has no such key. " + fix + ". Then run this command again"));
+            return successors
+                    .apply(one.key())
+                    .thenCompose(next -> next.map(key -> enrolAndRotate(one, key))
+                            .orElseGet(() -> CompletableFuture.completedFuture(leftOut(
+                                    one, "this member has no such key. " + fix + ". Then run this command again"))));
         }
         CompletableFuture<Answer> enrolled = already
                 ? CompletableFuture.completedFuture(new Answer.Done())
@@ -162,6 +179,15 @@ public final class RecoveryCommands implements RouteGroup {
         return enrolled.thenCompose(answer -> seal(one))
                 .thenCompose(answer -> pause(one))
                 .thenApply(answer -> report(one.key(), already))
+                .exceptionally(failure -> leftOut(one, whyItMustWait(failure)));
+    }
+
+    /** The rotation hands the floor and the pause to the new key, and seals the old one. */
+    private CompletableFuture<RecoverReport.Key> enrolAndRotate(RequestedKey one, KeyId next) {
+        return submitLater(new Command.Enrol(one.key(), one.floor(), true, one.withoutFile()))
+                .thenCompose(answer -> pause(one))
+                .thenCompose(answer -> submit(new Command.Rotate(one.key(), next.publicKey(), true)))
+                .thenApply(answer -> report(next, false))
                 .exceptionally(failure -> leftOut(one, whyItMustWait(failure)));
     }
 

@@ -13,6 +13,7 @@ import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.consensus.rule.KnownVersions;
+import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.signer.io.ExtraAuthorities;
 import io.raftkms.signer.service.api.ChainDefinition;
 import io.raftkms.signer.service.api.KeyFloor;
@@ -32,6 +33,7 @@ import io.raftkms.signer.service.rpc.RpcAddresses;
 import io.vertx.ext.web.Router;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -192,7 +194,7 @@ public record ReturningChains(
             } else if (plan instanceof Plan.Wait wait) {
                 return down(facts, wait.reason(), true);
             } else if (plan instanceof Plan.Refuse refuse) {
-                return down(facts, refuse.failure(), false);
+                return down(facts, withNextKey(key, facts, refuse.failure()), false);
             } else {
                 confirmations.accept(facts.old().key(), rpc);
                 return returned(facts, chain);
@@ -200,6 +202,49 @@ public record ReturningChains(
         }
         return down(
                 facts(key), Failure.of(MessageCode.RECOVERY_REFUSED, refusal.orElse("the mark keeps changing")), false);
+    }
+
+    /** The rule asks for the old key of a pending rotation, which the operator may have destroyed after the switch. */
+    private static Failure withNextKey(Returning key, Facts facts, Failure why) {
+        if (why.code() != MessageCode.CONFIGURATION_NO_KEY
+                || key.next().isEmpty()
+                || facts.heldNext().isPresent()) {
+            return why;
+        }
+        return Failure.of(
+                why.code(),
+                why.detail(),
+                Advice.of(
+                        "If the chain has switched to "
+                                + address(key.next().get().key()) + ", the backup of that key is enough. ",
+                        why.advice()));
+    }
+
+    /**
+     * For a recovery with a margin: the key that has replaced this one on its chain, if the leader has that key. Empty
+     * unless the lost cluster had that rotation pending, and the validator set shows it as done.
+     */
+    public CompletableFuture<Optional<KeyId>> successor(KeyId old) {
+        if (!Files.exists(home.resolve(RecoveryFile.NAME))) {
+            return CompletableFuture.completedFuture(Optional.empty());
+        }
+        return CompletableFuture.supplyAsync(
+                () -> ownRecord().definitions().stream()
+                        .filter(chain -> chain.key().equals(old))
+                        .flatMap(chain -> chain.rotated().stream())
+                        .map(ChainDefinition::key)
+                        .filter(held.get()::contains)
+                        .filter(next -> probes.apply(old, RpcAddresses.NONE)
+                                .validators()
+                                .found()
+                                .filter(set -> set.contains(address(next)) && !set.contains(address(old)))
+                                .isPresent())
+                        .findFirst(),
+                blocking);
+    }
+
+    private static String address(KeyId key) {
+        return ConsensusAddress.of(key.publicKey()).hex();
     }
 
     /** Returns the ledger's reason if it refuses one of the commands. */

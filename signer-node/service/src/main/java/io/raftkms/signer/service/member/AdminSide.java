@@ -115,22 +115,23 @@ final class AdminSide {
                 startup.clock());
         FileChains fileChains = new FileChains(member, startup.configuration().file(), links.blocking());
         cluster.calls().serve(PeerCalls.FILE_CHAINS, fileChains);
+        ReturningChains returning = new ReturningChains(
+                member,
+                commands,
+                clusterId,
+                startup.configuration().home(),
+                keys::ids,
+                (key, rpc) -> signing.readers().probe(key, rpc, startup.clock()),
+                signing.confirmations()::confirm,
+                startup.open().addThreads(Executors.newCachedThreadPool(DaemonThreads.named("recovery"))));
         return List.of(
                 new CommandForwarding(member, view),
                 router -> cluster.calls()
                         .serve(
                                 PeerCalls.COMMAND,
                                 new ForwardedCommands(member, commands, router, cluster::auditForwarded)),
-                new RecoveryCommands(member, commands, clusterId, keys::ids),
-                new ReturningChains(
-                        member,
-                        commands,
-                        clusterId,
-                        startup.configuration().home(),
-                        keys::ids,
-                        (key, rpc) -> signing.readers().probe(key, rpc, startup.clock()),
-                        signing.confirmations()::confirm,
-                        startup.open().addThreads(Executors.newCachedThreadPool(DaemonThreads.named("recovery")))),
+                new RecoveryCommands(member, commands, clusterId, keys::ids, returning::successor),
+                returning,
                 commands,
                 new PlanCommands(member, view, commands, keys::resolve),
                 new ConfirmCommands(member, commands, signing.confirmations()),
