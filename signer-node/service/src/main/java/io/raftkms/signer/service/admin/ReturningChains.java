@@ -190,7 +190,8 @@ public record ReturningChains(
                     refusal = submit(submit.commands());
                 }
             } else if (plan instanceof Plan.Ask ask) {
-                return line(facts, ReturnReport.ASKED, ask.height(), null, Advice.NONE);
+                String warnings = ask.warnings().isEmpty() ? null : String.join("; ", ask.warnings());
+                return line(facts, ReturnReport.ASKED, ask.height(), warnings, Advice.NONE);
             } else if (plan instanceof Plan.Wait wait) {
                 return down(facts, wait.reason(), true);
             } else if (plan instanceof Plan.Refuse refuse) {
