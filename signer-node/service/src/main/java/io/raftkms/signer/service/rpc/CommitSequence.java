@@ -7,7 +7,7 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * The commits of consecutive blocks. The next few are requested early, because a fast chain makes a block in less time than
- * a call takes. If an early call fails, the commit is read as usual, so a node that limits its callers only loses the head
+ * a call takes. If an early call fails or gives an unfinished commit, the commit is read as usual, so a node that limits its callers only loses the head
  * start. Not thread-safe.
  */
 public final class CommitSequence {
@@ -34,7 +34,10 @@ public final class CommitSequence {
         }
         if (asked != null) {
             try {
-                return NodeRpc.commit(chain.chainId(), height, NodeRpc.await(asked));
+                Commit commit = NodeRpc.commit(chain.chainId(), height, NodeRpc.await(asked));
+                if (commit.isFinal()) {
+                    return commit;
+                }
             } catch (IOException e) {
                 readsEarly = false;
                 early.clear();

@@ -2,8 +2,6 @@ package io.raftkms.signer.service.rpc;
 
 import io.raftkms.consensus.DaemonThreads;
 import io.raftkms.signer.io.BoundedCall;
-import io.raftkms.signer.io.ClientTls;
-import io.raftkms.signer.io.ExtraAuthorities;
 import io.raftkms.signer.io.HttpHost;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -16,11 +14,9 @@ import java.net.http.HttpResponse;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Flow;
@@ -30,42 +26,31 @@ import java.util.concurrent.TimeUnit;
 final class NodeHttp {
     static final Duration CONNECT = Duration.ofSeconds(5);
 
-    /** What Java buffers for each HTTP/2 call whose reader is busy. Its default is 16 MiB, and no builder can set it. */
-    private static final String WINDOW_PROPERTY = "jdk.httpclient.windowsize";
-
-    private static final Map<ExtraAuthorities, HttpClient> CLIENTS = new ConcurrentHashMap<>();
     private static final AnswerMemory MEMORY = new AnswerMemory();
     /** One for each call that needs one, so that no chain waits for the work of another. They end by themselves. */
-    private static final Executor THREADS = Executors.newCachedThreadPool(DaemonThreads.named("rpc-call"));
+    static final Executor THREADS = Executors.newCachedThreadPool(DaemonThreads.named("rpc-call"));
 
     private NodeHttp() {}
 
     /**
-     * One client for all chains with the same CAs, created at the first call: each client has a thread, and cannot be closed.
-     * A proxy in front of the node may speak HTTP/2 alone.
+     * Completes within the limit. Fails with an {@link IOException} whose message has nothing of the answer.
+     *
+     * @param path with the query
+     * @param begun runs when the head of the response has come
      */
-    static HttpClient trusting(ExtraAuthorities authorities) {
-        return CLIENTS.computeIfAbsent(authorities, extra -> {
-            System.getProperties().putIfAbsent(WINDOW_PROPERTY, Integer.toString(LargeAnswers.BYTES));
-            return BoundedCall.client()
-                    .sslContext(ClientTls.context(extra))
-                    .version(HttpClient.Version.HTTP_2)
-                    .connectTimeout(CONNECT)
-                    .build();
-        });
-    }
-
-    /** Completes within the limit. Fails with an {@link IOException} whose message has nothing of the answer. */
-    static CompletableFuture<RpcReply> get(HttpClient http, URI base, RpcQuestion question, Duration limit) {
+    static CompletableFuture<RpcReply> get(HttpClient http, URI base, String path, Duration limit, Runnable begun) {
         long deadline = System.nanoTime() + limit.toNanos();
         AnswerLease room = MEMORY.lease(base.toString());
         CompletableFuture<RpcReply> givenUp = new CompletableFuture<>();
         return reachable(base, limit)
                 .thenCompose(root -> BoundedCall.sendAsync(
                         http,
-                        HttpRequest.newBuilder(URI.create(root.replaceAll("/+$", "") + question.path()))
+                        HttpRequest.newBuilder(URI.create(root.replaceAll("/+$", "") + path))
                                 .build(),
-                        head -> new FilteredBody(head.statusCode(), room, givenUp),
+                        head -> {
+                            begun.run();
+                            return new FilteredBody(head.statusCode(), room, givenUp);
+                        },
                         Duration.ofNanos(deadline - System.nanoTime())))
                 .thenApply(HttpResponse::body)
                 // When a body is given up, the client may report the closed connection instead of the reason.

@@ -5,15 +5,16 @@ import io.raftkms.signer.io.HttpHost;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
-import java.util.function.Function;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Calls CometBFT's RPC at one address, directly or through a relay; {@link ChainRpc} chooses among several. The time limit covers a whole
@@ -30,6 +31,18 @@ import java.util.function.Function;
  * <tr><td>{@code /consensus_state}<td>it is at the chain's height, and its proposer or a voter is a validator of the chain,
  *     unless it shows no votes
  * </table>
+ *
+ * <p>An answer may also come from a cache, or from a node that is stuck. CometBFT lets even the unfinished commit of its
+ * newest block be cached for a day. So a read is an {@link Inquiry} of several calls:
+ *
+ * <table>
+ * <caption>When a question is asked again</caption>
+ * <tr><td>{@code /status}<td>as {@link HighestBlock} says; the newest answer counts
+ * <tr><td>{@code /commit}<td>it fails although the address has shown the block, or is unfinished although the address has
+ *     shown the next block
+ * <tr><td>{@code /validators}<td>it fails, or the set of the next block is that of a block that the address has shown
+ * <tr><td>{@code /consensus_state}<td>always; the votes of all answers at the highest height count
+ * </table>
  */
 public final class NodeRpc {
     /** The usual time limit for one call. */
@@ -43,8 +56,13 @@ public final class NodeRpc {
     /** The chain goes on between two calls, and the nodes behind one address differ a little. */
     private static final int NEAR_BLOCKS = 20;
 
+    private static final Comparator<ConsensusState> EARLIEST_FIRST = Comparator.comparingLong(ConsensusState::height)
+            .thenComparingInt(ConsensusState::round)
+            .thenComparingInt(ConsensusState::step);
+
     private final String name;
-    private final Function<RpcQuestion, CompletableFuture<RpcReply>> way;
+    private final Inquiry.Way way;
+    private final HighestBlock highest = new HighestBlock();
     private final Duration limit;
     private final Semaphore early = new Semaphore(MOST_EARLY);
     /** Whether the last commit came, and was small enough to hold several of its kind. */
@@ -73,14 +91,15 @@ public final class NodeRpc {
                         "an RPC address must be http://HOST:PORT, not " + base + HttpHost.hint(base)))
                 .toString();
         this.limit = limit;
-        this.way = question -> NodeHttp.get(NodeHttp.trusting(authorities), base, question, limit);
+        this.way = (question, spelling, left) ->
+                NodeConnections.trusting(authorities).get(base, spelling.of(question), left);
     }
 
-    /** The node of a chain behind a relay. */
+    /** The node of a chain behind a relay, which chooses the spelling itself. */
     public NodeRpc(RelayPort node, String chainId, RelayedRpc relays, Duration limit) {
         this.name = node.toString();
         this.limit = limit;
-        this.way = question -> relays.ask(node, chainId, question, limit);
+        this.way = (question, spelling, left) -> relays.ask(node, chainId, question, left);
     }
 
     /** A reader of a chain with this address alone. */
@@ -99,13 +118,14 @@ public final class NodeRpc {
 
     /** Completes within the time limit; {@link #await} returns the result. */
     CompletableFuture<NodeStatus> askStatus(String chainId) {
-        return way.apply(RpcQuestion.STATUS).thenApply(reply -> {
-            try {
-                return read(RpcQuestion.STATUS, reply, answer -> answer.status(chainId));
-            } catch (IOException e) {
-                throw new CompletionException(e);
-            }
-        });
+        return new Inquiry<>(
+                        way,
+                        RpcQuestion.STATUS,
+                        Inquiry.PLAIN_FIRST,
+                        answer -> answer.status(chainId),
+                        highest.enough())
+                .within(limit)
+                .thenApply(highest::newestOf);
     }
 
     /**
@@ -128,10 +148,21 @@ public final class NodeRpc {
      */
     public Commit commit(String chainId, long height) throws IOException, InterruptedException {
         readsEarly = false;
-        RpcReply reply = await(way.apply(commitAt(height)));
-        Commit commit = commit(chainId, height, reply);
-        readsEarly = reply.body().length <= LargeAnswers.BYTES;
-        return commit;
+        AtomicBoolean small = new AtomicBoolean(true);
+        Inquiry.Way measured =
+                (question, spelling, left) -> way.call(question, spelling, left).thenApply(reply -> {
+                    small.compareAndSet(true, reply.body().length <= LargeAnswers.BYTES);
+                    return reply;
+                });
+        List<Commit> commits = await(new Inquiry<>(
+                        measured,
+                        commitAt(height),
+                        highest.has(height) ? Inquiry.PLAIN_FIRST : Inquiry.ONCE,
+                        answer -> answer.commit(chainId, height),
+                        answers -> last(answers).isFinal() || !highest.has(height + 1))
+                .within(limit));
+        readsEarly = small.get();
+        return last(commits);
     }
 
     /** Begins a call for a {@link CommitSequence}; empty if this node is not to be asked early now. */
@@ -139,7 +170,7 @@ public final class NodeRpc {
         if (!readsEarly || !early.tryAcquire()) {
             return Optional.empty();
         }
-        return Optional.of(way.apply(commitAt(height))
+        return Optional.of(way.call(commitAt(height), Spelling.PLAIN, limit)
                 .whenComplete((reply, failure) -> early.release())
                 .thenCompose(reply -> reply.body().length <= LargeAnswers.BYTES
                         ? CompletableFuture.completedFuture(reply)
@@ -147,7 +178,7 @@ public final class NodeRpc {
     }
 
     static Commit commit(String chainId, long height, RpcReply reply) throws IOException {
-        return read(commitAt(height), reply, answer -> answer.commit(chainId, height));
+        return NodeAnswer.read(commitAt(height).path(), reply, answer -> answer.commit(chainId, height));
     }
 
     private static RpcQuestion commitAt(long height) {
@@ -193,16 +224,46 @@ public final class NodeRpc {
     private record Page(long height, long total, boolean grew) {}
 
     private Page page(long height, int page, Map<String, Long> powers) throws IOException, InterruptedException {
-        int before = powers.size();
-        return ask(new RpcQuestion(RpcMethod.VALIDATORS, height, page), answer -> {
-            long total = answer.validators(powers);
-            return new Page(height == 0 ? answer.validatorsHeight() : height, total, powers.size() > before);
-        });
+        boolean next = height == 0;
+        List<Listed> answers = await(new Inquiry<>(
+                        way,
+                        new RpcQuestion(RpcMethod.VALIDATORS, height, page),
+                        next ? Inquiry.UNIQUE_FIRST : Inquiry.PLAIN_FIRST,
+                        answer -> {
+                            Map<String, Long> all = new HashMap<>(powers);
+                            long total = answer.validators(all);
+                            return new Listed(next ? answer.validatorsHeight() : height, total, all);
+                        },
+                        all -> !next || !highest.has(last(all).height()))
+                .within(limit));
+        Listed newest = Collections.max(answers, Comparator.comparingLong(Listed::height));
+        boolean grew = newest.powers().size() > powers.size();
+        powers.putAll(newest.powers());
+        return new Page(newest.height(), newest.total(), grew);
     }
+
+    /** @param powers of this page and the earlier ones */
+    private record Listed(long height, long total, Map<String, Long> powers) {}
 
     /** @param newest the validators of the chain's newest block */
     ConsensusState consensusState(ValidatorSet newest) throws IOException, InterruptedException {
-        ConsensusState state = ask(RpcQuestion.CONSENSUS_STATE, NodeAnswer::consensusState);
+        List<ConsensusState> states = await(new Inquiry<>(
+                        way,
+                        RpcQuestion.CONSENSUS_STATE,
+                        Inquiry.PLAIN_FIRST,
+                        answer -> ofChain(answer.consensusState(), newest),
+                        answers -> answers.size() >= HighestBlock.SAMPLE)
+                .within(limit));
+        ConsensusState last = Collections.max(states, EARLIEST_FIRST);
+        List<ConsensusState.Vote> votes = states.stream()
+                .filter(state -> state.height() == last.height())
+                .flatMap(state -> state.votes().stream())
+                .distinct()
+                .toList();
+        return new ConsensusState(last.height(), last.round(), last.step(), last.proposer(), votes, last.showsVotes());
+    }
+
+    private static ConsensusState ofChain(ConsensusState state, ValidatorSet newest) throws IOException {
         if (state.height() < newest.height() || state.height() > newest.height() + NEAR_BLOCKS) {
             throw new IOException("the consensus state is at height " + state.height() + ", but the newest block is "
                     + newest.height());
@@ -221,13 +282,8 @@ public final class NodeRpc {
         return name;
     }
 
-    /** Parses on the caller's thread, which belongs to one chain. */
-    private <T> T ask(RpcQuestion question, NodeAnswer.Reading<T> reading) throws IOException, InterruptedException {
-        return read(question, await(way.apply(question)), reading);
-    }
-
-    private static <T> T read(RpcQuestion question, RpcReply reply, NodeAnswer.Reading<T> reading) throws IOException {
-        return NodeAnswer.read(question.path(), reply, reading);
+    private static <T> T last(List<T> answers) {
+        return answers.get(answers.size() - 1);
     }
 
     static <T> T await(CompletableFuture<T> call) throws IOException, InterruptedException {

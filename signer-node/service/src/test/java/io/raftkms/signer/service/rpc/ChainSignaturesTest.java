@@ -116,7 +116,7 @@ class ChainSignaturesTest {
         assertThat(search(1).trouble())
                 .hasValueSatisfying(why -> assertThat(why).contains("node 127.0.0.1:", "on chain \"chain-2\""));
         node.network(CHAIN);
-        for (int attempt = 0; attempt < ChainSignatures.ATTEMPTS; attempt++) {
+        for (int attempt = 0; attempt < ChainSignatures.ATTEMPTS * Inquiry.PLAIN_FIRST.size(); attempt++) {
             node.answersOnce("/commit", 502, "<html>Bad Gateway</html>");
         }
         assertThat(search(1).trouble())

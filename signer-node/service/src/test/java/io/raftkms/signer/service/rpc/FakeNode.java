@@ -45,6 +45,9 @@ public final class FakeNode implements AutoCloseable {
     /** Height of the newest block at the first request. */
     public static final long FIRST = 100;
 
+    /** How often a reader asks for a commit that the node should have, before the read fails. */
+    public static final int CALLS_OF_A_READ = Inquiry.PLAIN_FIRST.size();
+
     /** Header time of block 0, unless a test sets times. */
     public static final Instant GENESIS = Instant.parse("2024-01-01T00:00:00Z");
 
@@ -77,6 +80,9 @@ public final class FakeNode implements AutoCloseable {
     public final List<Long> read = new CopyOnWriteArrayList<>();
 
     private final Queue<Odd> odd = new ConcurrentLinkedQueue<>();
+    /** A reader that asks again to pass a cache gets this, so that each read of the status counts as one request. */
+    private volatile Odd lastStatus = new Odd("/status", 200, error(""));
+
     private volatile boolean failing;
     private volatile boolean aggregates;
     private volatile long step = 1;
@@ -388,6 +394,11 @@ public final class FakeNode implements AutoCloseable {
 
     private void answer(HttpExchange exchange, Supplier<String> usual) throws IOException {
         String path = exchange.getRequestURI().getPath();
+        if (path.equals("/status") && exchange.getRequestURI().getRawQuery() != null) {
+            released.join();
+            send(exchange, lastStatus.status(), lastStatus.body());
+            return;
+        }
         asked.add(path);
         released.join();
         Odd now = odd.peek();
@@ -401,7 +412,10 @@ public final class FakeNode implements AutoCloseable {
         }
     }
 
-    private static void send(HttpExchange exchange, int status, String body) throws IOException {
+    private void send(HttpExchange exchange, int status, String body) throws IOException {
+        if (exchange.getRequestURI().toString().endsWith("/status")) {
+            lastStatus = new Odd("/status", status, body);
+        }
         byte[] bytes = body.getBytes(StandardCharsets.UTF_8);
         exchange.sendResponseHeaders(status, bytes.length);
         exchange.getResponseBody().write(bytes);
