@@ -9,8 +9,10 @@ import io.raftkms.signer.service.rpc.NodeRpc;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -119,6 +121,9 @@ public final class BlockWatch {
         /** The node that answered last is asked first, since a node that hangs costs its whole timeout each time. */
         private final List<NodeRpc> nodes;
 
+        /** For a node that has failed, and that is only needed as a further witness. */
+        private final Map<NodeRpc, RetryPause> pauses = new HashMap<>();
+
         private final Set<NodeRpc> failing = new HashSet<>();
         private final Set<NodeRpc> behind = new HashSet<>();
         private long answered;
@@ -156,6 +161,7 @@ public final class BlockWatch {
                 } catch (IOException e) {
                     reasons.add(node + ": " + e.getMessage());
                     failing.add(node);
+                    pause(node).failed();
                 }
             }
             if (newest.isEmpty()) {
@@ -175,14 +181,19 @@ public final class BlockWatch {
         }
 
         /**
-         * Looks for a validator's precommit.
+         * Looks for a validator's precommit. One node's commit with it outweighs another's without it.
          *
          * @param address upper-case hex
          * @throws IOException if all nodes have failed for too long
          */
         Sighting check(String address, long height) throws IOException, InterruptedException {
             List<String> reasons = new ArrayList<>();
+            Sighting found = Sighting.NOT_KNOWN_YET;
             for (NodeRpc node : List.copyOf(nodes)) {
+                if (found == Sighting.SIGNED
+                        || (found == Sighting.ABSENT && !pause(node).isOver())) {
+                    continue;
+                }
                 try {
                     Sighting sighting = check(node, address, height);
                     answered = nanoTime.getAsLong();
@@ -191,9 +202,11 @@ public final class BlockWatch {
                         behind.remove(node);
                         nodes.remove(node);
                         nodes.add(0, node);
-                        return sighting;
+                        pause(node).reset();
+                        found = sighting;
                     }
                 } catch (IOException e) {
+                    pause(node).failed();
                     reasons.add(node + ": " + e.getMessage());
                     if (failing.add(node)) {
                         trouble.accept(node + ": " + e.getMessage() + "; retrying");
@@ -204,7 +217,11 @@ public final class BlockWatch {
                 throw new IOException(
                         "no node has answered for " + patience.toSeconds() + " s; " + String.join("; ", reasons));
             }
-            return Sighting.NOT_KNOWN_YET;
+            return found;
+        }
+
+        private RetryPause pause(NodeRpc node) {
+            return pauses.computeIfAbsent(node, added -> new RetryPause(nanoTime));
         }
 
         private Sighting check(NodeRpc node, String address, long height) throws IOException, InterruptedException {

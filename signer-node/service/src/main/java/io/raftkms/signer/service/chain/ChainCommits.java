@@ -32,6 +32,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,6 +45,8 @@ import org.slf4j.LoggerFactory;
  * enrolled too low, or another signer has it. Then the mark is raised, also when it is no alarm yet. Whoever begins to
  * lead searches the older blocks for such signatures, so none is forgotten when a leader is lost before it has raised
  * the mark. A search that fails is repeated with back-off, while new commits are compared.
+ *
+ * <p>Everything that the status shows comes from the nodes that are believed. The {@link Witnesses} only add verified votes.
  */
 final class ChainCommits {
     /** So that a check ends soon, and the status is up to date. */
@@ -57,6 +60,8 @@ final class ChainCommits {
     private static final long COMPARE_NANOS = Duration.ofSeconds(5).toNanos();
     /** A pruning node drops its oldest blocks while they are read, so reading resumes this far above them. */
     private static final int PRUNING_MARGIN = 5;
+    /** A cache that cannot be passed keeps an unfinished commit for a day, so it is awaited only for so many blocks. */
+    private static final int UNFINISHED_BLOCKS = 5;
     /** One for each second that a check lasts. */
     private static final int MOST_NOTED = 64;
 
@@ -79,6 +84,8 @@ final class ChainCommits {
     private final LedgerCalls ledger;
     private final CommitCounts counts;
     private final ChainRpc node;
+    private final Witnesses witnesses;
+    private final UnsettledHeights unsettled;
     private final LongSupplier nanoTime;
     private final Clock clock;
     private final RetryPause retry;
@@ -103,6 +110,8 @@ final class ChainCommits {
     private long allAnsweredNanos;
     /** When a commit was last compared, or none was waiting. */
     private long keptUpNanos;
+    /** The first of the commits in a row that were unfinished and lacked a vote. */
+    private Optional<Long> unfinishedFrom = Optional.empty();
 
     private volatile List<String> warnings = List.of();
     private volatile Optional<Seen> seen = Optional.empty();
@@ -134,6 +143,7 @@ final class ChainCommits {
     ChainCommits(
             RpcSources settings,
             ChainRpc node,
+            Witnesses witnesses,
             LedgerCalls ledger,
             CommitCounts counts,
             LongSupplier nanoTime,
@@ -143,6 +153,8 @@ final class ChainCommits {
         this.ledger = ledger;
         this.counts = counts;
         this.node = node;
+        this.witnesses = witnesses;
+        this.unsettled = new UnsettledHeights(nanoTime);
         this.nanoTime = nanoTime;
         this.clock = clock;
         this.retry = new RetryPause(nanoTime);
@@ -199,8 +211,39 @@ final class ChainCommits {
                 failed(e);
             }
         }
+        if (reads) {
+            hearWitnesses();
+        }
         warnings = describe();
         seen = reads ? Optional.of(see()) : Optional.empty();
+    }
+
+    private void hearWitnesses() throws InterruptedException {
+        Optional<LongPredicate> heights = unsettled.due();
+        if (heights.isPresent() && !keys.isEmpty()) {
+            witnesses.look(List.copyOf(keys.keySet()), MOST_BEHIND, heights.get(), Duration.ZERO);
+        }
+        try {
+            witnesses.offer(this::judge);
+        } catch (IOException e) {
+            LOG.debug("chain {}: a vote will be judged again: {}", chainId, e.getMessage());
+        }
+    }
+
+    /** As {@link #certain}, the ledger is read after the vote, and is complete before anything follows. */
+    private void judge(Witnesses.Sighting sighting) throws IOException, InterruptedException {
+        remember();
+        WatchedKey key = keys.get(sighting.key());
+        if (key == null || key.judge(sighting) == VoteFinding.NOTHING) {
+            return;
+        }
+        ledger.complete();
+        remember();
+        VoteFinding finding = key.judge(sighting);
+        act(key, finding, sighting.vote().at().height());
+        if (finding == VoteFinding.SECOND_SIGNER && keys.containsKey(key.key())) {
+            counts.add(chainId, CommitResult.FOREIGN);
+        }
     }
 
     /**
@@ -218,6 +261,7 @@ final class ChainCommits {
     private void stopReading() {
         next = NOT_BEGUN;
         retry.reset();
+        unsettled.reset();
         searches.clear();
         keys.values().forEach(WatchedKey::startRow);
         halt = new HaltWatch(node, nanoTime, clock);
@@ -269,7 +313,9 @@ final class ChainCommits {
         if (next == NOT_BEGUN || next >= newest - 1) {
             keptUpNanos = nanoTime.getAsLong();
         }
-        boolean restarted = newest < next - MOST_BEHIND;
+        // A stuck node shows one old block again and again, which does not move the tip.
+        boolean isTip = newest == halt.tip().orElseThrow().height();
+        boolean restarted = isTip && newest < next - MOST_BEHIND;
         if (next == NOT_BEGUN || restarted) {
             keys.values().forEach(WatchedKey::startRow);
             beginRow(Math.max(1, newest));
@@ -291,7 +337,7 @@ final class ChainCommits {
 
         long signed = signedHeight();
         boolean quiet = halt.isDue(signed);
-        if (next >= newest && (quiet || (newest > 0 && validators.set().isEmpty()))) {
+        if (isTip && next >= newest && (quiet || (newest > 0 && validators.set().isEmpty()))) {
             validators.followNewest(newest, addresses());
         }
         if (quiet) {
@@ -308,6 +354,7 @@ final class ChainCommits {
     private void beginRow(long height) {
         next = height;
         skipped = false;
+        unfinishedFrom = Optional.empty();
         searches.clear();
     }
 
@@ -327,12 +374,20 @@ final class ChainCommits {
                 skipped = true;
                 return true;
             }
-            if (!commit.isFinal()) {
+            boolean conclusive = commit.isFinal() || commit.signers().containsAll(addresses());
+            if (!conclusive && newest - next <= UNFINISHED_BLOCKS) {
                 return true;
             }
             compare(next, commit);
+            if (conclusive) {
+                keptUpNanos = nanoTime.getAsLong();
+                unfinishedFrom = Optional.empty();
+            } else if (unfinishedFrom.isEmpty()) {
+                unfinishedFrom = Optional.of(next);
+            }
             next++;
-            keptUpNanos = nanoTime.getAsLong();
+            // An address that fails now and then must not be asked less and less often.
+            worked();
         }
         return next >= end;
     }
@@ -400,11 +455,17 @@ final class ChainCommits {
             results.put(key, comparison.result());
         }
         validators.follow(commit, addresses());
-        results.forEach((key, result) -> {
-            if (key.count(commit, result, validators.set())) {
-                counts.add(chainId, result);
+        boolean settled = true;
+        for (Map.Entry<WatchedKey, CommitResult> one : results.entrySet()) {
+            WatchedKey key = one.getKey();
+            // An unfinished commit does not show that a vote was missed.
+            boolean tells = commit.isFinal() || commit.signers().contains(key.address());
+            if (!tells || key.count(commit, one.getValue(), validators.set())) {
+                counts.add(chainId, one.getValue());
+                settled &= one.getValue() == CommitResult.IN_TIME || one.getValue() == CommitResult.FOREIGN;
             }
-        });
+        }
+        unsettled.compared(height, settled);
     }
 
     private List<String> addresses() {
@@ -456,7 +517,8 @@ final class ChainCommits {
             return Optional.of(failure);
         }
         if (next != NOT_BEGUN && retry.failures() == 0 && nanoTime.getAsLong() - keptUpNanos > COMMIT_PATIENCE_NANOS) {
-            return Optional.of("node " + node + ": it has newer blocks, but gives no final commit for block " + next);
+            return Optional.of("node " + node + ": it has newer blocks, but gives no final commit for block "
+                    + unfinishedFrom.orElse(next));
         }
         return halt.tip().filter(tip -> halt.progress() == Progress.NODE_BEHIND).map(tip -> behind(tip.height()));
     }

@@ -35,6 +35,7 @@ public final class CommitWatch {
     private final ChainReaders configured;
     private final LongSupplier nanoTime;
     private final Clock clock;
+    private final Executor readers;
     private final ChainTasks tasks;
     private final LedgerCalls ledger;
     private final CommitCounts counts;
@@ -55,6 +56,7 @@ public final class CommitWatch {
             Clock clock,
             Executor readers) {
         this.clock = clock;
+        this.readers = readers;
         this.tasks = new ChainTasks("the commit check", readers);
         this.member = member;
         this.configured = configured;
@@ -123,8 +125,14 @@ public final class CommitWatch {
         if (known != null && known.settings().equals(settings)) {
             return known;
         }
-        ChainCommits anew =
-                new ChainCommits(settings, configured.reader(settings, NodeRpc.CALL), ledger, counts, nanoTime, clock);
+        ChainCommits anew = new ChainCommits(
+                settings,
+                configured.reader(settings, NodeRpc.CALL),
+                Witnesses.of(settings, configured, readers, nanoTime),
+                ledger,
+                counts,
+                nanoTime,
+                clock);
         chains.put(settings.chainId(), anew);
         return anew;
     }

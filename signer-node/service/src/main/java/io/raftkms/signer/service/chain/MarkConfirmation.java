@@ -18,6 +18,8 @@ import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -30,16 +32,26 @@ import org.slf4j.LoggerFactory;
  * paused. Each {@link #step} reads the newest block, and the two complete commits below it.
  * {@link ConfirmationRule} decides what follows. A read that fails counts for nothing, and is repeated.
  *
+ * <p>A verified vote that one of the {@link Witnesses} shows can raise the mark or the alarm, also while the chain cannot be
+ * read. A witness never confirms anything.
+ *
  * <p>One thread calls {@link #step}; any thread may call the other methods.
  */
 final class MarkConfirmation {
     /** After this time the node's requests count although the chain could not be read. */
     static final Duration PATIENCE = Duration.ofSeconds(10);
 
+    /** How long the first read waits for the witnesses. Each block without a confirmation is a missed one. */
+    private static final Duration FOR_WITNESSES = Duration.ofMillis(500);
+
+    private static final long BETWEEN_LOOKS_NANOS = Duration.ofSeconds(1).toNanos();
+    private static final int COMMITS = 2;
+
     private static final Logger LOG = LoggerFactory.getLogger(MarkConfirmation.class);
 
     private final KeyId key;
     private final ChainRpc chain;
+    private final Witnesses witnesses;
     private final boolean optional;
     private final KeyVotes votes;
     private final LedgerCalls ledger;
@@ -47,6 +59,8 @@ final class MarkConfirmation {
     private final LongSupplier nanoTime;
 
     private Optional<Attempt> attempt = Optional.empty();
+    /** Serves only the alarm about a witness's votes. */
+    private Optional<Attempt> witnessed = Optional.empty();
 
     private volatile Run run;
     /** Whether the last attempt to read the newest block has failed. */
@@ -87,6 +101,10 @@ final class MarkConfirmation {
 
         /** The newest block from which everything has followed that follows from it. */
         OptionalLong judged = OptionalLong.empty();
+        /** The highest block that was read. */
+        long highest;
+        /** When the witnesses were last asked. */
+        OptionalLong lookedNanos = OptionalLong.empty();
         /** Whether commits were compared, and showed no other signer. */
         volatile boolean compared;
         /** Whether the last commits that were compared may be of another signer that still runs. */
@@ -114,12 +132,14 @@ final class MarkConfirmation {
             KeyId key,
             long since,
             ChainRpc chain,
+            Witnesses witnesses,
             boolean optional,
             LedgerCalls ledger,
             Clock clock,
             LongSupplier nanoTime) {
         this.key = key;
         this.chain = chain;
+        this.witnesses = witnesses;
         this.optional = optional;
         this.votes = new KeyVotes(key);
         this.ledger = ledger;
@@ -166,7 +186,29 @@ final class MarkConfirmation {
             run = new Run(since);
         }
         try {
+            boolean isNew = read();
+            if (!isNew) {
+                hearWitnessesAlone();
+            }
+            return isNew;
+        } catch (RuntimeException defect) {
+            Progress failed = Progress.blocked("internal error; the leader's log has the details");
+            if (!failed.equals(progress)) {
+                LOG.error("chain {}: the confirmation of the mark failed; it will run again", key.chainId(), defect);
+            }
+            progress = failed;
+            return false;
+        }
+    }
+
+    private boolean read() throws InterruptedException {
+        try {
             NodeStatus block = current();
+            if (block.height() < run.highest && !run.isLate()) {
+                // The old commits of a stuck node must not clear a suspicion.
+                return false;
+            }
+            run.highest = block.height();
             newest = Optional.of(new NewestBlock(block.height(), block.time()));
             if (run.judged.equals(OptionalLong.of(block.height()))) {
                 return false;
@@ -179,14 +221,56 @@ final class MarkConfirmation {
             run.judged = OptionalLong.empty();
             run.suspect &= !run.isLate();
             return false;
-        } catch (RuntimeException defect) {
-            Progress failed = Progress.blocked("internal error; the leader's log has the details");
-            if (!failed.equals(progress)) {
-                LOG.error("chain {}: the confirmation of the mark failed; it will run again", key.chainId(), defect);
-            }
-            progress = failed;
-            return false;
         }
+    }
+
+    /** While the chain shows no new block. */
+    private void hearWitnessesAlone() throws InterruptedException {
+        try {
+            long now = nanoTime.getAsLong();
+            boolean due = run.lookedNanos.stream().allMatch(last -> now - last >= BETWEEN_LOOKS_NANOS);
+            hearWitnesses(due).ifPresent(found -> progress = found);
+        } catch (IOException e) {
+            progress = run.delayed(e.getMessage());
+        }
+    }
+
+    /** Returns what has followed from their votes, if anything has. */
+    private Optional<Progress> hearWitnesses(boolean look) throws IOException, InterruptedException {
+        if (look) {
+            Duration patience = run.lookedNanos.isEmpty() ? FOR_WITNESSES : Duration.ZERO;
+            run.lookedNanos = OptionalLong.of(nanoTime.getAsLong());
+            witnesses.look(List.of(key), COMMITS, height -> true, patience);
+        }
+        List<Progress> followed = new ArrayList<>();
+        witnesses.offer(sighting -> judge(sighting).ifPresent(followed::add));
+        return followed.stream().max(Comparator.comparing(Progress::kind));
+    }
+
+    private Optional<Progress> judge(Witnesses.Sighting sighting) throws IOException, InterruptedException {
+        long first = Math.max(sighting.newest(), run.highest);
+        witnessed = Optional.of(Attempt.after(witnessed, run.since, state().seal(), run.began, first));
+        if (finding(sighting).isEmpty()) {
+            return Optional.empty();
+        }
+        // Another member may have signed it as a leader that this one does not know of.
+        ledger.complete();
+        ConfirmationRule.Outcome outcome = finding(sighting).orElse(null);
+        if (outcome instanceof ConfirmationRule.Alarm alarm) {
+            return Optional.of(alarm(alarm));
+        }
+        return outcome instanceof ConfirmationRule.Raise raise ? Optional.of(raise(raise)) : Optional.empty();
+    }
+
+    /** After a lowering, a node that was left on the abandoned chain must not undo it with the cluster's own votes. */
+    private Optional<ConfirmationRule.Outcome> finding(Witnesses.Sighting sighting) {
+        KeyState state = state();
+        NewestBlock block = new NewestBlock(sighting.newest(), Instant.EPOCH);
+        return Optional.of(ConfirmationRule.decide(
+                        state, witnessed.orElseThrow(), block, List.of(sighting.vote()), clock.instant()))
+                .filter(outcome -> (outcome instanceof ConfirmationRule.Alarm && !state.pausedForSecondSigner())
+                        || (outcome instanceof ConfirmationRule.Raise
+                                && state.lowering().isEmpty()));
     }
 
     private NodeStatus current() throws IOException, InterruptedException {
@@ -214,6 +298,10 @@ final class MarkConfirmation {
         }
         if (outcome instanceof ConfirmationRule.Raise raise) {
             return raise(raise);
+        }
+        Optional<Progress> heard = hearWitnesses(true);
+        if (heard.isPresent()) {
+            return heard.get();
         }
         run.suspect =
                 outcome instanceof ConfirmationRule.Wait wait && wait.reason() == ConfirmationWait.RECENT_FOREIGN_VOTE;

@@ -208,8 +208,10 @@ public final class MarkConfirmations {
             return Optional.empty();
         }
         ChainRpc chain;
+        Witnesses witnesses;
         try {
             chain = configured.reader(sources, CALL);
+            witnesses = Witnesses.of(sources, configured, readers, nanoTime);
         } catch (IllegalArgumentException unusable) {
             if (!more.isEmpty()) {
                 throw unusable;
@@ -218,8 +220,8 @@ public final class MarkConfirmations {
             readings.remove(key);
             return Optional.empty();
         }
-        MarkConfirmation confirmation =
-                new MarkConfirmation(key, since.get(), chain, sources.triesUsualPort(), ledger, clock, nanoTime);
+        MarkConfirmation confirmation = new MarkConfirmation(
+                key, since.get(), chain, witnesses, sources.triesUsualPort(), ledger, clock, nanoTime);
         Reading reading = new Reading(confirmation, given, sources, term, new CompletableFuture<>());
         readings.put(key, reading);
         try {

@@ -69,6 +69,9 @@ final class WatchedKey {
     private HeightRoundStep watchedAbove = HeightRoundStep.ZERO;
     private OptionalLong signingFrom = OptionalLong.empty();
     private long firstCompared = NOT_BEGUN;
+    /** Stands in for the first compared height while no commit can be compared. */
+    private long firstWitnessed = NOT_BEGUN;
+
     private Optional<KeyState> state = Optional.empty();
     /** The block of the last foreign vote that was not believed, until a hundred commits had none. */
     private Optional<Long> claimedAt = Optional.empty();
@@ -164,6 +167,7 @@ final class WatchedKey {
             watchedAbove = now.mark();
             signingFrom = OptionalLong.empty();
             firstCompared = NOT_BEGUN;
+            firstWitnessed = NOT_BEGUN;
         }
         state = Optional.of(now);
         if (signingFrom.isEmpty()) {
@@ -215,6 +219,21 @@ final class WatchedKey {
                 .orElse(VoteFinding.NOTHING);
     }
 
+    /** What a vote proves that a witness has shown. */
+    VoteFinding judge(Witnesses.Sighting sighting) {
+        if (firstWitnessed == NOT_BEGUN) {
+            firstWitnessed = sighting.newest();
+        }
+        SeenVote vote = sighting.vote();
+        return signed.has(vote.at(), vote.signBytes())
+                ? VoteFinding.NOTHING
+                : judge(vote, Optional.of(watchFrom(firstCompared == NOT_BEGUN ? firstWitnessed : firstCompared)));
+    }
+
+    private Watch watchFrom(long firstHeight) {
+        return new Watch(new RpcEvidence(watchedSince.plus(CLOCK_MARGIN), firstHeight), signingFrom);
+    }
+
     /** @param vote not among the signatures that the cluster is known to have made */
     private VoteFinding judge(SeenVote vote, Optional<Watch> watch) {
         // The node is trusted while it can confirm the mark anyway.
@@ -236,6 +255,7 @@ final class WatchedKey {
     /** The next commit is the first one of a row. */
     void startRow() {
         firstCompared = NOT_BEGUN;
+        firstWitnessed = NOT_BEGUN;
         claimedAt = Optional.empty();
         attendance.forget();
         proposals.forget();
@@ -253,16 +273,14 @@ final class WatchedKey {
             firstCompared = height;
         }
         if (!commit.signers().contains(address())) {
-            return new Comparison(absent(height));
+            return new Comparison(commit.isFinal() ? absent(height) : CommitResult.UNKNOWN);
         }
         // The usual case needs no check of the signature.
         Optional<HeightRoundStep> own = commit.precommits().get(address()).flatMap(this::positionIfOwn);
         if (own.filter(at -> at.compareTo(mark()) <= 0).isPresent()) {
             return new Comparison(CommitResult.IN_TIME);
         }
-        Optional<Watch> watch = own.isPresent()
-                ? Optional.empty()
-                : Optional.of(new Watch(new RpcEvidence(watchedSince.plus(CLOCK_MARGIN), firstCompared), signingFrom));
+        Optional<Watch> watch = own.isPresent() ? Optional.empty() : Optional.of(watchFrom(firstCompared));
         VoteFinding finding = votes.in(commit).map(vote -> judge(vote, watch)).orElse(VoteFinding.NOTHING);
         if (finding == VoteFinding.SECOND_SIGNER) {
             return new Comparison(CommitResult.FOREIGN, finding);

@@ -196,6 +196,7 @@ class AggregatedCommitsTest {
                 key,
                 state().awaitsConfirmation().orElseThrow(),
                 new ChainRpc(CHAIN, List.of(node.uri())),
+                Witnesses.NONE,
                 false,
                 new LedgerCalls(member),
                 clock,

@@ -85,7 +85,9 @@ class BlockWatchTest {
 
     @Test
     void nodeThatFailsForAWhileIsAskedAgain() {
-        node.answersOnce("/commit", 500, FakeNode.notYet(103));
+        for (int call = 0; call < FakeNode.CALLS_OF_A_READ; call++) {
+            node.answersOnce("/commit", 500, FakeNode.notYet(103));
+        }
         node.answersOnce("/status", 502, "<html>Bad Gateway</html>");
         node.answersOnce("/status", 200, "{\"result\":{}}");
 
@@ -105,7 +107,9 @@ class BlockWatchTest {
     @Test
     void commitThatMayStillGrowProvesNoAbsence() {
         node.signedIn(103L);
-        node.answersOnce("/commit", 200, FakeNode.notFinal(103));
+        for (int call = 0; call < FakeNode.CALLS_OF_A_READ; call++) {
+            node.answersOnce("/commit", 200, FakeNode.notFinal(103));
+        }
 
         assertThatThrownBy(() -> watch(1, LIMIT))
                 .satisfies(failed -> assertCode(failed, MessageCode.FOREIGN_SIGNATURE));
@@ -140,6 +144,16 @@ class BlockWatchTest {
             node.signedIn(104L);
 
             assertThatThrownBy(() -> watch(List.of(failing, node), 3, LIMIT))
+                    .satisfies(failed -> assertCode(failed, MessageCode.FOREIGN_SIGNATURE));
+        }
+    }
+
+    @Test
+    void signatureThatTheFirstNodeLeavesOutRefuses() throws IOException {
+        try (FakeNode hiding = new FakeNode("chain-1", OURS)) {
+            node.signedIn(104L);
+
+            assertThatThrownBy(() -> watch(List.of(hiding, node), 3, LIMIT))
                     .satisfies(failed -> assertCode(failed, MessageCode.FOREIGN_SIGNATURE));
         }
     }

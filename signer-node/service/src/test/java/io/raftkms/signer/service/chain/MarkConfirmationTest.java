@@ -423,7 +423,8 @@ class MarkConfirmationTest {
     private MarkConfirmation confirmation() {
         ChainRpc chain = new ChainRpc(CHAIN, List.of(node.uri()));
         long since = state().awaitsConfirmation().orElseThrow();
-        return new MarkConfirmation(keyId, since, chain, false, new LedgerCalls(member), clock, nanos::get);
+        return new MarkConfirmation(
+                keyId, since, chain, Witnesses.NONE, false, new LedgerCalls(member), clock, nanos::get);
     }
 
     private MarkConfirmations confirmations() {
