@@ -105,6 +105,10 @@ final class ChainRemoveCommand extends ChangingCommand<ChainRemoval.Removed> {
 
     private ChainRemoval.Removed remove(ChainClient cluster) {
         MemberConnection connection = cluster.connection();
+        Optional<ChainRemoval.Removed> abandoned = abandon(cluster);
+        if (abandoned.isPresent()) {
+            return abandoned.get();
+        }
         List<KeyReport> enrolled = connection.ledger().keys().stream()
                 .filter(key -> key.chainId().equals(id))
                 .toList();
@@ -128,6 +132,30 @@ final class ChainRemoveCommand extends ChangingCommand<ChainRemoval.Removed> {
                             .at(connection.configuration().file()));
         }
         return inFile ? removed.with(List.of(tables(connection.configuration()))) : removed;
+    }
+
+    /** Present if the key is from a lost cluster, and neither the ledger nor a definition has it. */
+    private Optional<ChainRemoval.Removed> abandon(ChainClient cluster) {
+        Configuration file = cluster.connection().configuration();
+        Optional<String> selected = Optional.ofNullable(publicKey)
+                .map(text -> PublicKeyArgument.parse(command, text).hex());
+        return AbandonedKey.find(cluster, id, selected).map(key -> {
+            ExitRequest request = exit.request(environment, id, key.publicKey(), removal.format(), need(false));
+            // The member refuses unless the key is retired.
+            cluster.connection().onLeader(AdminRoute.EXIT, request, sameCommand());
+            removal.confirm(environment, id, key.planned(), dryRun());
+            if (!dryRun()) {
+                key.seal(cluster);
+            }
+            return new ChainRemoval.Removed(
+                    id,
+                    key.planned().mark(),
+                    null,
+                    false,
+                    dryRun(),
+                    null,
+                    file.chain(id).isPresent() ? List.of(tables(file)) : List.of());
+        });
     }
 
     /** Null leaves the choice to the member. A removed definition does not hide a key that signs from the file. */

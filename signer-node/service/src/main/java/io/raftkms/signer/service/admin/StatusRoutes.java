@@ -4,6 +4,8 @@ import io.raftkms.signer.service.api.AdminJson;
 import io.raftkms.signer.service.calls.AdminReply;
 import io.raftkms.signer.service.report.ChainStatus;
 import io.raftkms.signer.service.report.ClusterHealth;
+import io.raftkms.signer.service.report.ClusterReport;
+import io.raftkms.signer.service.report.NotReady;
 import io.raftkms.signer.service.status.ClusterView;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
@@ -14,7 +16,7 @@ import java.util.Optional;
  *
  * <table>
  * <caption>Routes</caption>
- * <tr><td>GET /healthz/cluster</td><td>200 if the cluster is healthy, else 503 and the cause</td></tr>
+ * <tr><td>GET /healthz/cluster</td><td>200 if the cluster is healthy and no recovery is unfinished, else 503 and the cause</td></tr>
  * <tr><td>GET /healthz/chains/ID</td><td>200 if the chain signs, else 503 with its state and the cause</td></tr>
  * <tr><td>GET /api/chains/ID</td><td>{@link ChainStatus}</td></tr>
  * </table>
@@ -32,8 +34,11 @@ final class StatusRoutes {
 
     void addTo(Router router) {
         AdminRoutes.read(router, "/healthz/cluster").handler(context -> {
-            ClusterHealth health = view.recent().health();
-            answer(context, health.healthy(), health.healthy() ? "healthy" : "not healthy: " + health.cause());
+            Optional<String> fault = fault(view.recent());
+            answer(
+                    context,
+                    fault.isEmpty(),
+                    fault.map(cause -> "not healthy: " + cause).orElse("healthy"));
         });
         AdminRoutes.read(router, "/healthz/chains/:id")
                 .handler(context -> chain(context)
@@ -43,6 +48,16 @@ final class StatusRoutes {
                 .handler(context -> chain(context)
                         .ifPresent(chain ->
                                 AdminRoutes.send(context, new AdminReply(AdminReply.OK, AdminJson.bytes(chain)))));
+    }
+
+    /** An unfinished recovery is no part of {@link ClusterHealth}, because scripts wait for that before they finish it. */
+    private static Optional<String> fault(ClusterReport report) {
+        return report.health()
+                .fault()
+                .map(NotReady::cause)
+                .or(() -> Optional.of(report.unfinishedRecoveries())
+                        .filter(chains -> !chains.isEmpty())
+                        .map(chains -> "the recovery is unfinished for " + String.join(", ", chains)));
     }
 
     /** The chain that the path names. If there is none, the request is answered here. */

@@ -1,14 +1,18 @@
 package io.raftkms.signer.service.chain;
 
+import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.signer.service.plan.NextStep;
 import java.io.IOException;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * The alarm about one key that another signer uses: one line in the log when it begins, and the same sentence for the
- * status for as long as this member runs. Each signature raises the mark, so that the cluster never signs at that
+ * status until the key is resumed. Each signature raises the mark, so that the cluster never signs at that
  * height, not even after an operator has resumed the key.
  */
 final class CopiedKeyAlarm {
@@ -22,6 +26,7 @@ final class CopiedKeyAlarm {
     private final LedgerCalls ledger;
     private String sentence = "";
     private long last;
+    private boolean wasPaused;
 
     CopiedKeyAlarm(WatchedKey key, boolean stops, LedgerCalls ledger) {
         this.key = key;
@@ -42,10 +47,7 @@ final class CopiedKeyAlarm {
         sentence = MessageCode.COPIED_KEY + " chain " + key.key().chainId() + ": the commit of block " + height
                 + " contains a signature from " + key.address() + " that this cluster did not create";
         if (begins) {
-            LOG.error(
-                    "ALARM: {}. {}",
-                    sentence,
-                    MessageCode.COPIED_KEY.toDo(key.key().chainId()));
+            LOG.error("ALARM: {}. {}", sentence, advice(key.key().chainId(), stops));
         }
         // The pause comes first: below a raised mark, a repeated comparison no longer finds the signature foreign.
         pause();
@@ -66,6 +68,37 @@ final class CopiedKeyAlarm {
                     key.key().chainId(),
                     key.address());
         }
+    }
+
+    /**
+     * The line for the status; empty once the key was paused and resumed, which ends the remedy. A signer that still runs
+     * raises the alarm again.
+     */
+    Optional<String> line() {
+        if (wasPaused && !key.isPaused()) {
+            sentence = "";
+        }
+        wasPaused = !sentence.isEmpty() && key.isPaused();
+        return Optional.of(sentence)
+                .filter(found -> !found.isEmpty())
+                .map(found -> "ALARM: " + found + ". " + advice(key.key().chainId(), key.isPausedForSecondSigner()));
+    }
+
+    /**
+     * What an alarm says to do. The steps for a paused key depend on the chain and the mark, so only the chain's line in the
+     * status gives them.
+     *
+     * @param pauses whether the cluster pauses the key for this alarm
+     */
+    static Advice advice(String chainId, boolean pauses) {
+        return pauses
+                ? Advice.of("Find the other signer, and stop it permanently. `" + Remedy.named("status")
+                        + "` shows how to resume chain " + chainId)
+                : Advice.of(
+                        "Pause the chain at once with `",
+                        Remedy.run("pause").chain(chainId),
+                        "`, then ",
+                        NextStep.afterSecondSigner(chainId));
     }
 
     /** The newest such signature, with its message code. */

@@ -1,8 +1,10 @@
 package io.raftkms.signer.service.member;
 
 import io.raftkms.signer.service.PeriodicCheck;
+import io.raftkms.signer.service.api.ChainDefinition;
 import io.raftkms.signer.service.chain.CommitWatch;
 import io.raftkms.signer.service.chain.MarkConfirmations;
+import io.raftkms.signer.service.chain.PreparedNodes;
 import io.raftkms.signer.service.chain.ProposalListener;
 import io.raftkms.signer.service.chain.ProposalWatch;
 import io.raftkms.signer.service.chain.VotingShare;
@@ -10,7 +12,11 @@ import java.time.Duration;
 
 /** The watches that read chains through RPC. */
 record ChainParts(
-        CommitWatch commits, ProposalWatch proposals, VotingShare votingShare, MarkConfirmations confirmations) {
+        CommitWatch commits,
+        ProposalWatch proposals,
+        VotingShare votingShare,
+        MarkConfirmations confirmations,
+        PreparedNodes prepared) {
     static ChainParts prepare(Startup startup, MemberKeys keys, ClusterParts cluster, SigningParts signing) {
         ProposalListener expect = (key, proposal) ->
                 signing.guesses().expectPrevote(key, proposal.height(), proposal.round(), proposal.blockId());
@@ -18,7 +24,15 @@ record ChainParts(
                 new CommitWatch(cluster.member(), signing.readers(), startup.metrics(), System::nanoTime),
                 new ProposalWatch(cluster.member(), keys::chains, keys::ids, expect),
                 signing.votingShare(),
-                signing.confirmations());
+                signing.confirmations(),
+                new PreparedNodes(signing.readers(), id -> isPrepared(id, keys, cluster), System::nanoTime));
+    }
+
+    private static boolean isPrepared(String chainId, MemberKeys keys, ClusterParts cluster) {
+        ChainDefinition chain = keys.current().definitions().get(chainId);
+        return chain != null
+                && !chain.removed()
+                && cluster.member().ledger().key(chain.key()).isEmpty();
     }
 
     void watch(Startup startup, ClusterParts cluster) {
@@ -27,6 +41,7 @@ record ChainParts(
         PeriodicCheck.start(startup.open().addScheduler("commit-watch"), pause, "the commit check", () -> {
             votingShare.check();
             commits.check();
+            prepared.check();
         });
         PeriodicCheck.start(cluster.checks(), pause, "the proposal check", proposals::check);
         PeriodicCheck.start(

@@ -14,6 +14,7 @@ import io.raftkms.signer.service.report.ConfigurationPaths;
 import io.raftkms.signer.service.report.LinkFacts;
 import io.raftkms.signer.service.report.MemberFacts;
 import io.raftkms.signer.service.report.MemberPlace;
+import io.raftkms.signer.service.report.ProcedureFacts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,13 +29,18 @@ final class LocalFacts {
     private final MemberParts parts;
     private final String file;
     private final List<HomeOrigin.Key> recovered;
+    private final List<HomeOrigin.Key> awaited;
+    private final List<HomeOrigin.Key> grown;
     private volatile List<String> strayKeyFiles = List.of();
 
     LocalFacts(Startup startup, MemberParts parts) {
         this.startup = startup;
         this.parts = parts;
         this.file = startup.configuration().file().toAbsolutePath().toString();
-        this.recovered = FirstMarks.of(startup.configuration().home()).recovered();
+        FirstMarks home = FirstMarks.of(startup.configuration().home());
+        this.recovered = home.recovered();
+        this.awaited = home.awaited();
+        this.grown = home.grown();
     }
 
     /** Reads the inventory of keys, and looks for stray key files, now and regularly. */
@@ -80,7 +86,13 @@ final class LocalFacts {
                         parts.cluster().shares().status().unacceptedLowerings(),
                         parts.keys().current().facts(),
                         parts.keys().current().chains(),
-                        recovered),
+                        recovered,
+                        ProcedureFacts.of(
+                                parts.cluster().member().ledger(),
+                                awaited,
+                                grown,
+                                parts.keys().current().definitions().values(),
+                                parts.chains().prepared().answered())),
                 parts.keys().inventory().facts());
     }
 

@@ -1,6 +1,7 @@
 package io.raftkms.signer.service.member;
 
 import io.raftkms.consensus.storage.RaftSpace;
+import io.raftkms.signer.config.ClusterSettings;
 import io.raftkms.signer.service.authority.AuthorityChange;
 import io.raftkms.signer.service.authority.AuthorityFile;
 import io.raftkms.signer.service.authority.MemberSuccession;
@@ -28,6 +29,7 @@ record StatusParts(ClusterView view, AnswersView answers) {
                 () -> parts.health().candidacy().hasReason(Handicap.KEYS),
                 cluster.leaderless(),
                 cluster.joiner(),
+                startup.configuration().cluster().map(ClusterSettings::members).orElse(List.of()),
                 facts::enrollingCommand);
         AnswersView answers = new AnswersView(cluster.member(), links.recent());
         cluster.peers()

@@ -10,6 +10,7 @@ import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.protocol.signbytes.Step;
+import io.raftkms.signer.service.api.KeyFloor;
 import io.raftkms.signer.service.api.RecoveryFile;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -86,9 +87,7 @@ public final class FirstMarks {
             return Advice.of(Remedy.run("state recover").chain(chain));
         }
         if (madeFor(key, HomeOrigin.GROW)) {
-            return Advice.of(
-                    Remedy.run("state import").chain(chain).with(handedOverFile(key)),
-                    ", using the state directory that cluster grow wrote next to the home directories");
+            return afterGrowth(key);
         }
         if (isHandedOver(key)) {
             return Advice.of(
@@ -110,6 +109,13 @@ public final class FirstMarks {
                         + " If the chain's height is below " + upTo.getAsLong() + ", use --height " + upTo.getAsLong());
     }
 
+    /** The command that enrols a key which {@code cluster grow} has handed over. */
+    public static Advice afterGrowth(KeyId key) {
+        return Advice.of(
+                Remedy.run("state import").chain(key.chainId()).with(handedOverFile(key)),
+                ", using the state directory that cluster grow wrote next to the home directories");
+    }
+
     /** The sentence of {@link #advice}. */
     public String command(KeyId key) {
         return advice(key).sentence();
@@ -117,7 +123,33 @@ public final class FirstMarks {
 
     /** The keys of the lost cluster, if {@code cluster recover} made this home. */
     public List<HomeOrigin.Key> recovered() {
-        return origin.filter(made -> made.madeBy().equals(HomeOrigin.RECOVER))
+        return keysOf(HomeOrigin.RECOVER);
+    }
+
+    /** Those of the {@link #recovered} keys that the recovery file does not show as sealed. */
+    public List<HomeOrigin.Key> awaited() {
+        if (recovered().isEmpty()) {
+            return List.of();
+        }
+        try {
+            List<HomeOrigin.Key> sealed =
+                    RecoveryFile.read(home.orElseThrow().resolve(RecoveryFile.NAME)).keys().stream()
+                            .filter(KeyFloor::sealed)
+                            .map(old -> new HomeOrigin.Key(old.chainId(), old.publicKey()))
+                            .toList();
+            return recovered().stream().filter(key -> !sealed.contains(key)).toList();
+        } catch (IOException | CommandException unknown) {
+            return recovered();
+        }
+    }
+
+    /** The keys of the single member, if {@code cluster grow} made this home. */
+    public List<HomeOrigin.Key> grown() {
+        return keysOf(HomeOrigin.GROW);
+    }
+
+    private List<HomeOrigin.Key> keysOf(String by) {
+        return origin.filter(made -> made.madeBy().equals(by))
                 .map(HomeOrigin::keys)
                 .orElse(List.of());
     }
@@ -205,9 +237,7 @@ public final class FirstMarks {
     }
 
     private boolean madeFor(KeyId key, String by) {
-        return origin.filter(made -> made.madeBy().equals(by))
-                .map(HomeOrigin::keys)
-                .orElse(List.of())
+        return keysOf(by)
                 .contains(new HomeOrigin.Key(key.chainId(), key.publicKey().hex()));
     }
 

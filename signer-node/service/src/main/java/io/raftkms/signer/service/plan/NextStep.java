@@ -96,17 +96,23 @@ public record NextStep(
 
     /** For a paused key, if nothing is known about its chain. */
     public static Advice afterPause(KeyReport key) {
-        Remedy resume = Remedy.run("resume").chain(key.chainId());
         if (key.secondSigner() != null) {
-            return Advice.of(
-                            "find the other signer, and stop it permanently. Wait for three new blocks. Then raise the"
-                                    + " mark to the chain's latest height, and resume: ",
-                            Remedy.run("state raise").chain(key.chainId()).with("--height", Placeholder.HEIGHT),
-                            " && ",
-                            resume)
-                    .after(Remedy.stopOtherSigner(key.chainId()));
+            return afterSecondSigner(key.chainId());
         }
-        return key.recovering() != null ? recover(key.chainId()) : Advice.of(resume);
+        return key.recovering() != null
+                ? recover(key.chainId())
+                : Advice.of(Remedy.run("resume").chain(key.chainId()));
+    }
+
+    /** For a key that is paused because another signer has used it, on a chain that makes blocks. */
+    public static Advice afterSecondSigner(String chainId) {
+        return Advice.of(
+                        "find the other signer, and stop it permanently. Wait for three new blocks. Then raise the"
+                                + " mark to the chain's latest height, and resume: ",
+                        Remedy.run("state raise").chain(chainId).with("--height", Placeholder.HEIGHT),
+                        " && ",
+                        Remedy.run("resume").chain(chainId))
+                .after(Remedy.stopOtherSigner(chainId));
     }
 
     /** For a paused key. */
@@ -222,10 +228,17 @@ public record NextStep(
                                 .then(restart()));
     }
 
+    /** For a halted chain whose node has not asked this key for a vote, although it got the votes of the key before it. */
+    public Advice afterMissedSwitch() {
+        return Advice.of("restart the node. It has missed the switch to key " + key.address()
+                        + ", and asks for its key again only after a block or a restart")
+                .then(restart());
+    }
+
     /**
      * For a key outside the validator set. A wrong key looks like a jailed one, unless it is known to have voted.
      *
-     * @param seenInSet whether RPC has shown the key in an earlier set
+     * @param seenInSet whether RPC has shown the key in an earlier set, or the chain has signed with its predecessor
      */
     public Advice outsideTheSet(boolean seenInSet) {
         return seenInSet || recovered || key.reservations() > 0
@@ -250,7 +263,8 @@ public record NextStep(
                         .then(naming(lowering()).remedies()));
     }
 
-    private boolean isFarAbove() {
+    /** Whether the chain or, without RPC, the refused node is so far below the mark that the mark may be wrong. */
+    public boolean isFarAbove() {
         long mark = key.mark().height();
         return newest.map(height -> mark - height > FAR_ABOVE_CHAIN)
                 .or(() -> situation.request().asked().map(asked -> mark - asked.height() > FAR_ABOVE_NODE))

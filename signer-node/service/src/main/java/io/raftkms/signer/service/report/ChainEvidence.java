@@ -41,7 +41,7 @@ record ChainEvidence(
     /** A key in the configuration of a member. */
     record HeldKey(String member, MemberFacts.Key key) {}
 
-    /** One for each chain that the ledger, a member or a relay names, ordered by id, without those that were removed. */
+    /** One for each chain that the ledger, a member, a relay or a recovery names, ordered by id, without those that were removed. */
     static List<ChainEvidence> all(ClusterReport report) {
         Map<String, ChainObservation> observed = new TreeMap<>();
         report.leading()
@@ -67,6 +67,9 @@ record ChainEvidence(
                         defined.getOrDefault(id, Map.of()),
                         Optional.ofNullable(defined.get(id)).flatMap(said -> definition(report, said))));
         defined.keySet().forEach(id -> chains.put(id, of.apply(id)));
+        report.procedures()
+                .flatMap(facts -> facts.recovering().stream())
+                .forEach(key -> chains.put(key.chainId(), of.apply(key.chainId())));
         report.keys().forEach(key -> of.apply(key.chainId()).keys.add(key));
         for (ClusterReport.Member member : report.answering()) {
             member.facts().keys().forEach(key -> of.apply(key.chainId()).add(new HeldKey(member.name(), key)));

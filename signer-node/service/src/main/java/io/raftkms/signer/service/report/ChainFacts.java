@@ -27,6 +27,7 @@ import java.util.stream.Stream;
  * @param defined the chains that the cluster defines, also removed ones
  * @param traits of the chains that have any; null from releases without the setting {@code network}
  * @param recovered the keys of a lost cluster whose marks are missing or still unconfirmed
+ * @param procedures what the member has seen of unfinished procedures
  */
 public record ChainFacts(
         boolean confirmations,
@@ -35,13 +36,27 @@ public record ChainFacts(
         List<String> unacceptedLowerings,
         List<DefinedChain> defined,
         List<Traits> traits,
-        List<Recovered> recovered) {
+        List<Recovered> recovered,
+        ProcedureFacts procedures) {
     /** For members of older releases, which report none of this. */
     static final ChainFacts NONE = new ChainFacts(false, List.of(), List.of(), List.of(), List.of(), null, List.of());
 
     public ChainFacts {
         defined = defined == null ? List.of() : defined;
         recovered = recovered == null ? List.of() : recovered;
+        procedures = procedures == null ? ProcedureFacts.NONE : procedures;
+    }
+
+    /** As an older release reports them. */
+    public ChainFacts(
+            boolean confirmations,
+            List<ChainObservation> observed,
+            List<NotEnrolled> notEnrolled,
+            List<String> unacceptedLowerings,
+            List<DefinedChain> defined,
+            List<Traits> traits,
+            List<Recovered> recovered) {
+        this(confirmations, observed, notEnrolled, unacceptedLowerings, defined, traits, recovered, null);
     }
 
     /** @param address of the key, upper-case hex */
@@ -85,7 +100,8 @@ public record ChainFacts(
             List<String> unacceptedLowerings,
             List<DefinedChain> defined,
             List<ChainSettings> chains,
-            List<HomeOrigin.Key> ofLostCluster) {
+            List<HomeOrigin.Key> ofLostCluster,
+            ProcedureFacts procedures) {
         List<NotEnrolled> notEnrolled = configured.stream()
                 .filter(key -> ledger.key(key).isEmpty() && !DefinedChain.isIn(ledger, key.chainId()))
                 .map(key -> NotEnrolled.of(key, enrolling.apply(key)))
@@ -106,6 +122,13 @@ public record ChainFacts(
                         key.chainId(), ConsensusAddress.of(key.publicKey()).hex()))
                 .toList();
         return new ChainFacts(
-                ledger.hasConfirmations(), observed, notEnrolled, unacceptedLowerings, defined, traits, recovered);
+                ledger.hasConfirmations(),
+                observed,
+                notEnrolled,
+                unacceptedLowerings,
+                defined,
+                traits,
+                recovered,
+                procedures);
     }
 }

@@ -10,6 +10,7 @@ import io.raftkms.signer.service.api.LedgerReport;
 import io.raftkms.signer.service.api.RemedyReport;
 import io.raftkms.signer.service.chain.ChainObservation;
 import io.raftkms.signer.service.chain.ChainObservation.KeyObservation;
+import io.raftkms.signer.service.plan.NextStep;
 import io.raftkms.signer.signing.reason.PositionText;
 import io.raftkms.signer.signing.reason.ReasonCode;
 import java.util.Comparator;
@@ -26,6 +27,7 @@ import java.util.Optional;
  * <tr><td>this member hears no leader<td>no leader, unless the links of the others show signatures or refusals
  * <tr><td>the chain is prepared, or its key is not enrolled, paused or unusable<td>{@link KeyTroubles#find}
  * <tr><td>the network is not served, and no request is refused for another reason<td>{@link NetworkTroubles}
+ * <tr><td>RPC shows the chain far below the mark<td>refused, or mark unconfirmed
  * <tr><td>RPC shows the validator outside the set<td>not in the validator set
  * <tr><td>the last request was refused, or the last ones got no answer<td>{@link RequestTroubles}
  * <tr><td>no node is connected<td>{@link NodeTroubles#absent}
@@ -40,6 +42,8 @@ import java.util.Optional;
  * <tr><td>the mark is unconfirmed<td>mark unconfirmed
  * <tr><td>otherwise<td>{@link NodeTroubles#idle}
  * </table>
+ *
+ * <p>While the chain is halted, the line also names the nodes that have the {@link HeldVote}.
  */
 final class ChainJudge {
     /** Single votes miss their block on every chain. This many in a row have a cause. */
@@ -61,6 +65,9 @@ final class ChainJudge {
     private final NodeTroubles nodes;
     private final NetworkTroubles networks;
 
+    /** Present while the chain seems halted at a height at which the cluster has signed a vote. */
+    private final Optional<HeldVote> vote;
+
     ChainJudge(ClusterReport report, ChainEvidence chain) {
         this.report = report;
         this.chain = chain;
@@ -68,6 +75,19 @@ final class ChainJudge {
         this.requests = new RequestTroubles(report, chain);
         this.nodes = new NodeTroubles(report, chain, requests);
         this.networks = new NetworkTroubles(report, chain);
+        this.vote = chain.haltedAt()
+                .map(height -> HeldVote.at(height, report, chain))
+                .orElseGet(() -> contestedWithoutRpc(report, chain));
+    }
+
+    /** Without RPC, the sign of such a halt is that all nodes fell silent after one of them was refused. */
+    private static Optional<HeldVote> contestedWithoutRpc(ClusterReport report, ChainEvidence chain) {
+        return chain.inUse().stream()
+                .filter(key -> !chain.signs()
+                        && chain.observed().map(ChainObservation::halted).isEmpty())
+                .flatMap(key -> HeldVote.at(key.mark().height(), report, chain).stream())
+                .filter(HeldVote::contested)
+                .findFirst();
     }
 
     /** The lines of all chains, those that need an operator first. A mistyped chain id is a warning, and has no line. */
@@ -146,7 +166,9 @@ final class ChainJudge {
     }
 
     private Optional<ChainTrouble> withLeader() {
-        Optional<ChainTrouble> request = requests.find();
+        Optional<ChainTrouble> request = requests.find()
+                .filter(refusal -> chain.haltedAt().isEmpty()
+                        || vote.filter(held -> held.explains(refusal)).isEmpty());
         return keys.find().or(() -> mismatch(request)).or(() -> ofNodeAndChain(request));
     }
 
@@ -177,16 +199,53 @@ final class ChainJudge {
     }
 
     private Optional<ChainTrouble> ofNodeAndChain(Optional<ChainTrouble> request) {
-        return outsideTheSet(request)
-                .or(() -> request)
-                .or(nodes::absent)
-                .or(this::notCounted)
+        return markAboveChain(request)
+                .or(() -> outsideTheSet(request))
+                .or(() -> request.map(this::withVote))
+                .or(() -> nodes.absent().map(this::withVote))
+                .or(() -> notCounted().map(this::withVote))
                 .or(this::halted)
                 .or(this::missesOften)
                 .or(this::missing)
                 .or(this::notAsked)
                 .or(this::proposalsLost)
-                .or(() -> chain.signs() ? nodes.ofOneKey() : unconfirmed().or(() -> Optional.of(nodes.idle())));
+                .or(() ->
+                        chain.signs() ? nodes.ofOneKey() : unconfirmed().or(() -> Optional.of(withVote(nodes.idle()))));
+    }
+
+    private ChainTrouble withVote(ChainTrouble trouble) {
+        return vote.map(held -> new ChainTrouble(
+                        trouble.state(),
+                        trouble.canSign(),
+                        trouble.reason(),
+                        held.addTo(trouble.why(), ". If that is not the cause: ")))
+                .orElse(trouble);
+    }
+
+    /** A mistyped height shows only when RPC answers. Nothing that is done at the node helps then. */
+    private Optional<ChainTrouble> markAboveChain(Optional<ChainTrouble> request) {
+        return chain.inUse().stream()
+                .filter(key -> !chain.signs()
+                        && request.flatMap(ChainTrouble::reason)
+                                .filter(code -> code != ReasonCode.HEIGHT_REGRESSION && code != ReasonCode.UNCONFIRMED)
+                                .isEmpty())
+                .map(requests::nextStep)
+                .filter(NextStep::isFarAbove)
+                .findFirst()
+                .map(next -> {
+                    String headline = "the mark of chain " + chain.id() + " is far above the chain";
+                    NotReady why = new NotReady(
+                            headline,
+                            headline + ": the mark is at height "
+                                    + next.key().mark().height() + ", but RPC shows block "
+                                    + next.newest().orElseThrow(),
+                            next.afterRefusal(ReasonCode.HEIGHT_REGRESSION));
+                    return request.map(refused ->
+                                    new ChainTrouble(refused.state(), refused.canSign(), refused.reason(), why))
+                            .orElseGet(() -> ChainTrouble.outside(
+                                    next.key().unconfirmed() == null ? ChainState.REFUSED : ChainState.MARK_UNCONFIRMED,
+                                    why));
+                });
     }
 
     /** Whatever got the validator jailed must be fixed before it is unjailed, so that comes first in the advice. */
@@ -203,7 +262,8 @@ final class ChainJudge {
                             .findFirst()
                             .map(requests::nextStep)
                             .orElseThrow()
-                            .outsideTheSet(key.blocksSeen() > 0);
+                            .outsideTheSet(
+                                    key.blocksSeen() > 0 || chain.lastSignedMs().isPresent());
                     NotReady why = first.map(ChainTrouble::why)
                             .map(also -> new NotReady(
                                     headline,
@@ -224,6 +284,8 @@ final class ChainJudge {
         String headline = "votes of " + chain.id() + " are signed, but the chain does not count them";
         return chain.haltedAt()
                 .filter(height -> chain.observedKeys().stream().anyMatch(KeyObservation::votesNotCounted))
+                // The node that RPC shows may be the one that was refused.
+                .filter(height -> vote.filter(HeldVote::contested).isEmpty())
                 .map(height -> ChainTrouble.outside(
                         ChainState.MISSING_FROM_COMMITS,
                         new NotReady(
@@ -263,40 +325,61 @@ final class ChainJudge {
     private Optional<ChainTrouble> halted() {
         return chain.haltedAt().map(height -> {
             String unsigned = chain.lastUnsigned()
-                    .filter(link -> !chain.signs())
-                    .map(link -> ", and " + nodes.notRepeated(link).cause())
-                    .orElse("");
+                            .filter(link -> !chain.signs()
+                                    && vote.filter(HeldVote::contested).isEmpty())
+                            .map(link -> ", and " + nodes.notRepeated(link).cause())
+                            .orElse("")
+                    + vote.map(held -> "; " + held.cause()).orElse("");
             KeyReport key = chain.inUse().stream()
                     .max(Comparator.comparing(one -> one.unconfirmed() != null))
                     .orElseThrow();
-            Advice ifHalted = requests.nextStep(key).halted(chain.isAnswered());
+            // After a rotation, the last signature can be that of the old key.
+            boolean answered = chain.isAnswered()
+                    && (key.reservations() > 0 || chain.inUse().size() > 1);
+            boolean missedSwitch =
+                    chain.isAnswered() && !answered && key.unconfirmed() == null && key.lowering() == null;
+            NextStep next = requests.nextStep(key);
+            Advice ifHalted = vote.map(held -> held.isAnswered() || !held.isConnected()
+                            ? Advice.of(held.advice(), ". If the chain has halted for an upgrade, upgrade the node")
+                            : Advice.of(next.halted(false), ". If the halt goes on, ", held.advice()))
+                    .orElseGet(() -> missedSwitch ? next.afterMissedSwitch() : next.halted(answered));
+            boolean needsNothing = answered && vote.isEmpty();
             if (!chain.isHaltProven()) {
-                return mayBeStuck(height, unsigned, ifHalted);
+                return mayBeStuck(
+                        height,
+                        unsigned,
+                        needsNothing || vote.filter(HeldVote::isAnswered).isPresent(),
+                        needsNothing
+                                ? Advice.of(
+                                        "keep the node running, and upgrade it if the chain has halted for an upgrade")
+                                : ifHalted);
             }
             String headline = "chain " + chain.id() + " is halted at height " + height;
             // The chain may be waiting for this very node, and two nodes can share a fault.
-            Advice next = chain.isAnswered()
-                    ? Advice.of(ifHalted, ". Otherwise check the node's peers and its log")
-                    : ifHalted;
-            return ChainTrouble.outside(ChainState.HALTED, new NotReady(headline, headline + unsigned, next));
+            return ChainTrouble.outside(
+                    ChainState.HALTED,
+                    new NotReady(
+                            headline,
+                            headline + unsigned,
+                            needsNothing
+                                    ? Advice.of(ifHalted, ". Otherwise check the node's peers and its log")
+                                    : ifHalted));
         });
     }
 
-    private ChainTrouble mayBeStuck(long height, String unsigned, Advice ifHalted) {
+    /** @param answered whether a restart helps only if the chain is ahead */
+    private ChainTrouble mayBeStuck(long height, String unsigned, boolean answered, Advice ifHalted) {
         String headline = "the node of " + chain.id() + " may be stuck at height " + height;
-        Advice look = Advice.of(
+        Advice next = Advice.of(
                 "compare that height with a block explorer. If the chain is ahead, the validator is missing"
-                        + " blocks: check the node's peers and its log, and then restart the node. If the chain is at that height too, ");
-        Advice next = chain.isAnswered()
-                ? Advice.of(look, "keep the node running, and upgrade it if the chain has halted for an upgrade")
-                        .then(Remedy.restartNode(chain.id()).asOptional())
-                : Advice.of(look, ifHalted);
+                        + " blocks: check the node's peers and its log, and then restart the node. If the chain is at that height too, ",
+                ifHalted);
         return ChainTrouble.outside(
                 ChainState.WAITING_FOR_NODE,
                 new NotReady(
                         headline,
                         headline + ": it gets no new block, and no other node confirms a halt" + unsigned,
-                        next));
+                        answered ? next.then(Remedy.restartNode(chain.id()).asOptional()) : next));
     }
 
     private Optional<ChainTrouble> missesOften() {

@@ -6,6 +6,7 @@ import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.signer.service.api.KeyReport;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Everything that a member knows about the cluster. {@code cluster status} shows all of it, and {@code status} its {@link
@@ -159,6 +160,19 @@ public record ClusterReport(
         ChainFacts.Recovered key = new ChainFacts.Recovered(chainId, address);
         return answering().stream()
                 .anyMatch(member -> member.facts().chains().recovered().contains(key));
+    }
+
+    /** What the members that answer have seen of unfinished procedures. */
+    Stream<ProcedureFacts> procedures() {
+        return answering().stream().map(member -> member.facts().chains().procedures());
+    }
+
+    /** The chains of a lost cluster that have not returned, and are neither paused on purpose, sealed nor removed. */
+    public List<String> unfinishedRecoveries() {
+        return ChainEvidence.all(this).stream()
+                .filter(chain -> new Inheritance(this, chain).isRecoveryUnfinished())
+                .map(ChainEvidence::id)
+                .toList();
     }
 
     /** How many members may fail; in the JSON too. */

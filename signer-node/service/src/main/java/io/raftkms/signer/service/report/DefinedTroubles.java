@@ -11,36 +11,46 @@ import java.util.stream.Collectors;
 
 /** What keeps a chain that the cluster defines from signing, where the remedy is a {@code chain} command. */
 record DefinedTroubles(ClusterReport report, ChainEvidence chain) {
-    /** Whether the chain's key has signed in a lost cluster, and is not enrolled here yet. */
-    boolean awaitsRecovery() {
-        return chain.keys().isEmpty()
-                && chain.definition()
-                        .filter(said -> report.isRecovered(chain.id(), said.address()))
-                        .isPresent();
-    }
-
-    /** For a chain without an unsealed key. Every member needs the key before the chain can come in. */
+    /** For a chain without an unsealed key. */
     ChainTrouble notTakenOver() {
-        List<String> lacking = without(chain.held());
-        String missing = lacking.isEmpty() ? "" : "; its key is missing on " + String.join(", ", lacking);
-        Optional<Advice> supply = lacking.isEmpty()
-                ? Optional.empty()
-                : Optional.of(upgrade(lacking).or(() -> missingShares(lacking)).orElseGet(this::push));
         if (!chain.keys().isEmpty()) {
             String sealed = "key of chain " + chain.id() + " is sealed";
             return ChainTrouble.blocking(
                     ChainState.MOVED_OUT,
-                    new NotReady(sealed, sealed + missing, NextStep.movedOut(chain.id(), supply)));
+                    new NotReady(sealed, sealed + missing(), NextStep.movedOut(chain.id(), firstSupply())));
         }
-        boolean down = awaitsRecovery();
-        String headline = "chain " + chain.id() + (down ? " has not returned since the recovery" : " is prepared");
-        Advice enrol = down ? NextStep.recover(chain.id()) : NextStep.takeOver(chain.id());
+        Inheritance inheritance = new Inheritance(report, chain);
+        if (!inheritance.isAwaited()) {
+            return ChainTrouble.blocking(ChainState.PREPARED, new PreparedTroubles(report, chain).why());
+        }
+        NotReady why = inheritance.why();
         return ChainTrouble.blocking(
-                down ? ChainState.NOT_ENROLLED : ChainState.PREPARED,
-                new NotReady(
-                        headline,
-                        headline + missing,
-                        supply.map(first -> first.then(enrol.remedies())).orElse(enrol)));
+                ChainState.NOT_ENROLLED,
+                withoutKey(why)
+                        .map(lacking ->
+                                chain.held().isEmpty() ? lacking.with(inheritance.orGiveUp(lacking.advice())) : lacking)
+                        .orElse(why));
+    }
+
+    /** Every member needs the key before the chain can come in. Puts that step first; empty if every member has the key. */
+    Optional<NotReady> withoutKey(NotReady then) {
+        return firstSupply()
+                .map(first -> new NotReady(
+                        then.headline(),
+                        then.cause() + missing(),
+                        first.then(then.advice().remedies())));
+    }
+
+    private Optional<Advice> firstSupply() {
+        return Optional.of(without(chain.held()))
+                .filter(lacking -> !lacking.isEmpty())
+                .map(lacking ->
+                        upgrade(lacking).or(() -> missingShares(lacking)).orElseGet(this::push));
+    }
+
+    private String missing() {
+        List<String> lacking = without(chain.held());
+        return lacking.isEmpty() ? "" : "; its key is missing on " + String.join(", ", lacking);
     }
 
     /** A share is never pushed. Before the first enrolment, the others are usually still with the old cosigners. */

@@ -28,6 +28,11 @@ record HeldLink(Holder holder, String title, String holderHost, long heardMs, bo
 
     /** The links of all members that answer, and of all relays, without the {@link StandbyRefusals}. */
     static List<HeldLink> all(ClusterReport report) {
+        return StandbyRefusals.removeFrom(asReported(report));
+    }
+
+    /** The same links with all their refusals. */
+    static List<HeldLink> asReported(ClusterReport report) {
         Stream<HeldLink> direct = report.answering().stream().flatMap(member -> {
             HolderKind kind = member.name().equals(report.self()) ? HolderKind.THIS_MEMBER : HolderKind.OTHER_MEMBER;
             String host = hostOf(member.address()).orElse(member.address());
@@ -38,7 +43,7 @@ record HeldLink(Holder holder, String title, String holderHost, long heardMs, bo
                 .flatMap(relay -> relay.links().stream()
                         .map(link -> new HeldLink(
                                 holder(relay), relay.title(), relay.host(), relay.heardMs(), relay.reachable(), link)));
-        return StandbyRefusals.removeFrom(Stream.concat(direct, relayed).toList());
+        return Stream.concat(direct, relayed).toList();
     }
 
     HeldLink with(LinkFacts facts) {

@@ -76,6 +76,11 @@ final class KeyTroubles {
     }
 
     private ChainTrouble notEnrolled() {
+        Inheritance inheritance = new Inheritance(report, chain);
+        if (chain.held().isEmpty() && inheritance.isAwaited()) {
+            NotReady why = inheritance.why();
+            return ChainTrouble.blocking(ChainState.NOT_ENROLLED, why.with(inheritance.orGiveUp(why.advice())));
+        }
         if (chain.held().isEmpty()) {
             return ChainTrouble.blocking(
                     ChainState.NOT_ENROLLED,

@@ -1,5 +1,6 @@
 package io.raftkms.signer.service.report;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.raftkms.consensus.ledger.LedgerState;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.signer.signing.leader.GuessResult;
@@ -29,6 +30,8 @@ import java.util.stream.Collectors;
  * @param configuration the path of its configuration file; null if the member does not report it
  * @param chains what else it knows about its chains
  * @param stored every key that it stores, whether a chain uses it or not; null if the member does not report them
+ * @param arrival present while the member's addition is the last change of membership; else null, and absent from the
+ *     JSON
  */
 public record MemberFacts(
         String version,
@@ -44,10 +47,45 @@ public record MemberFacts(
         List<RelayReport> relays,
         String configuration,
         ChainFacts chains,
-        List<StoredKeyFacts> stored) {
+        List<StoredKeyFacts> stored,
+        @JsonInclude(JsonInclude.Include.NON_NULL) Arrival arrival) {
     public MemberFacts {
         links = links == null ? List.of() : links;
         chains = chains == null ? ChainFacts.NONE : chains;
+    }
+
+    /** For a member that was not added last. */
+    public MemberFacts(
+            String version,
+            List<LinkFacts> links,
+            List<Key> keys,
+            Disk disk,
+            MemberPlace place,
+            Certificate certificate,
+            List<String> commits,
+            Long timeMs,
+            List<String> warnings,
+            String follows,
+            List<RelayReport> relays,
+            String configuration,
+            ChainFacts chains,
+            List<StoredKeyFacts> stored) {
+        this(
+                version,
+                links,
+                keys,
+                disk,
+                place,
+                certificate,
+                commits,
+                timeMs,
+                warnings,
+                follows,
+                relays,
+                configuration,
+                chains,
+                stored,
+                null);
     }
 
     /** Without an inventory of keys. */
@@ -130,6 +168,11 @@ public record MemberFacts(
 
     /** The same facts, with the leader that the member hears and what is left of its links' failures. */
     public MemberFacts with(UnaryOperator<List<LinkFacts>> left, String leader) {
+        return with(left, leader, Optional.ofNullable(arrival));
+    }
+
+    /** The same, also with the member's arrival. */
+    public MemberFacts with(UnaryOperator<List<LinkFacts>> left, String leader, Optional<Arrival> arrived) {
         List<RelayReport> heard = relays.stream()
                 .map(relay -> relay.with(left.apply(relay.links())))
                 .toList();
@@ -147,7 +190,8 @@ public record MemberFacts(
                 heard,
                 configuration,
                 chains,
-                stored);
+                stored,
+                arrived.orElse(null));
     }
 
     public boolean leads(String name) {

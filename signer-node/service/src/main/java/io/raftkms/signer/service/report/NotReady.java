@@ -56,6 +56,10 @@ public record NotReady(String headline, String cause, Advice advice) {
         return "NOT READY: " + cause + ": " + next();
     }
 
+    NotReady with(Advice other) {
+        return new NotReady(headline, cause, other);
+    }
+
     /** The same, with this configuration file in its commands, unless it is null. */
     public NotReady on(String configuration) {
         return configuration == null ? this : new NotReady(headline, cause, advice.at(configuration));

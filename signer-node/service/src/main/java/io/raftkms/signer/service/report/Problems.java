@@ -7,31 +7,41 @@ import io.raftkms.signer.signing.reason.ReasonCode;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Lists what is wrong in a report, and decides how bad each problem is. A chain state or a warning that this class does
- * not name still counts: the state as {@code DOWN}, and the warning as {@code DEGRADED}.
+ * Lists what is wrong in a report, and decides how bad each problem is. {@code OK} is a claim: a chain is listed unless
+ * {@link #verdict} has a reason why it is fine, and a new state does not compile without a decision there. Every warning
+ * counts as {@code DEGRADED}, and so does a member that is unhealthy, unreachable or drained. Without a leader that has
+ * keys, the cluster is {@code DOWN}.
  *
  * <table>
- * <caption>The verdict of each problem</caption>
- * <tr><td>no member leads, or a witness does<td>DOWN
- * <tr><td>a chain signs, is prepared or has moved out<td>no problem
- * <tr><td>an operator has paused a chain, or limited its height; or no member has the chain any more<td>DEGRADED
- * <tr><td>a chain is in any other state<td>DOWN
- * <tr><td>a member is unhealthy, unreachable or drained<td>DEGRADED
- * <tr><td>a member, a relay or the status itself warns<td>DEGRADED
+ * <caption>Procedures that take several steps</caption>
+ * <tr><th>procedure<th>is fine while<th>is otherwise listed by
+ * <tr><td>takeover<td>every member has the key, and no node has gone silent<td>{@link PreparedTroubles}; once the key is
+ *     enrolled, {@link ChainJudge}
+ * <tr><td>recovery, growth<td>never<td>{@link Inheritance}
+ * <tr><td>replacement<td>the old and the new member both answer, and have every key<td>{@link SilentMember}, {@link
+ *     StatusWarnings}
+ * <tr><td>rotation<td>the chain signs, every member can use the next key, and RPC would show the switch<td>{@link
+ *     DefinedTroubles#lacksNextKey}, and the leader's warnings
+ * <tr><td>rename<td>the old id signs<td>{@link PreparedTroubles}
+ * <tr><td>conversion<td>the chain signs, and every member can use the form in the definition<td>{@link StatusWarnings}
  * </table>
  */
 final class Problems {
     private final ClusterReport report;
     private final List<ChainStatus> chains;
+    private final Map<String, ChainEvidence> evidence = new TreeMap<>();
     private final List<Problem> found = new ArrayList<>();
 
     Problems(ClusterReport report, List<ChainStatus> chains) {
         this.report = report;
         this.chains = chains;
+        ChainEvidence.all(report).forEach(chain -> evidence.put(chain.id(), chain));
     }
 
     /** The worst first. Call it once. */
@@ -49,9 +59,11 @@ final class Problems {
                 .filter(chain -> !explained || chain.chainState() != ChainState.NO_LEADER)
                 .forEach(this::ofChain);
         if (!explained) {
+            Inheritance.growthWithoutImport(report, chains)
+                    .ifPresent(why -> found.add(Problem.of(Verdict.DOWN, null, why.in(report))));
             unreachable();
         }
-        StatusWarnings.of(report, ChainEvidence.all(report))
+        StatusWarnings.of(report, List.copyOf(evidence.values()))
                 .forEach(warning -> found.add(Problem.warning(null, warning)));
         report.answering().forEach(this::ofMember);
         report.unusedKeys().forEach(this::ofUnusedKey);
@@ -64,11 +76,45 @@ final class Problems {
     }
 
     private void ofChain(ChainStatus chain) {
-        ChainState state = chain.chainState();
-        if (!chain.signs() && state != ChainState.PREPARED && state != ChainState.MOVED_OUT) {
-            boolean down = state.expected() && !isStoppedByOperator(chain);
-            found.add(Problem.ofChain(down ? Verdict.DOWN : Verdict.DEGRADED, chain));
+        Verdict verdict = verdict(chain);
+        if (verdict != Verdict.OK) {
+            found.add(Problem.ofChain(verdict, chain));
         }
+        // The line of a chain with several keys can be about another key.
+        Inheritance inheritance = new Inheritance(report, evidence.get(chain.chainId()));
+        if (verdict != Verdict.DOWN && inheritance.isRecoveryUnfinished()) {
+            NotReady why = inheritance.why();
+            found.add(Problem.of(
+                    Verdict.DOWN,
+                    null,
+                    why.with(inheritance.orGiveUp(why.advice())).in(report)));
+        }
+    }
+
+    private Verdict verdict(ChainStatus chain) {
+        return switch (chain.chainState()) {
+            // A recent vote was signed, and RPC shows nothing against it.
+            case SIGNING -> Verdict.OK;
+            // The key is sealed, so the validator is no longer this cluster's.
+            case MOVED_OUT -> Verdict.OK;
+            case PREPARED ->
+                new PreparedTroubles(report, evidence.get(chain.chainId()))
+                                .find()
+                                .isEmpty()
+                        ? Verdict.OK
+                        : Verdict.DEGRADED;
+            case NOT_CONFIGURED -> Verdict.DEGRADED;
+            case PAUSED, REFUSED, NO_LEADER -> isStoppedByOperator(chain) ? Verdict.DEGRADED : Verdict.DOWN;
+            case NETWORK_MISMATCH,
+                    UNANSWERED,
+                    KEY_UNUSABLE,
+                    MARK_UNCONFIRMED,
+                    NOT_IN_VALIDATOR_SET,
+                    MISSING_FROM_COMMITS,
+                    WAITING_FOR_NODE,
+                    HALTED,
+                    NOT_ENROLLED -> Verdict.DOWN;
+        };
     }
 
     private boolean isStoppedByOperator(ChainStatus chain) {
@@ -93,13 +139,10 @@ final class Problems {
                 .orElse(List.of());
         for (ClusterReport.Member member : report.members()) {
             if (member.facts() == null && !drilled.contains(member.name())) {
-                add(
-                        member,
-                        "no answer from " + member.address(),
-                        Advice.of(
-                                        "run systemctl start raftkms on its host. If the member is running, check the network."
-                                                + " If its host or disk is lost, see docs/members.md#replace-a-member")
-                                .then(Remedy.startMember(member.name())));
+                found.add(Problem.of(
+                        Verdict.DEGRADED,
+                        member.name(),
+                        new SilentMember(report, member).why().in(report)));
             }
         }
     }

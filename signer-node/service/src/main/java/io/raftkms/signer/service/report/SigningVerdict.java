@@ -38,7 +38,7 @@ public record SigningVerdict(
     static SigningVerdict of(ClusterReport report) {
         List<ChainEvidence> chains = ChainEvidence.all(report);
         List<ChainStatus> expected = chains.stream()
-                .filter(chain -> isExpected(report, chain, chains))
+                .filter(chain -> isExpected(report, chain, chains) || new Inheritance(report, chain).isAwaited())
                 .map(chain -> new ChainJudge(report, chain).status())
                 .toList();
         Optional<NotReady> trouble = expected.isEmpty()
@@ -74,7 +74,7 @@ public record SigningVerdict(
     private static boolean isExpected(ClusterReport report, ChainEvidence chain, List<ChainEvidence> all) {
         if (chain.isDefined()) {
             return !chain.isRemoved()
-                    && (!chain.unsealed().isEmpty() || new DefinedTroubles(report, chain).awaitsRecovery());
+                    && (!chain.unsealed().isEmpty() || new Inheritance(report, chain).awaitsRecovery());
         }
         if (chain.keys().stream().anyMatch(chain::isHeld)) {
             return true;

@@ -16,6 +16,7 @@ import io.raftkms.signer.service.api.LedgerReport;
 import io.raftkms.signer.service.calls.Nothing;
 import io.raftkms.signer.service.calls.PeerCalls;
 import io.raftkms.signer.service.origin.FirstMarks;
+import io.raftkms.signer.service.report.Arrival;
 import io.raftkms.signer.service.report.ClusterHealth;
 import io.raftkms.signer.service.report.ClusterReport;
 import io.raftkms.signer.service.report.DefinedChain;
@@ -32,7 +33,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -51,6 +54,9 @@ public final class ClusterView {
     private final Duration leaderless;
     private final MemberReadiness readiness;
     private final ResolvedFailures ended;
+    private final Optional<MemberSettings.Member> joiner;
+    private final List<MemberSettings.Member> configured;
+    private final Set<MemberId> heard = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean asking = new AtomicBoolean();
     private volatile PeerFacts known = new PeerFacts(Map.of(), 0);
 
@@ -73,6 +79,7 @@ public final class ClusterView {
                 othersHaveMoreKeys,
                 leaderless,
                 Optional.empty(),
+                List.of(),
                 FirstMarks.ANY::advice);
     }
 
@@ -81,6 +88,7 @@ public final class ClusterView {
      * @param othersHaveMoreKeys whether another live member can sign with more of the enrolled keys
      * @param leaderless once no leader was heard for this long, the cluster counts as leaderless
      * @param joiner this member, if it was created to join a running cluster
+     * @param configured the members in raftkms.toml
      * @param enrolling the command that enrols a key, which {@link NotReady} names
      */
     public ClusterView(
@@ -91,7 +99,10 @@ public final class ClusterView {
             BooleanSupplier othersHaveMoreKeys,
             Duration leaderless,
             Optional<MemberSettings.Member> joiner,
+            List<MemberSettings.Member> configured,
             Function<KeyId, Advice> enrolling) {
+        this.joiner = joiner;
+        this.configured = configured;
         this.member = member;
         this.clusterId = clusterId;
         this.ownFacts = ownFacts;
@@ -105,7 +116,9 @@ public final class ClusterView {
         MemberFacts own = ownFacts.get();
         return own.with(
                 links -> ended.withoutResolved(links, member.ledger()),
-                leader().map(MemberId::name).orElse(""));
+                leader().map(MemberId::name).orElse(""),
+                joiner.flatMap(
+                        self -> Arrival.of(self, configured, member.group().members(), heard)));
     }
 
     /** As {@link #facts()}, without the chains that the caller does not need. */
@@ -162,6 +175,7 @@ public final class ClusterView {
             GroupStatus group, Supplier<MemberFacts> own) {
         return askAll(group, own, PeerCalls.FACTS, Nothing.NOTHING).thenApply(facts -> {
             known = new PeerFacts(facts, System.nanoTime());
+            facts.forEach((id, said) -> said.ifPresent(any -> heard.add(id)));
             return facts;
         });
     }

@@ -250,6 +250,7 @@ class NotReadyTest {
                 () -> othersHaveMoreKeys,
                 LEADERLESS,
                 joiner,
+                List.of(),
                 enrolling);
     }
 }

@@ -34,7 +34,8 @@ export class ChainTable {
         ),
       );
       const chains = this.#unfolded ? matching : matching.slice(0, FEW);
-      fillTable('#chains', chains.map(chain => row(chain, live)), chains.map(explanation));
+      const listed = new Set(status.overview.problems.map(problem => problem.chain_id));
+      fillTable('#chains', chains.map(chain => row(chain, live, listed.has(chain.chain_id))), chains.map(explanation));
       this.#shown(chains);
       find('#filter-row').hidden = status.chains.length <= FEW && wanted === '';
       find('#more-row').hidden = matching.length <= FEW;
@@ -49,13 +50,14 @@ export class ChainTable {
 /**
  * @param {import('./reports.js').Chain} chain
  * @param {import('./reports.js').Live} live
+ * @param {boolean} listed whether the chain is among the problems
  * @returns {import('./dom.js').Cell[]}
  */
-function row(chain, live) {
+function row(chain, live, listed) {
   const counts = live.members.flatMap(member => member.chains ?? []).filter(one => one.chain_id === chain.chain_id);
   return [
     chain.chain_id,
-    { text: chain.label, shade: chain.signs ? 'good' : chain.retired || chain.state === 'prepared' ? 'idle' : 'bad' },
+    { text: chain.label, shade: chain.signs ? 'good' : chain.retired || (chain.state === 'prepared' && !listed) ? 'idle' : 'bad' },
     chain.last_signed_ms === null ? NONE : `${duration(chain.last_signed_ms)} ago`,
     chain.missed_blocks === null ? NONE : `${chain.missed_blocks} of ${chain.checked_blocks}`,
     chain.position ?? NONE,
