@@ -120,6 +120,11 @@ public final class ChainModel {
         return nodes.get(node).isUp();
     }
 
+    /** Whether a node is up, and has left block sync. */
+    public boolean isInConsensus(int node) {
+        return isUp(node) && !nodes.get(node).isSyncing();
+    }
+
     /** The height of the newest block that a node has; 0 if there is none. */
     public long height(int node) {
         return nodes.get(node).view().blocks().newest();
@@ -128,6 +133,16 @@ public final class ChainModel {
     /** The highest signature that a node has received and has not gossiped. The node loses it with its WAL. */
     public Optional<Position> heldBy(int node) {
         return nodes.get(node).highestHeld();
+    }
+
+    /** Whether a node has our signature at this position of its open height, even if the node is stopped. */
+    public boolean nodeHas(int node, Position at) {
+        return nodes.get(node).view().has(at);
+    }
+
+    /** Whether the other validators have our signature at this position of the open height. */
+    public boolean networkHas(Position at) {
+        return view().has(at);
     }
 
     /** Says whether a node has a live connection to its signer. Only then does the chain wait for the node. */

@@ -24,6 +24,12 @@ record View(BlockStore blocks, List<Round> rounds, Optional<String> activeKey, O
         return at.height() == round().height ? Optional.of(rounds.get((int) at.round())) : Optional.empty();
     }
 
+    /** Whether it has our validator's signature at this position of the open height. */
+    boolean has(Position at) {
+        return rounds.stream()
+                .anyMatch(round -> round.position(at.step()).equals(at) && round.ours.containsKey(at.step()));
+    }
+
     /** A copy that the network no longer changes. */
     View frozen() {
         return new View(blocks.copy(), rounds.stream().map(Round::copy).toList(), activeKey, Optional.of(round().step));

@@ -1,9 +1,10 @@
 package io.raftkms.chaos.simulation;
 
 import java.util.Collections;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Random;
-import java.util.stream.Stream;
+import java.util.Set;
 
 /** What can happen in one step of a history. */
 enum Action {
@@ -41,11 +42,20 @@ enum Action {
     RECOVER(3),
     RECOVER_WITH_HEIGHT(2),
     RECOVER_WAITING_CHAIN(3),
-    HEAL(1);
+    HEAL(1),
 
-    private static final List<Action> WEIGHTED = Stream.of(values())
-            .flatMap(action -> Collections.nCopies(action.weight, action).stream())
-            .toList();
+    STOP_ONE_NODE(2),
+    RESTART_ONE_NODE(2),
+    LOSE_PEERS(3),
+    REGAIN_PEERS(4),
+    LOSE_NODE(1),
+    HOLD_VOTE(3),
+    LOSE_CLUSTER_WITH_OLDEST_BUNDLE(1),
+    RECOVER_AFTER_OUTAGE(4),
+    INTERRUPT_TAKE_OVER(3);
+
+    private static final List<Action> PLAIN = weighted(EnumSet.range(WAIT, HEAL));
+    private static final List<Action> MISHAPS = weighted(EnumSet.complementOf(EnumSet.range(WAIT, HEAL)));
 
     private final int weight;
 
@@ -53,7 +63,18 @@ enum Action {
         this.weight = weight;
     }
 
-    static Action pick(Random random) {
-        return WEIGHTED.get(random.nextInt(WEIGHTED.size()));
+    private static List<Action> weighted(Set<Action> actions) {
+        return actions.stream()
+                .flatMap(action -> Collections.nCopies(action.weight, action).stream())
+                .toList();
+    }
+
+    /** An action after which all nodes still see the same chain. */
+    static Action pickPlain(Random random) {
+        return PLAIN.get(random.nextInt(PLAIN.size()));
+    }
+
+    static Action pickMishap(Random random) {
+        return MISHAPS.get(random.nextInt(MISHAPS.size()));
     }
 }

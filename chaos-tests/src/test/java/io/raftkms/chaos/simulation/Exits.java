@@ -95,7 +95,7 @@ record Exits(World world, Operator operator) {
                 world.isAboveAllSignatures(state.at())
                         || old.is(last -> last.doubt().isPresent() && last.unused()),
                 "a growth hands on the last signature, or the imported mark");
-        world.stopNode();
+        world.stopNodes();
         world.leader = new Leader(key, KnownVersions.newest(), world.fixtures.grownHome, true, Optional.empty());
         Violation.require(operator.importGrown(encode(state)) instanceof Plan.Done, "a grown cluster takes its key");
         return true;
@@ -119,8 +119,7 @@ record Exits(World world, Operator operator) {
         world.leader =
                 new Leader(old.key(), KnownVersions.newest(), world.fixtures.recoveredHome, false, Optional.of(lost));
         world.usedElsewhere |= !world.isAboveAllSignatures(highest);
-        world.refusal = Optional.empty();
-        world.answered = false;
+        world.nodes.forgetRequests();
     }
 
     private byte[] encode(FinalState state) {

@@ -20,8 +20,8 @@ import java.util.Base64;
 import java.util.List;
 import org.bouncycastle.math.ec.rfc8032.Ed25519;
 
-/** The keys and homes that all histories of a run share. */
-final class Fixtures {
+/** The keys, homes and the server that all histories of a run share. */
+final class Fixtures implements AutoCloseable {
     static final String CHAIN = "test-1";
     static final String GROWN_CLUSTER = "grown";
 
@@ -30,6 +30,7 @@ final class Fixtures {
     final byte[] wrongFile;
     final FirstMarks recoveredHome;
     final FirstMarks grownHome;
+    final IndependentNode independentNode;
 
     private final Path directory;
     private final byte[] secret = secret("validator");
@@ -44,6 +45,12 @@ final class Fixtures {
         Message vote = new Message(CHAIN, new Position(5010, 0, Position.PREVOTE), Block.NIL, Instant.EPOCH);
         stranger.answer(new Request.Sign(vote, wrongKey.publicKey().hex()));
         wrongFile = Files.readAllBytes(stranger.stateFile());
+        independentNode = new IndependentNode();
+    }
+
+    @Override
+    public void close() {
+        independentNode.close();
     }
 
     /** A signer of the key with this name that has signed nothing. */

@@ -6,17 +6,10 @@ import io.raftkms.consensus.message.CommandException.Failure;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
-import io.raftkms.signer.service.api.KeyReport;
-import io.raftkms.signer.service.plan.NextStep;
 import io.raftkms.signer.service.plan.Plan;
 import io.raftkms.signer.service.plan.Statement;
-import io.raftkms.signer.signing.reason.HolderKind;
-import io.raftkms.signer.signing.reason.ReasonCode;
-import io.raftkms.signer.signing.reason.RpcSituation;
-import io.raftkms.signer.signing.reason.Situation;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 
 /** Ends the faults, and follows the remedies of the status and of refused commands until the cluster's votes count. */
 record Healing(World world, Operator operator) {
@@ -24,26 +17,30 @@ record Healing(World world, Operator operator) {
     private static final int ROUNDS = 12;
     private static final int NESTED_REFUSALS = 3;
 
-    /** Returns false for {@link Risk#HALT_WITHOUT_FILE}. */
+    /** Returns false for {@link Risk#HALT_WITHOUT_FILE} and {@link Risk#HALT_BY_LOST_VOTE}. */
     boolean run() {
         operator.submissions.stopKilling();
+        operator.interruptAt(0);
         world.setHalted(false);
+        world.nodes.withPeers(false).forEach(world::regainPeers);
         if (world.rpc.mode() != ModelRpc.Mode.ABSENT) {
             world.rpc.set(ModelRpc.Mode.CURRENT);
         }
         // Without RPC the status cannot see the validator set.
-        if (!world.rpc.answers()) {
+        if (world.rpc.mode() == ModelRpc.Mode.ABSENT) {
             world.chain.unjail();
         }
         String last = "";
         for (int round = 0; round < ROUNDS; round++) {
             boolean inCluster = world.leader.is(state -> !state.sealed());
             if (inCluster && world.signer != World.Signer.CLUSTER) {
-                world.startNode(World.Signer.CLUSTER, false);
+                world.startNodes(World.Signer.CLUSTER, false);
+            } else if (inCluster) {
+                world.nodes.stopped().forEach(node -> world.nodes.start(node, false));
             }
             long before = world.chain.height();
             world.run(8 + 2 * round);
-            if (world.answered
+            if (world.nodes.answered()
                     && world.chain.lastVotedHeight() > before
                     && world.leader.is(state -> state.doubt().isEmpty())) {
                 return true;
@@ -58,6 +55,10 @@ record Healing(World world, Operator operator) {
         }
         if (world.chain.waitsForUs() && world.leader.is(this::needsFileThatNobodyHas)) {
             world.risks.add(Risk.HALT_WITHOUT_FILE);
+            return false;
+        }
+        if (world.waitsForLostVote()) {
+            world.risks.add(Risk.HALT_BY_LOST_VOTE);
             return false;
         }
         throw new Violation(
@@ -92,53 +93,13 @@ record Healing(World world, Operator operator) {
         return file.height() > world.chain.height() + 1;
     }
 
-    /** Chooses the row of {@link NextStep} in the order of the status. */
     private List<Remedy> status(boolean stalled) {
-        Leader leader = world.leader;
-        if (leader.state().isEmpty()) {
-            return required(leader.firstMarks.advice(world.fixtures.key));
-        }
-        KeyState key = leader.state().orElseThrow();
-        if (key.sealed()) {
-            return NextStep.movedOutOfFile(Fixtures.CHAIN).remedies();
-        }
-        boolean rpc = world.rpc.answers();
-        boolean halted = stalled && (rpc || (world.refusal.isPresent() && !key.paused()));
-        Situation situation = new Situation(
-                        Fixtures.CHAIN,
-                        "raftkms.toml",
-                        new Situation.Holder(HolderKind.THIS_MEMBER, "a"),
-                        rpc ? RpcSituation.CONFIRMS : RpcSituation.NONE,
-                        halted ? OptionalLong.of(world.chain.height() + 1) : OptionalLong.empty())
-                .about(world.refusal
-                        .filter(last -> !key.paused())
-                        .map(last -> new Situation.Request(
-                                Optional.of(last.asked()),
-                                Optional.of(last.decision().last()),
-                                false,
-                                Optional.empty()))
-                        .orElse(Situation.Request.NONE));
-        NextStep next = new NextStep(
-                KeyReport.of(key),
-                situation,
-                Optional.of(world.chain.height()).filter(height -> rpc && (halted || height > 0)),
-                leader.home().recovered() && key.lacksStateFile() && key.seal().isEmpty(),
-                false,
-                false);
-        if (key.paused()) {
-            return required(next.paused());
-        }
-        if (world.chain.jailed()) {
-            return next.outsideTheSet(false).remedies();
-        }
-        if (world.refusal.isPresent()) {
-            return required(next.afterRefusal(
-                    ReasonCode.of(world.refusal.get().decision().reason())));
-        }
-        if (stalled) {
-            return rpc ? required(next.halted(world.answered)) : List.of(Remedy.restartNode(Fixtures.CHAIN));
-        }
-        return key.doubt().isPresent() ? required(next.unconfirmed()) : List.of();
+        // The operator wants the validator back, which is the condition of the steps for a sealed or jailed key.
+        boolean wanted = world.leader.is(key -> key.sealed() || (world.chain.jailed() && !key.paused()));
+        return new Status(world)
+                .read(stalled)
+                .map(advice -> wanted ? advice.remedies() : required(advice))
+                .orElse(List.of());
     }
 
     /** A lowering is optional, because only the operator can know that the chain was reset. */
@@ -161,9 +122,7 @@ record Healing(World world, Operator operator) {
     }
 
     private static boolean raisesToAVote(Remedy remedy) {
-        return remedy.command().contains("raise")
-                && remedy.arguments().contains("--step")
-                && !remedy.arguments().contains("--chain-waits");
+        return remedy.command().contains("raise") && remedy.arguments().contains("--step");
     }
 
     /** Returns how the last step ended. */
@@ -177,6 +136,12 @@ record Healing(World world, Operator operator) {
                     && operator.raiseToLastSignature() instanceof Plan.Done) {
                 world.risks.add(Risk.POSITION_TYPED_BY_HAND);
                 end = take(remedy);
+            }
+            // The command's last line says so, and the advice of a refusal does not repeat it.
+            if (end instanceof Plan.Done
+                    && depth < NESTED_REFUSALS
+                    && remedy.arguments().contains("--chain-waits")) {
+                world.startNodes(World.Signer.CLUSTER, false);
             }
             last = remedy.toString();
             // The advice says to go on if the mark already covers the file.
@@ -200,11 +165,15 @@ record Healing(World world, Operator operator) {
                 if (raisesToAVote(remedy)) {
                     // The advice holds only if the key has signed nothing later, which the operator must find out.
                     world.risks.add(Risk.POSITION_TYPED_BY_HAND);
-                    return operator.raiseToLastSignature();
+                    return remedy.arguments().contains("--chain-waits")
+                            ? operator.raiseForWaitingChain(
+                                    Optional.of(world.highestSigned()),
+                                    remedy.arguments().contains("--ignore-rpc"))
+                            : operator.raiseToLastSignature();
                 }
                 return command(String.join(" ", remedy.command()), remedy.arguments());
             }
-            case RESTART_NODE, START_NODE -> world.startNode(World.Signer.CLUSTER, false);
+            case RESTART_NODE, START_NODE -> world.startNodes(World.Signer.CLUSTER, false);
             case STOP_OTHER_SIGNER -> world.stopFileSigner();
             case UNJAIL -> world.chain.unjail();
             default -> throw new Violation("the simulation can follow " + remedy);
@@ -219,12 +188,13 @@ record Healing(World world, Operator operator) {
                 .skip(1)
                 .findFirst();
         if (arguments.contains("--rpc")) {
-            world.rpc.set(ModelRpc.Mode.CURRENT);
+            world.rpc.useIndependentNode();
         }
         return switch (name) {
             case "chain take-over" -> takeOver(arguments.contains("--state"), waits);
             case "state import" -> operator.giveFile(world.file(), false, waits);
-            case "state raise" -> waits ? raiseOrImport(height.map(Long::valueOf)) : operator.raise();
+            case "state raise" ->
+                waits ? raiseOrImport(height.map(Long::valueOf), arguments.contains("--ignore-rpc")) : operator.raise();
             case "state recover" -> operator.recover(waits, height.isPresent());
             case "state confirm" -> operator.confirm();
             case "state lower" -> {
@@ -247,8 +217,8 @@ record Healing(World world, Operator operator) {
     }
 
     /** The advice holds only if the key has not voted at the halted height. If it has, its state file shows the vote. */
-    private Plan raiseOrImport(Optional<Long> height) {
-        Plan end = operator.raiseForWaitingChain(height);
+    private Plan raiseOrImport(Optional<Long> height, boolean ignoreRpc) {
+        Plan end = operator.raiseForWaitingChain(height.map(HeightRoundStep::endOf), ignoreRpc);
         return end instanceof Plan.Ask && !isFromBeforeReset(World.positionOf(world.file()))
                 ? operator.giveFile(world.file(), true, true)
                 : end;

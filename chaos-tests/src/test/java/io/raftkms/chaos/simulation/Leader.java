@@ -102,6 +102,11 @@ final class Leader {
         attempt = Optional.empty();
     }
 
+    /** When this leader began to watch the chain for the present mark. */
+    Instant watchingSince() {
+        return attempt.orElseThrow().first().began();
+    }
+
     /** Reads the chain if a mark awaits its confirmation, and there is something new to judge. */
     Optional<ConfirmationRule.Outcome> read(ModelRpc rpc, Instant now) {
         restored = restored.filter(one -> is(one::appliesTo));

@@ -2,6 +2,7 @@ package io.raftkms.chaos.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkms.chaos.simulation.Simulation.History;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -10,6 +11,9 @@ import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,41 +26,55 @@ import org.junit.jupiter.params.provider.ValueSource;
 class MarkSimulationTest {
     private static final int FIXED_SEEDS = 100;
 
-    @TempDir
-    Path directory;
+    private Fixtures fixtures;
+
+    @BeforeEach
+    void createFixtures(@TempDir Path directory) throws IOException {
+        fixtures = new Fixtures(directory);
+    }
+
+    @AfterEach
+    void closeFixtures() {
+        fixtures.close();
+    }
 
     @Test
     void historiesKeepEveryPromise() throws IOException {
-        Fixtures fixtures = new Fixtures(directory);
         Duration duration = Duration.ofSeconds(Long.getLong("raftkms.simulation.seconds", 0));
         long first = Long.getLong("raftkms.simulation.seed", duration.isZero() ? 0 : System.currentTimeMillis());
         long deadline = System.nanoTime() + duration.toNanos();
         Map<Action, Integer> done = new EnumMap<>(Action.class);
+        Map<String, Integer> layouts = new TreeMap<>();
+        Map<Event, Integer> events = new EnumMap<>(Event.class);
         Map<Risk, Integer> risks = new EnumMap<>(Risk.class);
 
         Map<String, Long> firstFailures = new LinkedHashMap<>();
         long seed = first;
         for (; seed < first + FIXED_SEEDS || System.nanoTime() - deadline < 0; seed++) {
-            Simulation.Result result = Simulation.run(fixtures, seed, Simulation.moves(seed));
+            History history = History.of(seed);
+            Simulation.Result result = Simulation.run(fixtures, history);
+            layouts.merge(history.layout().toString(), 1, Integer::sum);
             if (result.broken().isPresent()) {
                 firstFailures.putIfAbsent(result.broken().get(), seed);
             }
             result.done().forEach(action -> done.merge(action, 1, Integer::sum));
-
+            result.events().forEach(event -> events.merge(event, 1, Integer::sum));
             result.risks().forEach(risk -> risks.merge(risk, 1, Integer::sum));
         }
-        System.out.println((seed - first) + " histories from seed " + first + "\nwith a success: " + done
-                + "\nwith a residual risk: " + risks);
+        System.out.println((seed - first) + " histories from seed " + first + "\nwith a layout: " + layouts
+                + "\nwith a success: " + done + "\nwith an event: " + events + "\nwith a residual risk: " + risks);
         List<String> reports = new ArrayList<>();
         for (long failed : firstFailures.values()) {
-            Simulation.Result shortest = Simulation.shortest(fixtures, failed);
+            Simulation.Result shortest = Simulation.shortest(fixtures, History.of(failed));
             reports.add(
                     "\nBroken promise: " + shortest.broken().orElseThrow() + "\n" + String.join("\n", shortest.log())
                             + "\nRepeat: mvn -pl chaos-tests -am test -Dtest=MarkSimulationTest -Dsurefire.failIfNoSpecifiedTests=false -Draftkms.simulation.seed="
                             + failed);
         }
-        assertThat(reports).isEmpty();
+        reports.forEach(System.out::println);
+        assertThat(firstFailures).isEmpty();
         assertThat(done).containsOnlyKeys(Action.values());
+        assertThat(events).containsOnlyKeys(Event.values());
     }
 
     @ParameterizedTest
@@ -78,17 +96,14 @@ class MarkSimulationTest {
                 1798545315263L, // a resumption after a stale import, while the chain waits
             })
     void rareHistoryKeepsEveryPromise(long seed) throws IOException {
-        assertThat(Simulation.run(new Fixtures(directory), seed, Simulation.moves(seed))
-                        .broken())
-                .isEmpty();
+        assertThat(Simulation.run(fixtures, History.plain(seed)).broken()).isEmpty();
     }
 
     @Test
     void seedDecidesTheWholeHistory() throws IOException {
-        Fixtures fixtures = new Fixtures(directory);
-        Simulation.Result first = Simulation.run(fixtures, 1, Simulation.moves(1));
+        Simulation.Result first = Simulation.run(fixtures, History.of(1));
 
-        assertThat(Simulation.run(fixtures, 2, Simulation.moves(2))).isNotEqualTo(first);
-        assertThat(Simulation.run(fixtures, 1, Simulation.moves(1))).isEqualTo(first);
+        assertThat(Simulation.run(fixtures, History.of(2))).isNotEqualTo(first);
+        assertThat(Simulation.run(fixtures, History.of(1))).isEqualTo(first);
     }
 }

@@ -2,8 +2,8 @@ package io.raftkms.chaos.simulation;
 
 import io.raftkms.chaos.chain.ChainModel;
 import io.raftkms.chaos.chain.RpcAnswers;
+import io.raftkms.chaos.judge.Canonical.Position;
 import io.raftkms.consensus.rule.KeyId;
-import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.io.ExtraAuthorities;
 import io.raftkms.signer.service.chain.RpcProbe;
 import io.raftkms.signer.service.chain.RpcSources;
@@ -11,17 +11,14 @@ import io.raftkms.signer.service.plan.ChainProbe;
 import io.raftkms.signer.service.plan.Evidence;
 import io.raftkms.signer.service.rpc.ChainRpc;
 import io.raftkms.signer.service.rpc.NodeRpc;
-import io.raftkms.signer.service.rpc.NodeStatus;
 import io.raftkms.signer.service.rpc.RelayPort;
 import io.raftkms.signer.service.rpc.RpcAddresses;
-import io.raftkms.signer.service.rpc.RpcMethod;
 import io.raftkms.signer.service.rpc.RpcQuestion;
 import io.raftkms.signer.service.rpc.RpcReply;
-import io.raftkms.signer.service.rpc.ValidatorSet;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
-import java.security.Signature;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -30,155 +27,223 @@ import java.time.ZoneOffset;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 
-/** The chain's RPC node. The real readers parse the model's answers, which reach them without a socket. */
+/**
+ * The RPC of the validator's nodes and of an independent node. The program's own readers choose among the nodes, and parse
+ * the model's answers.
+ */
 final class ModelRpc {
     private static final int LAG_TICKS = 24;
+    private static final String VOTES = "/consensus_state";
 
+    /** A fault of the independent node if the chain has one, and otherwise of the RPC behind every relay. */
     enum Mode {
         CURRENT,
+        /** The chain has no RPC at all. */
         ABSENT,
         UNREADABLE,
         HIDES_VOTES,
+        /** Only the independent node can lag. */
         LAGGING
     }
 
     /** The answers that change from tick to tick. */
-    private record View(long height, RpcAnswers.Response status, RpcAnswers.Response votes) {}
+    private record Moment(long height, RpcAnswers.Response status, RpcAnswers.Response votes) {}
 
     private final ChainModel chain;
     private final Clock clock;
-    private final Deque<View> delayed = new ArrayDeque<>();
+    private final List<RelayPort> relays;
+    private final URI address;
+    private final Deque<Moment> delayed = new ArrayDeque<>();
+    private boolean independent;
     private Mode mode = Mode.CURRENT;
 
-    ModelRpc(ChainModel chain, InstantSource time) {
+    ModelRpc(ChainModel chain, Layout layout, IndependentNode server, InstantSource time) {
         this.chain = chain;
         this.clock = time.withZone(ZoneOffset.UTC);
+        this.relays = IntStream.range(0, layout.relayedRpc() ? layout.nodes() : 0)
+                .mapToObj(node -> new RelayPort("val-" + node, 1))
+                .toList();
+        this.independent = layout.independentRpc();
+        this.address = server.serve(this::answerIndependently);
     }
 
     Mode mode() {
         return mode;
     }
 
-    boolean answers() {
-        return mode != Mode.ABSENT && mode != Mode.UNREADABLE;
-    }
-
     void set(Mode next) {
-        mode = next;
+        mode = next == Mode.LAGGING && !independent ? Mode.CURRENT : next;
         delayed.clear();
         tick();
     }
 
+    /** The operator names a healthy independent node. */
+    void useIndependentNode() {
+        independent = true;
+        set(Mode.CURRENT);
+    }
+
     void tick() {
         if (mode == Mode.LAGGING) {
-            delayed.add(new View(chain.height(), get("/status"), get("/consensus_state")));
+            RpcAnswers now = new RpcAnswers(chain);
+            delayed.add(new Moment(chain.height(), now.get(URI.create("/status")), now.get(URI.create(VOTES))));
             if (delayed.size() > LAG_TICKS) {
                 delayed.remove();
             }
         }
     }
 
-    /** The newest block that the node has. */
+    /** Whether a node answers that the cluster trusts for the chain's height. */
+    boolean answers() {
+        return mode != Mode.ABSENT
+                && mode != Mode.UNREADABLE
+                && (independent || relayed().anyMatch(chain::isUp));
+    }
+
+    /** The newest block of these nodes. */
     long height() {
-        return delayed.isEmpty() ? chain.height() : delayed.element().height();
+        if (independent) {
+            return delayed.isEmpty() ? chain.height() : delayed.element().height();
+        }
+        return relayed().filter(chain::isUp).mapToLong(chain::height).max().orElse(0);
+    }
+
+    /** Whether one of them follows the chain, and shows its votes. */
+    boolean isCurrent() {
+        return mode == Mode.CURRENT
+                && (independent || relayed().anyMatch(node -> chain.isUp(node) && chain.hasPeers(node)));
+    }
+
+    /** Whether a node that the cluster knows has this vote, even if that node cannot be read now. */
+    boolean hasWitness(Position at) {
+        return shows(at) || (isVote(at) && mode != Mode.ABSENT && relayed().anyMatch(node -> chain.nodeHas(node, at)));
+    }
+
+    /** Whether a node that the cluster can read now shows this vote. */
+    boolean shows(Position at) {
+        boolean viaRelays = mode != Mode.ABSENT && (independent || mode == Mode.CURRENT);
+        return isVote(at)
+                && ((independent && mode == Mode.CURRENT && chain.networkHas(at))
+                        || (viaRelays
+                                && relayed().anyMatch(node -> chain.isInConsensus(node) && chain.nodeHas(node, at))));
+    }
+
+    /** No call shows a proposal, and before the first block nothing proves that a vote belongs to this chain. */
+    private boolean isVote(Position at) {
+        return at.step() != Position.PROPOSAL && chain.height() > 0;
+    }
+
+    /** Whether a known node is stopped, or still waits for its signer. */
+    boolean hasStoppedNode() {
+        return mode != Mode.ABSENT && !relayed().allMatch(chain::isUp);
+    }
+
+    /** Whether two known nodes would give different votes or heights. */
+    boolean nodesDisagree() {
+        return mode != Mode.ABSENT
+                && relayed().filter(chain::isUp).count() + (independent ? 1 : 0) > 1
+                && relayed()
+                        .filter(chain::isUp)
+                        .anyMatch(node -> chain.height(node) < chain.height()
+                                || chain.highestSigned()
+                                        .filter(at -> chain.nodeHas(node, at) != chain.networkHas(at))
+                                        .isPresent());
+    }
+
+    private IntStream relayed() {
+        return IntStream.range(0, relays.size());
     }
 
     ChainRpc reader() {
-        return sources().reader(this::ask, NodeRpc.CALL);
+        return sources().reader(this::askRelay, NodeRpc.CALL);
     }
 
-    /** @param stalled whether a watch would see no new block */
+    /**
+     * The real probe, except for its watch for a halt, which sleeps.
+     *
+     * @param stalled whether the chain makes no new block
+     */
     ChainProbe probe(KeyId key, boolean stalled) {
-        return new Probe(
-                new RpcProbe(key, sources(), RpcAddresses.NONE, this::ask, clock, () -> 0),
-                stalled && height() == chain.height() && height() > 0);
+        ChainProbe real =
+                new RpcProbe(key, sources(), RpcAddresses.NONE, this::askRelay, clock, () -> 0, Runnable::run);
+        boolean quiet = seesNoBlock(stalled);
+        return (ChainProbe) Proxy.newProxyInstance(
+                ChainProbe.class.getClassLoader(),
+                new Class<?>[] {ChainProbe.class},
+                (proxy, method, arguments) ->
+                        method.getName().equals("halt") ? halt(real, quiet) : method.invoke(real, arguments));
+    }
+
+    /** A node without peers looks like a halted chain. */
+    boolean seesNoBlock(boolean stalled) {
+        boolean cutOff = !independent && relayed().filter(chain::isUp).noneMatch(chain::hasPeers);
+        return height() > 0 && (cutOff || (stalled && height() == chain.height()));
+    }
+
+    private static Evidence<ChainProbe.Halt> halt(ChainProbe real, boolean quiet) {
+        Instant readAt = real.status().readAt();
+        Optional<String> trouble = real.status()
+                .trouble()
+                .or(() ->
+                        real.status().found().filter(node -> node.catchingUp()).map(node -> "it is catching up"));
+        if (trouble.isPresent()) {
+            return new Evidence.Unreadable<>(trouble.get(), readAt);
+        }
+        return Evidence.of(
+                real.status()
+                        .found()
+                        .filter(node -> quiet)
+                        .map(node -> new ChainProbe.Halt(
+                                node.height() + 1, real.openVotes().trouble())),
+                readAt);
     }
 
     private RpcSources sources() {
-        List<RelayPort> nodes = mode == Mode.ABSENT ? List.of() : List.of(new RelayPort("model", 1));
-        return new RpcSources(Fixtures.CHAIN, List.of(), ExtraAuthorities.NONE, nodes, true);
+        boolean known = mode != Mode.ABSENT;
+        return new RpcSources(
+                Fixtures.CHAIN,
+                known && independent ? List.of(address) : List.of(),
+                ExtraAuthorities.NONE,
+                known ? relays : List.of(),
+                true);
     }
 
-    private CompletableFuture<RpcReply> ask(RelayPort node, String chainId, RpcQuestion question, Duration limit) {
-        if (!answers() || (mode == Mode.HIDES_VOTES && question.method() == RpcMethod.CONSENSUS_STATE)) {
-            return CompletableFuture.failedFuture(new IOException(node + " of " + chainId + " is silent for " + limit));
+    private CompletableFuture<RpcReply> askRelay(
+            RelayPort relay, String chainId, RpcQuestion question, Duration limit) {
+        URI uri = URI.create(
+                switch (question.method()) {
+                    case STATUS -> "/status";
+                    case CONSENSUS_STATE -> VOTES;
+                    case COMMIT -> "/commit?height=" + question.height();
+                    case VALIDATORS -> "/validators" + (question.height() == 0 ? "" : "?height=" + question.height());
+                });
+        return RpcAnswers.ofNode(chain, relays.indexOf(relay), uri)
+                .filter(any -> independent || !fails(uri))
+                .map(response -> CompletableFuture.completedFuture(
+                        new RpcReply(response.status(), response.body().getBytes(StandardCharsets.UTF_8))))
+                .orElseGet(() -> CompletableFuture.failedFuture(
+                        new IOException("the node of " + chainId + " is silent for " + limit)));
+    }
+
+    private RpcAnswers.Response answerIndependently(URI uri) {
+        if (fails(uri)) {
+            return IndependentNode.UNAVAILABLE;
         }
-        RpcAnswers.Response response = switch (question.method()) {
-            case STATUS ->
-                delayed.isEmpty() ? get("/status") : delayed.element().status();
-            case CONSENSUS_STATE ->
-                delayed.isEmpty() ? get("/consensus_state") : delayed.element().votes();
-            case COMMIT -> get("/commit?height=" + question.height());
-            case VALIDATORS -> get("/validators" + (question.height() == 0 ? "" : "?height=" + question.height()));
+        Optional<Moment> past = Optional.ofNullable(delayed.peek());
+        Optional<RpcAnswers.Response> late = switch (uri.getPath()) {
+            case "/status" -> past.map(Moment::status);
+            case VOTES -> past.map(Moment::votes);
+            default -> Optional.empty();
         };
-        return CompletableFuture.completedFuture(
-                new RpcReply(response.status(), response.body().getBytes(StandardCharsets.UTF_8)));
+        return late.orElseGet(() -> new RpcAnswers(chain).get(uri));
     }
 
-    private RpcAnswers.Response get(String path) {
-        return new RpcAnswers(chain).get(URI.create(path));
-    }
-
-    /** The real probe, except for its watch for a halt, which sleeps. */
-    private record Probe(RpcProbe real, boolean stalled) implements ChainProbe {
-        @Override
-        public Evidence<Halt> halt() {
-            Instant readAt = status().readAt();
-            if (status().trouble().isPresent()) {
-                return new Evidence.Unreadable<>(status().trouble().orElseThrow(), readAt);
-            }
-            return Evidence.of(
-                    status().found()
-                            .filter(node -> stalled)
-                            .map(node -> new Halt(node.height() + 1, openVote().trouble())),
-                    readAt);
-        }
-
-        @Override
-        public boolean hasRpc() {
-            return real.hasRpc();
-        }
-
-        @Override
-        public boolean usesRelays() {
-            return false;
-        }
-
-        @Override
-        public boolean hasGivenNodes() {
-            return false;
-        }
-
-        @Override
-        public Evidence<NodeStatus> status() {
-            return real.status();
-        }
-
-        @Override
-        public Evidence<ValidatorSet> validators() {
-            return real.validators();
-        }
-
-        @Override
-        public Evidence<Signature> signatureAbove(HeightRoundStep mark) {
-            return real.signatureAbove(mark);
-        }
-
-        @Override
-        public Evidence<HeightRoundStep> openVote() {
-            return real.openVote();
-        }
-
-        @Override
-        public Evidence<String> dependence() {
-            return real.dependence();
-        }
-
-        @Override
-        public boolean isOnTime(long height) {
-            return real.isOnTime(height);
-        }
+    private boolean fails(URI uri) {
+        return mode == Mode.UNREADABLE
+                || (mode == Mode.HIDES_VOTES && uri.getPath().equals(VOTES));
     }
 }

@@ -1,5 +1,6 @@
 package io.raftkms.chaos.simulation;
 
+import io.raftkms.chaos.judge.Canonical.Position;
 import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.ledger.KeySelection;
 import io.raftkms.consensus.rule.Enrolment;
@@ -32,18 +33,26 @@ import java.util.stream.Stream;
 
 /**
  * The commands that give a key its mark. The operator may pick any file, but makes only true statements. A command ends
- * with {@link Plan.Ask} if it needs a statement that would be false.
+ * with {@link Plan.Ask} if it needs a statement that would be false. There is one exception: the operator relies on a
+ * command to find a vote that a known node has, and does not look at each node first. Whoever gives a height or a file
+ * vouches for the nodes that cannot be read, and so does that only if none of them holds a higher vote.
  */
 final class Operator {
     final Submissions submissions;
 
     private final World world;
     private final KeyId key;
+    private int interruptedAt;
 
     Operator(World world) {
         this.world = world;
         this.key = world.fixtures.key;
         this.submissions = new Submissions(world);
+    }
+
+    /** The next command that gets to this question is interrupted there; 0 for none. */
+    void interruptAt(int question) {
+        interruptedAt = question;
     }
 
     Plan takeOver() {
@@ -82,7 +91,7 @@ final class Operator {
         world.note("the file is at " + at + (chainWaits ? ", with --chain-waits" : ""));
         Set<Statement> stated = EnumSet.of(Statement.OLD_SIGNER_STOPPED);
         if (chainWaits) {
-            if (!stalled || !hasNoOpenVoteAbove(at)) {
+            if (!stalled || !mayStateChainWaits(at, true)) {
                 return new Plan.Ask(Statement.CHAIN_WAITS);
             }
             stated.add(Statement.CHAIN_WAITS);
@@ -92,8 +101,7 @@ final class Operator {
         }
         if (world.leader.state().isEmpty()) {
             world.importedOldFile = !world.isAboveAllSignatures(at);
-            world.importedBlindly =
-                    world.importedOldFile && (world.rpc.mode() != ModelRpc.Mode.CURRENT || world.chain.height() == 0);
+            world.importedBlindly = world.importedOldFile && !rpcShowsEveryVote();
         }
         Claim claim = new Claim.FromFiles(List.of(new SignerFile("state.json", file, null)), true);
         return run(
@@ -126,14 +134,17 @@ final class Operator {
         return run("state raise", Intent.of(key, new Claim.HigherMark(Optional.of(world.highestSigned()))), true);
     }
 
-    Plan raiseForWaitingChain(Optional<Long> height) {
-        if (!world.watchForStall() || !hasNoOpenVoteAbove(HeightRoundStep.ZERO)) {
+    Plan raiseForWaitingChain(Optional<HeightRoundStep> floor, boolean ignoreRpc) {
+        if (!world.watchForStall() || !mayStateChainWaits(floor.orElse(HeightRoundStep.ZERO), floor.isPresent())) {
             return new Plan.Ask(Statement.CHAIN_WAITS);
         }
-        return run(
-                "state raise --chain-waits",
-                Intent.of(key, new Claim.HigherMark(height.map(HeightRoundStep::endOf)), Statement.CHAIN_WAITS),
-                true);
+        Claim claim = new Claim.HigherMark(floor);
+        return ignoreRpc
+                ? run(
+                        "state raise --chain-waits --ignore-rpc",
+                        Intent.of(key, claim, Statement.CHAIN_WAITS, Statement.IGNORE_RPC),
+                        true)
+                : run("state raise --chain-waits", Intent.of(key, claim, Statement.CHAIN_WAITS), true);
     }
 
     Plan pause() {
@@ -164,12 +175,9 @@ final class Operator {
 
     Plan recover(boolean chainWaits, boolean givesHeight) {
         boolean stalled = world.watchForStall();
-        ChainProbe probe = world.rpc.probe(key, stalled);
+        ChainProbe probe = probe(stalled);
         RecoveryRule.OldKey old = world.leader.lost.orElseThrow();
-        if (chainWaits
-                && !(stalled
-                        && (hasNoOpenVoteAbove(old.lowerBound())
-                                || hasNoOpenVoteAbove(probe.openVote().found().orElse(HeightRoundStep.ZERO))))) {
+        if (chainWaits && !(stalled && mayStateChainWaits(old.lowerBound(), givesHeight))) {
             return new Plan.Ask(Statement.CHAIN_WAITS);
         }
         OptionalLong newest = OptionalLong.of(world.chain.height());
@@ -181,16 +189,34 @@ final class Operator {
                         Optional.empty(),
                         new RecoveryRule.Claims(chainWaits, givesHeight ? newest : OptionalLong.empty(), confirmed)),
                 probe);
-        return submissions.run(
-                "state recover" + (chainWaits ? " --chain-waits" : "") + (givesHeight ? " --height" : ""),
-                true,
-                repeated -> {
-                    Plan plan = rule.apply(OptionalLong.empty());
-                    // An explorer cannot show that the RPC node of a running chain is a few blocks behind.
-                    return plan instanceof Plan.Ask ask && (!stalled || ask.height() == newest.getAsLong())
-                            ? rule.apply(OptionalLong.of(ask.height()))
-                            : plan;
-                });
+        String name = "state recover" + (chainWaits ? " --chain-waits" : "") + (givesHeight ? " --height" : "");
+        if (interruptedAt > 0) {
+            interruptedAt = 0;
+            if (submissions.run(name, true, repeated -> rule.apply(OptionalLong.empty())) instanceof Plan.Ask) {
+                world.events.add(Event.INTERRUPTED);
+            }
+        }
+        return submissions.run(name, true, repeated -> {
+            Plan plan = rule.apply(OptionalLong.empty());
+            // An explorer cannot show that the RPC node of a running chain is a few blocks behind.
+            return plan instanceof Plan.Ask ask && (!stalled || ask.height() == newest.getAsLong())
+                    ? rule.apply(OptionalLong.of(ask.height()))
+                    : plan;
+        });
+    }
+
+    /** @param vouches whether the command gets a height or a file */
+    private boolean mayStateChainWaits(HeightRoundStep given, boolean vouches) {
+        return hasNoOpenVoteAbove(given)
+                || world.openSignatures().limit(1).anyMatch(vouches ? world.rpc::shows : world.rpc::hasWitness);
+    }
+
+    private boolean rpcShowsEveryVote() {
+        return world.rpc.isCurrent()
+                && world.chain.height() > 0
+                && world.openSignatures()
+                        .filter(at -> at.step() != Position.PROPOSAL)
+                        .allMatch(world.rpc::shows);
     }
 
     private boolean hasNoOpenVoteAbove(HeightRoundStep given) {
@@ -206,9 +232,13 @@ final class Operator {
     }
 
     private Plan run(String name, Intent intent, boolean stalled) {
-        ChainProbe probe = world.rpc.probe(key, stalled);
+        Reading chain = new Reading(stalled);
+        boolean wasReady = interrupt(intent, chain);
         Plan end = submissions.run(
-                name, false, repeated -> answered(repeated ? intent.at(Stage.REPETITION) : intent, probe));
+                name, false, repeated -> answered(repeated ? intent.at(Stage.REPETITION) : intent, chain));
+        Violation.require(
+                !wasReady || end instanceof Plan.Done || submissions.wasKilled(end),
+                "an interrupted " + name + " can be repeated");
         if (world.leader.is(state -> !state.sealed() && !state.pausedForRecovery())) {
             Violation.require(world.signer != World.Signer.FILE, "the operator is asked to stop the old signer");
             world.fileMayRun = false;
@@ -216,27 +246,99 @@ final class Operator {
         return end;
     }
 
-    private Plan answered(Intent intent, ChainProbe probe) {
-        Plan plan = Planner.plan(intent, facts(probe)).plan();
+    /**
+     * Runs a command until the operator has done what its question asks, and loses the connection before the answer.
+     *
+     * @return whether the command was interrupted, and would have succeeded otherwise
+     */
+    private boolean interrupt(Intent intent, Reading chain) {
+        boolean hadRpc = world.rpc.answers();
+        Intent asked = intent;
+        for (int question = 1; question <= interruptedAt && plan(asked, chain) instanceof Plan.Ask ask; question++) {
+            Optional<String> reply = reply(ask, chain);
+            if (reply.isEmpty()) {
+                break;
+            }
+            asked = asked.answering(ask, reply.get());
+            if (question == interruptedAt) {
+                interruptedAt = 0;
+                world.note("interrupted at " + ask.statement());
+                world.events.add(Event.INTERRUPTED);
+                if (hadRpc && !world.rpc.answers()) {
+                    world.events.add(Event.INTERRUPTED_WITHOUT_RPC);
+                }
+                return isReady(plan(asked, chain));
+            }
+        }
+        return false;
+    }
+
+    /** Every check comes before the question that stops the old signer. */
+    private static boolean isReady(Plan next) {
+        return next instanceof Plan.Ask ask
+                ? ask.statement() == Statement.OLD_SIGNER_STOPPED
+                : Submissions.failure(next).isEmpty();
+    }
+
+    private Plan answered(Intent intent, Reading chain) {
+        Plan plan = plan(intent, chain);
         if (!(plan instanceof Plan.Ask ask)) {
             return plan;
         }
         Violation.require(!intent.replies().containsKey(ask.statement()), "no question is asked twice");
+        return reply(ask, chain)
+                .map(typed -> answered(intent.answering(ask, typed), chain))
+                .orElse(plan);
+    }
+
+    private Plan plan(Intent intent, Reading chain) {
+        return Planner.plan(intent, facts(chain.probe)).plan();
+    }
+
+    /** Does what a question asks for, and returns the true answer; empty if the operator has to decline. */
+    private Optional<String> reply(Plan.Ask ask, Reading chain) {
         return switch (ask.statement()) {
             case OLD_SIGNER_STOPPED -> {
-                world.stopFileSigner();
-                yield answered(intent.answering(ask, "yes"), probe);
+                if (world.signer == World.Signer.FILE) {
+                    world.stopFileSigner();
+                    chain.renew();
+                }
+                yield Optional.of("yes");
             }
-            case CHAIN_HEIGHT -> answered(intent.answering(ask, String.valueOf(world.chain.height())), probe);
-            case HALTED_HEIGHT -> answered(intent.answering(ask, String.valueOf(world.chain.height() + 1)), probe);
-            default -> plan;
+            case ALREADY_STOPPED -> Optional.of(world.signer == World.Signer.FILE ? "no" : Statement.STOPPED);
+            case CHAIN_HEIGHT -> Optional.of(String.valueOf(world.chain.height()));
+            case HALTED_HEIGHT -> Optional.of(String.valueOf(world.chain.height() + 1));
+            default -> Optional.empty();
         };
     }
 
+    private ChainProbe probe(boolean stalled) {
+        if (world.rpc.nodesDisagree()) {
+            world.events.add(Event.NODES_DISAGREE);
+        }
+        if (world.rpc.hasStoppedNode()) {
+            world.events.add(Event.RPC_OF_STOPPED_NODE);
+        }
+        return world.rpc.probe(key, stalled);
+    }
+
+    /** The plans of one command share a probe until the operator stops a node, because no time passes between them. */
+    private final class Reading {
+        private final boolean stalled;
+        private ChainProbe probe;
+
+        Reading(boolean stalled) {
+            this.stalled = stalled;
+            renew();
+        }
+
+        void renew() {
+            probe = probe(stalled);
+        }
+    }
+
     private Facts facts(ChainProbe probe) {
-        List<Long> refused =
-                world.refusal.stream().map(last -> last.asked().height()).toList();
-        Holders holders = new Holders(Optional.empty(), Optional.empty(), List.of(), refused);
+        Holders holders = new Holders(Optional.empty(), Optional.empty(), List.of(), world.nodes.refusedHeights());
         return new Facts(
                 world.leader.ledger, () -> world.leader.firstMarks, () -> holders, probe, Optional.empty(), world.now);
     }

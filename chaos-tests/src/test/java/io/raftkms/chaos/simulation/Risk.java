@@ -12,6 +12,10 @@ enum Risk {
     HALT_WITHOUT_FILE,
     /** The chain waits, and the advised statement is false until the operator has typed the key's last position. */
     POSITION_TYPED_BY_HAND,
+    /** A signature was lost with the only node or WAL that had it, and the key has signed that position again. */
+    SIGNED_OVER_LOST_VOTE,
+    /** The chain waits for a vote that was lost in that way, and the key refuses to sign another. The key stays down. */
+    HALT_BY_LOST_VOTE,
     /** A repeated import with {@code --raise} is refused because the mark is above the file. It changes nothing. */
     REPEATED_LATE_FILE
 }

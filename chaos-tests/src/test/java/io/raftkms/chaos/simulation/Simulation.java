@@ -18,13 +18,53 @@ import java.util.stream.Stream;
 /** One history: its steps, and then the healing. The same seed and steps always give the same log. */
 final class Simulation {
     private static final int STEPS = 40;
+    /** Time for a node to reach its prevote, even without a proposal. */
+    private static final int OUTAGE_TICKS = 8;
+
     private static final int RECENT_COPIES = 6;
 
-    /** @param pick the seed of the step's own choices, so that other steps can be left out */
-    record Move(Action action, long pick) {}
+    /**
+     * @param pick the seed of the step's own choices, so that other steps can be left out
+     * @param interruptedAt the question at which the operator loses the connection; 0 for none
+     */
+    record Move(Action action, long pick, int interruptedAt) {}
+
+    /** @param seed decides the chain and its state before the first move */
+    record History(long seed, Layout layout, List<Move> moves) {
+        /** One node that keeps its peers, an independent RPC node, and an operator who is never interrupted. */
+        static History plain(long seed) {
+            Random random = scrambled(~seed);
+            return new History(
+                    seed,
+                    Layout.ONLY_INDEPENDENT_RPC,
+                    Stream.generate(() -> new Move(Action.pickPlain(random), random.nextLong(), 0))
+                            .limit(STEPS)
+                            .toList());
+        }
+
+        /** The plain history in any layout, with mishaps and interruptions. */
+        static History of(long seed) {
+            Random random = scrambled(Long.reverse(seed) + 1);
+            Layout layout = Layout.pick(random);
+            List<Move> moves = new ArrayList<>();
+            // These two need an old signer that runs, which is rare later in a history.
+            switch (random.nextInt(8)) {
+                case 0 -> moves.add(new Move(Action.TAKE_OVER_BESIDE_OLD_SIGNER, random.nextLong(), 0));
+                case 1, 2 -> moves.add(new Move(Action.INTERRUPT_TAKE_OVER, random.nextLong(), 0));
+                default -> {}
+            }
+            for (Move move : plain(seed).moves()) {
+                if (random.nextInt(3) == 0) {
+                    moves.add(new Move(Action.pickMishap(random), random.nextLong(), 0));
+                }
+                moves.add(new Move(move.action(), move.pick(), random.nextInt(3) == 0 ? 1 + random.nextInt(2) : 0));
+            }
+            return new History(seed, layout, moves);
+        }
+    }
 
     /** @param done the actions that have succeeded */
-    record Result(Optional<String> broken, List<String> log, Set<Action> done, Set<Risk> risks) {}
+    record Result(Optional<String> broken, List<String> log, Set<Action> done, Set<Event> events, Set<Risk> risks) {}
 
     private final World world;
     private final Operator operator;
@@ -37,25 +77,18 @@ final class Simulation {
         this.exits = new Exits(world, operator);
     }
 
-    static List<Move> moves(long seed) {
-        Random random = scrambled(~seed);
-        return Stream.generate(() -> new Move(Action.pick(random), random.nextLong()))
-                .limit(STEPS)
-                .toList();
-    }
-
     /** The first numbers of {@link Random} are nearly equal for neighboring seeds. */
     private static Random scrambled(long seed) {
         return new Random(new SplittableRandom(seed).nextLong());
     }
 
-    static Result run(Fixtures fixtures, long seed, List<Move> moves) throws IOException {
-        World world = new World(fixtures, scrambled(seed));
+    static Result run(Fixtures fixtures, History history) throws IOException {
+        World world = new World(fixtures, history.layout(), scrambled(history.seed()));
         Simulation simulation = new Simulation(world);
         Optional<String> broken = Optional.empty();
         try {
-            moves.forEach(simulation::step);
-            simulation.step(new Move(Action.HEAL, 0));
+            history.moves().forEach(simulation::step);
+            simulation.step(new Move(Action.HEAL, 0, 0));
         } catch (RuntimeException e) {
             world.note(world.describe());
             broken = Optional.of(
@@ -63,18 +96,18 @@ final class Simulation {
                             ? e.getMessage()
                             : e + " at " + Stream.of(e.getStackTrace()).limit(5).toList());
         }
-        return new Result(broken, world.log, simulation.done, world.risks);
+        return new Result(broken, world.log, simulation.done, world.events, world.risks);
     }
 
     /** Leaves out every step of a failing history that the failure does not need. */
-    static Result shortest(Fixtures fixtures, long seed) throws IOException {
-        List<Move> moves = moves(seed);
-        Result best = run(fixtures, seed, moves);
+    static Result shortest(Fixtures fixtures, History history) throws IOException {
+        List<Move> moves = history.moves();
+        Result best = run(fixtures, history);
         for (int size : List.of(8, 3, 1, 1)) {
             for (int end = moves.size(); end > 0; end -= size) {
                 List<Move> fewer = new ArrayList<>(moves);
                 fewer.subList(Math.max(0, end - size), end).clear();
-                Result result = run(fixtures, seed, fewer);
+                Result result = run(fixtures, new History(history.seed(), history.layout(), fewer));
                 if (result.broken().equals(best.broken())) {
                     moves = fewer;
                     best = result;
@@ -94,19 +127,25 @@ final class Simulation {
         if (random.nextInt(4) == 0) {
             operator.submissions.killAfter(1 + random.nextInt(3));
         }
+        operator.interruptAt(move.interruptedAt());
         if (perform(move.action(), random)) {
             done.add(move.action());
         }
         Violation.require(
                 !world.fileMayRun || !world.leader.is(key -> !key.sealed() && !key.pausedForRecovery()),
                 "a key that was moved out stays out");
-        if (world.signer != rightSigner() && move.action() != Action.STOP_NODE && random.nextBoolean()) {
-            world.startNode(rightSigner(), random.nextBoolean());
+        if (world.signer != rightSigner()
+                && move.action() != Action.STOP_NODE
+                && move.action() != Action.STOP_ONE_NODE
+                && random.nextBoolean()) {
+            world.startNodes(rightSigner(), random.nextBoolean());
         }
         world.runBriefly(random);
         if (world.leader.state().isPresent()) {
             world.leader.backups.add(world.leader.ledger);
+            world.bundles.add(world.leader.ledger);
         }
+        new Status(world).checkTruth();
         world.note(world.describe());
     }
 
@@ -114,7 +153,8 @@ final class Simulation {
         Leader leader = world.leader;
         boolean inCluster = leader.is(key -> !key.sealed());
         boolean seenVoting = world.signer == World.Signer.FILE
-                && world.rpc.mode() == ModelRpc.Mode.CURRENT
+                && world.rpc.isCurrent()
+                && world.nodes.withPeers(false).isEmpty()
                 && !world.chain.jailed()
                 && !world.halted
                 && world.chain.lastVotedHeight() == world.chain.height();
@@ -130,6 +170,15 @@ final class Simulation {
             case REMOVE, REMOVE_WITH_FILE, LOSE_CLUSTER -> leader.state().isPresent();
             case REMOVE_UNCONFIRMED -> inCluster && world.isAboveAllSignatures(leader.mark());
             case RECOVER, RECOVER_WITH_HEIGHT, RECOVER_WAITING_CHAIN -> leader.lost.isPresent();
+            case STOP_ONE_NODE -> !world.nodes.started().isEmpty();
+            case RESTART_ONE_NODE -> world.signer == World.Signer.CLUSTER;
+            case LOSE_PEERS -> !world.nodes.withPeers(true).isEmpty();
+            case REGAIN_PEERS -> !world.nodes.withPeers(false).isEmpty();
+            case LOSE_NODE -> world.nodes.surviving().size() > 1;
+            case HOLD_VOTE -> world.nodes.started().stream().anyMatch(world.chain::isUp);
+            case LOSE_CLUSTER_WITH_OLDEST_BUNDLE -> leader.state().isPresent();
+            case RECOVER_AFTER_OUTAGE -> inCluster && world.signer == World.Signer.CLUSTER;
+            case INTERRUPT_TAKE_OVER -> world.signer == World.Signer.FILE;
             default -> true;
         };
     }
@@ -137,9 +186,9 @@ final class Simulation {
     private boolean perform(Action action, Random random) {
         return switch (action) {
             case WAIT -> always(() -> world.run(random.nextInt(24)));
-            case START_NODE -> always(() -> world.startNode(rightSigner(), false));
-            case LOSE_WAL -> always(() -> world.startNode(rightSigner(), true));
-            case STOP_NODE -> always(world::stopNode);
+            case START_NODE -> always(() -> world.startNodes(rightSigner(), false));
+            case LOSE_WAL -> always(() -> world.startNodes(rightSigner(), true));
+            case STOP_NODE -> always(world::stopNodes);
             case HALT -> always(() -> world.setHalted(true));
             case END_HALT -> always(() -> world.setHalted(false));
             case JAIL -> always(world.chain::jail);
@@ -157,7 +206,7 @@ final class Simulation {
             case TAKE_OVER_WAITING_CHAIN -> changes(() -> operator.giveFile(anyFile(random), true, true));
             case IMPORT -> changes(() -> operator.giveFile(anyFile(random), false, false));
             case RAISE -> changes(operator::raise);
-            case RAISE_FOR_WAITING_CHAIN -> changes(() -> operator.raiseForWaitingChain(Optional.empty()));
+            case RAISE_FOR_WAITING_CHAIN -> changes(() -> operator.raiseForWaitingChain(Optional.empty(), false));
             case PAUSE -> changes(operator::pause);
             case RESUME -> changes(operator::resume);
             case LOWER -> operator.pause() instanceof Plan.Done && changes(operator::lower);
@@ -171,7 +220,53 @@ final class Simulation {
             case RECOVER_WITH_HEIGHT -> changes(() -> operator.recover(false, true));
             case RECOVER_WAITING_CHAIN -> changes(() -> operator.recover(true, random.nextBoolean()));
             case HEAL -> new Healing(world, operator).run();
+            case STOP_ONE_NODE -> always(() -> world.stopNode(any(world.nodes.started(), random)));
+            case RESTART_ONE_NODE -> always(() -> world.nodes.start(any(world.nodes.surviving(), random), false));
+            case LOSE_PEERS -> always(() -> world.chain.losePeers(any(world.nodes.withPeers(true), random)));
+            case REGAIN_PEERS -> always(() -> world.regainPeers(any(world.nodes.withPeers(false), random)));
+            case LOSE_NODE -> always(() -> world.loseNode(any(world.nodes.surviving(), random)));
+            case HOLD_VOTE -> holdVote(any(world.nodes.started(), random));
+            case LOSE_CLUSTER_WITH_OLDEST_BUNDLE -> always(() -> exits.lose(world.bundles.get(0)));
+            case RECOVER_AFTER_OUTAGE -> recoverAfterOutage(random);
+            case INTERRUPT_TAKE_OVER -> {
+                operator.interruptAt(1 + random.nextInt(2));
+                yield changes(operator::takeOver) && world.events.contains(Event.INTERRUPTED);
+            }
         };
+    }
+
+    /** A node loses its peers, and votes while the other node restarts. */
+    private boolean holdVote(int node) {
+        List<Integer> others =
+                world.nodes.started().stream().filter(other -> other != node).toList();
+        others.forEach(world::stopNode);
+        world.chain.losePeers(node);
+        world.run(OUTAGE_TICKS);
+        others.forEach(other -> world.nodes.start(other, false));
+        return world.chain.heldBy(node).isPresent();
+    }
+
+    /** One outage cuts a node off, halts the chain and destroys the cluster. */
+    private boolean recoverAfterOutage(Random random) {
+        int node = any(world.nodes.started(), random);
+        world.setHalted(world.halted || !world.needsValidator || random.nextBoolean());
+        if (random.nextBoolean()) {
+            holdVote(node);
+        } else {
+            world.chain.losePeers(node);
+            world.run(OUTAGE_TICKS);
+        }
+        exits.lose(any(world.bundles, random));
+        switch (random.nextInt(6)) {
+            case 0 -> world.stopNode(any(world.nodes.started(), random));
+            case 1 -> world.nodes.surviving().stream().skip(1).forEach(world::loseNode);
+            default -> {}
+        }
+        world.note(world.describe());
+        boolean recovered = changes(() -> operator.recover(true, false));
+        world.startNodes(rightSigner(), false);
+        world.run(OUTAGE_TICKS);
+        return recovered;
     }
 
     private static boolean always(Runnable event) {
@@ -189,10 +284,9 @@ final class Simulation {
     private void runSecondSigner() {
         boolean watched = !world.leader.is(KeyState::paused);
         HeightRoundStep before = world.highestSigned();
-        world.secondSignerRan = true;
-        world.startNode(World.Signer.FILE, false);
+        world.startNodes(World.Signer.FILE, false);
         world.run(40);
-        world.stopNode();
+        world.stopNodes();
         // A signer whose file is from before a reset signs nothing.
         boolean signed = !world.highestSigned().equals(before);
         Violation.require(
@@ -203,8 +297,7 @@ final class Simulation {
     private void restore(LedgerState backup) {
         world.leader.restore(backup);
         world.usedElsewhere |= !world.isAboveAllSignatures(world.leader.mark());
-        world.refusal = Optional.empty();
-        world.answered = false;
+        world.nodes.forgetRequests();
     }
 
     private World.Signer rightSigner() {

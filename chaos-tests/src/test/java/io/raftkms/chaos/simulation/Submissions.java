@@ -36,22 +36,28 @@ final class Submissions {
         killedAfter = MOST_ENTRIES;
     }
 
+    boolean wasKilled(Plan end) {
+        return failure(end).map(Failure::code).equals(Optional.of(MessageCode.OUTCOME_UNKNOWN));
+    }
+
     /** @param untilDone whether the command plans again after a submission */
     Plan run(String name, boolean untilDone, Planning command) {
         Leader leader = world.leader;
         LedgerState before = leader.ledger;
-        Plan end = carryOut(command, untilDone, false, MOST_ENTRIES);
+        // The questions are answered once, because an answer can stop the node that the first plan has read.
+        Plan first = command.next(false);
+        Plan end = carryOut(first, command, untilDone, false, MOST_ENTRIES);
         Violation.require(entries < MOST_ENTRIES, name + " ends");
         LedgerState after = leader.ledger;
         String expected = leader.describe();
         int total = entries;
         for (int cut = 1; cut <= total && end instanceof Plan.Done; cut++) {
             leader.ledger = before;
-            carryOut(command, untilDone, false, cut);
+            carryOut(first, command, untilDone, false, cut);
             LedgerState interrupted = leader.ledger;
             for (boolean sameProcess : List.of(true, false)) {
                 leader.ledger = interrupted;
-                Plan again = carryOut(command, untilDone, sameProcess, MOST_ENTRIES);
+                Plan again = carryOut(command.next(sameProcess), command, untilDone, sameProcess, MOST_ENTRIES);
                 Optional<MessageCode> code = failure(again).map(Failure::code);
                 boolean lateFile = name.equals("state import")
                         && !sameProcess
@@ -75,15 +81,15 @@ final class Submissions {
         leader.ledger = after;
         if (killedAfter < total) {
             leader.ledger = before;
-            end = carryOut(command, untilDone, false, killedAfter);
+            end = carryOut(first, command, untilDone, false, killedAfter);
         }
         world.note(name + ": " + describe(end));
         return end;
     }
 
-    private Plan carryOut(Planning command, boolean untilDone, boolean repeated, int limit) {
+    private Plan carryOut(Plan first, Planning command, boolean untilDone, boolean repeated, int limit) {
         entries = 0;
-        Plan plan = command.next(repeated);
+        Plan plan = first;
         while (plan instanceof Plan.Submit submit) {
             for (Command entry : submit.commands()) {
                 if (entries == limit) {

@@ -8,6 +8,7 @@ import io.raftkms.chaos.chain.LiveChain;
 import io.raftkms.chaos.chain.Request;
 import io.raftkms.chaos.chain.SignatureBook;
 import io.raftkms.chaos.judge.Canonical.Position;
+import io.raftkms.consensus.ledger.LedgerState;
 import io.raftkms.consensus.rule.Decision;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.consensus.rule.MarkTrust;
@@ -30,13 +31,17 @@ import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
-/** One chain, its node, a signer with a state file, and a cluster. Every signature is checked as it is made. */
+/** One chain, the validator's nodes, a signer with a state file, and a cluster. Every signature is checked as it is made. */
 final class World {
-    /** The node makes one request per tick, so a step of a history can end between any two votes. */
+    /** A node makes one request per tick, so a step of a history can end between any two votes. */
     private static final Duration TICK = Duration.ofMillis(250);
 
     private static final int WATCH_TICKS = 24;
@@ -48,31 +53,28 @@ final class World {
         CLUSTER
     }
 
-    /** The node's last request to the cluster, which was refused. */
-    record Refusal(HeightRoundStep asked, Decision.Refuse decision) {}
-
     final Fixtures fixtures;
     final ChainModel chain;
+    final Layout layout;
+    final OwnNodes nodes;
     final ModelRpc rpc;
     final boolean needsValidator;
     final List<String> log = new ArrayList<>();
     final Set<Risk> risks = EnumSet.noneOf(Risk.class);
+    final Set<Event> events = EnumSet.noneOf(Event.class);
+    /** The ledgers that any cluster of this history has had with the key, the oldest first. */
+    final List<LedgerState> bundles = new ArrayList<>();
     /** Every state that the signer's file has had, the present one last. */
     final List<byte[]> files = new ArrayList<>();
 
     Leader leader;
     Signer signer = Signer.NONE;
-    Optional<Refusal> refusal = Optional.empty();
     Instant now = Instant.parse("2026-01-01T00:00:00Z");
     boolean halted;
-    /** Whether the node's last request since its start was signed. */
-    boolean answered;
     /** Whether the operator has been told that the signer with the file may run. */
     boolean fileMayRun = true;
     /** Whether that signer has signed since the cluster last sealed the key. */
     boolean usedElsewhere;
-    /** Whether that signer was started by accident after a takeover. */
-    boolean secondSignerRan;
     /** Whether the key was enrolled from a file that is below a signature. */
     boolean importedOldFile;
     /** Whether, in addition, RPC could not show every vote at that time. */
@@ -81,28 +83,41 @@ final class World {
     private final SignatureBook book = new SignatureBook();
     private final FileSigner fileSigner;
     private final Set<HeightRoundStep> excused = new HashSet<>();
-    private long connection;
+    /** The positions signed since the last reset, except for those in {@link #lost}. */
+    private final NavigableSet<Position> signed = new TreeSet<>();
+    /** Signatures that no node has any longer, and that never reached the network. They cannot become evidence. */
+    private final Set<Position> lost = new HashSet<>();
+    /** When the signer with the file last signed although the key belonged to the cluster. */
+    private Instant secondSignerSigned = Instant.MIN;
+    /** The chain's height when the nodes were last unhealthy, or the validator was last jailed. */
+    private long lastHindered;
 
-    World(Fixtures fixtures, Random random) throws IOException {
+    World(Fixtures fixtures, Layout layout, Random random) throws IOException {
+        this(fixtures, layout, random.nextBoolean(), random);
+    }
+
+    World(Fixtures fixtures, Layout layout, boolean needsValidator, Random random) throws IOException {
         this.fixtures = fixtures;
-        needsValidator = random.nextBoolean();
+        this.layout = layout;
+        this.needsValidator = needsValidator;
         int power = needsValidator ? 40 : 10;
         int version = 4 + random.nextInt(2);
         long first = random.nextInt(6) == 0 ? 1 : OLD_CHAIN_HEIGHT;
         LiveChain.Settings settings = new LiveChain.Settings(
-                Fixtures.CHAIN, Duration.ofSeconds(1), power, first, 1, Duration.ZERO, random.nextLong());
+                Fixtures.CHAIN, Duration.ofSeconds(1), power, first, layout.nodes(), Duration.ZERO, random.nextLong());
         chain = new ChainModel(settings, fixtures.key.publicKey().hex(), book, () -> now, new Random(settings.seed()));
-        rpc = new ModelRpc(chain, () -> now);
+        nodes = new OwnNodes(chain, layout.nodes());
+        rpc = new ModelRpc(chain, layout, fixtures.independentNode, () -> now);
         leader = new Leader(fixtures.key, version, FirstMarks.ANY, false, Optional.empty());
         fileSigner = fixtures.newSigner("validator");
         copyFile();
-        log.add("power " + power + " %, log version " + version + ", first height " + first);
+        log.add(layout + ", power " + power + " %, log version " + version + ", first height " + first);
         chain.start();
         if (random.nextBoolean()) {
             rpc.set(ModelRpc.Mode.values()[random.nextInt(ModelRpc.Mode.values().length)]);
         }
         if (first > 1) {
-            startNode(Signer.FILE, false);
+            startNodes(Signer.FILE, false);
             while (chain.height() < first + 2) {
                 run(1);
             }
@@ -110,24 +125,60 @@ final class World {
         }
     }
 
-    void startNode(Signer next, boolean loseWal) {
-        stopNode();
+    /** Restarts the nodes with this signer. Only the first one runs with the file. */
+    void startNodes(Signer next, boolean loseWal) {
+        stopNodes();
         signer = next;
-        connection++;
-        chain.startNode(0, loseWal);
-        chain.setConnected(0, true);
+        List<Integer> all = nodes.surviving();
+        List<Integer> starting = next == Signer.FILE ? all.subList(0, 1) : all;
+        noticeLosses(() -> starting.forEach(node -> nodes.start(node, loseWal)));
     }
 
-    void stopNode() {
-        chain.stopNodes();
-        signer = Signer.NONE;
-        refusal = Optional.empty();
-        answered = false;
+    void stopNodes() {
+        nodes.started().forEach(this::stopNode);
+    }
+
+    void stopNode(int node) {
+        nodes.stop(node);
+        if (nodes.started().isEmpty()) {
+            signer = Signer.NONE;
+        }
+    }
+
+    /** The node's host is destroyed. The cluster still knows its relay. */
+    void loseNode(int node) {
+        stopNode(node);
+        noticeLosses(() -> nodes.lose(node));
+    }
+
+    void regainPeers(int node) {
+        if (chain.heldBy(node).isPresent()) {
+            events.add(Event.HELD_VOTE_GOSSIPED);
+        }
+        chain.regainPeers(node);
+    }
+
+    private void noticeLosses(Runnable change) {
+        List<Position> kept = openSignatures().filter(this::isKept).toList();
+        change.run();
+        kept.stream().filter(at -> !isKept(at)).forEach(at -> {
+            note("the signature at " + position(at) + " is lost");
+            signed.remove(at);
+            lost.add(at);
+        });
+    }
+
+    private boolean isKept(Position at) {
+        return chain.networkHas(at) || nodes.surviving().stream().anyMatch(node -> chain.nodeHas(node, at));
+    }
+
+    boolean waitsForLostVote() {
+        return chain.waitsForUs() && lost.stream().anyMatch(at -> at.height() == chain.height() + 1);
     }
 
     void stopFileSigner() {
         if (signer == Signer.FILE) {
-            stopNode();
+            stopNodes();
         }
     }
 
@@ -142,8 +193,10 @@ final class World {
 
     /** A testnet starts again, and its node's data and state file are wiped. */
     void reset() {
-        stopNode();
+        stopNodes();
         chain.reset();
+        signed.clear();
+        lost.clear();
         halted = false;
         rpc.set(rpc.mode());
         install(files.get(0));
@@ -153,13 +206,26 @@ final class World {
         for (int tick = 0; tick < ticks; tick++) {
             now = now.plus(TICK);
             chain.advance();
-            chain.next(0)
-                    .ifPresent(request ->
-                            chain.answer(0, signer == Signer.FILE ? askFileSigner(request) : askCluster(request)));
+            nodes.started().forEach(node -> chain.next(node).ifPresent(request -> serve(node, request)));
+            if (!nodesAreHealthy() || chain.jailed()) {
+                lastHindered = chain.height();
+            }
             rpc.tick();
             leader.read(rpc, now).ifPresent(this::follow);
         }
         book.conflicts().forEach(this::judge);
+    }
+
+    private void serve(int node, Request request) {
+        Answer answer = signer == Signer.FILE ? askFileSigner(request) : askCluster(node, request);
+        boolean valid = chain.answer(node, answer);
+        if (valid && request instanceof Request.Sign sign) {
+            Position at = sign.message().at();
+            signed.add(at);
+            if (chain.nodeHas(node, at) && at.height() > chain.height() && !chain.networkHas(at)) {
+                events.add(Event.VOTE_HELD);
+            }
+        }
     }
 
     /** Often stops right after a vote that no commit has yet, which is when a move is most dangerous. */
@@ -187,7 +253,9 @@ final class World {
 
     private void follow(ConfirmationRule.Outcome outcome) {
         if (outcome instanceof ConfirmationRule.Alarm alarm) {
-            Violation.require(secondSignerRan, "an alarm needs a second signer");
+            Violation.require(
+                    !secondSignerSigned.isBefore(leader.watchingSince()), "a pause needs a second signer's signature");
+            events.add(Event.SECOND_SIGNER_PAUSED);
             leader.submit(alarm.command());
         } else if (outcome instanceof ConfirmationRule.Raise raise) {
             leader.submit(raise.command());
@@ -201,26 +269,31 @@ final class World {
     private Answer askFileSigner(Request request) {
         Answer answer = fileSigner.answer(request);
         if (answer instanceof Answer.Signed) {
-            usedElsewhere |= !position(((Request.Sign) request).message().at()).equals(positionOf(file()));
+            boolean isNew = !position(((Request.Sign) request).message().at()).equals(positionOf(file()));
+            usedElsewhere |= isNew;
+            if (isNew && !fileMayRun) {
+                secondSignerSigned = now;
+            }
             copyFile();
         }
         return answer;
     }
 
-    private Answer askCluster(Request request) {
+    private Answer askCluster(int node, Request request) {
         if (!(request instanceof Request.Sign sign)) {
-            return new Answer.PublicKey(fixtures.key.publicKey().hex());
+            // A node cannot start, and serves no RPC, until the cluster has the key.
+            return leader.is(key -> !key.sealed())
+                    ? new Answer.PublicKey(fixtures.key.publicKey().hex())
+                    : new Answer.Failed("not enrolled");
         }
         HeightRoundStep at = position(sign.message().at());
         ByteString bytes = ByteString.copyFrom(sign.message().signBytes());
         Instant time = sign.message().time();
-        Decision decision = leader.reserve(new Reservation(at, bytes), connection);
-        answered = !(decision instanceof Decision.Refuse);
+        Decision decision = leader.reserve(new Reservation(at, bytes), nodes.connection(node));
+        nodes.record(node, at, decision);
         if (decision instanceof Decision.Refuse refuse) {
-            refusal = Optional.of(new Refusal(at, refuse));
             return new Answer.Failed(refuse.reason().name());
         }
-        refusal = Optional.empty();
         if (decision instanceof Decision.Reuse reuse) {
             bytes = reuse.signBytes();
             if (CanonicalMessage.parse(bytes).orElseThrow() instanceof CanonicalMessage.CanonicalVote vote) {
@@ -232,6 +305,8 @@ final class World {
             Violation.require(trustsOldFile(at), "the cluster signs nothing new at or below a signature");
             risks.add(Risk.IMPORTED_MARK_TOO_LOW);
             excused.add(at);
+        } else if (lost.contains(sign.message().at())) {
+            risks.add(Risk.SIGNED_OVER_LOST_VOTE);
         }
         return new Answer.Signed(SignatureBook.CLUSTER, time, HexFormat.of().formatHex(fixtures.sign(bytes)));
     }
@@ -250,6 +325,9 @@ final class World {
                 conflict.height(),
                 conflict.round(),
                 Step.valueOf(conflict.step().toUpperCase(Locale.ROOT)));
+        if (lost.stream().map(World::position).anyMatch(at::equals)) {
+            excused.add(at);
+        }
         if (!excused.contains(at)) {
             note(conflict.toString());
             throw new Violation("no two signatures conflict");
@@ -257,7 +335,23 @@ final class World {
     }
 
     HeightRoundStep highestSigned() {
-        return chain.highestSigned().map(World::position).orElse(HeightRoundStep.ZERO);
+        return signed.isEmpty() ? HeightRoundStep.ZERO : position(signed.last());
+    }
+
+    /** The key's signatures at the open height, the last one first. */
+    Stream<Position> openSignatures() {
+        return signed.tailSet(new Position(chain.height() + 1, 0, 0), true).descendingSet().stream();
+    }
+
+    /** Whether all surviving nodes use the cluster, and follow the chain. */
+    boolean nodesAreHealthy() {
+        return signer == Signer.CLUSTER
+                && nodes.surviving().stream().allMatch(node -> chain.isUp(node) && chain.hasPeers(node));
+    }
+
+    /** The number of the newest blocks that lack our vote, although the nodes were healthy and the validator not jailed. */
+    long blocksMissedByHealthyNodes() {
+        return chain.height() - Math.max(chain.lastVotedHeight(), lastHindered);
     }
 
     /** Whether the key has signed nothing above this position since the last reset. */
@@ -296,7 +390,7 @@ final class World {
         }
     }
 
-    private static HeightRoundStep position(Position at) {
+    static HeightRoundStep position(Position at) {
         return new HeightRoundStep(at.height(), (int) at.round(), Step.ofNumber(at.step()));
     }
 
@@ -307,6 +401,7 @@ final class World {
     String describe() {
         return leader.describe() + " | block " + chain.height() + (halted ? ", halted" : "")
                 + (chain.jailed() ? ", jailed" : "") + (chain.waitsForUs() ? ", waits" : "") + ", signed "
-                + highestSigned() + ", signer " + signer + ", RPC " + rpc.mode();
+                + highestSigned() + ", signer " + signer + ", RPC " + rpc.mode() + ", nodes "
+                + IntStream.range(0, layout.nodes()).mapToObj(nodes::describe).toList();
     }
 }

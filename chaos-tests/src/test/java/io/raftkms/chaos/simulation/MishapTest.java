@@ -1,0 +1,135 @@
+package io.raftkms.chaos.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkms.chaos.judge.Canonical.Position;
+import io.raftkms.consensus.ledger.LedgerState;
+import io.raftkms.consensus.rule.KeyState;
+import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.signer.service.plan.Plan;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Random;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Short histories in which nodes disagree or stop. The {@link World} checks every signature as in a random history. */
+class MishapTest {
+    private Fixtures fixtures;
+    private World world;
+    private Operator operator;
+    private LedgerState bundle;
+
+    @BeforeEach
+    void createFixtures(@TempDir Path directory) throws IOException {
+        fixtures = new Fixtures(directory);
+    }
+
+    @AfterEach
+    void closeFixtures() {
+        fixtures.close();
+    }
+
+    private void startOldSigner(Layout layout, boolean needsValidator) throws IOException {
+        world = new World(fixtures, layout, needsValidator, new Random(1));
+        world.rpc.set(ModelRpc.Mode.CURRENT);
+        operator = new Operator(world);
+        assertThat(world.signer).isEqualTo(World.Signer.FILE);
+    }
+
+    /** The chain needs our validator, which has voted through the cluster since the bundle. A height has just opened. */
+    private Position signThroughCluster(Layout layout) throws IOException {
+        startOldSigner(layout, true);
+        assertThat(new Healing(world, operator).run()).isTrue();
+        bundle = world.leader.ledger;
+        long height = world.chain.height() + 5;
+        for (int tick = 0; tick < 100 && world.chain.height() < height; tick++) {
+            world.run(1);
+        }
+        return new Position(height + 1, 0, Position.PREVOTE);
+    }
+
+    private void holdPrevote(int node, Position prevote) {
+        world.nodes.started().stream().filter(other -> other != node).forEach(world::stopNode);
+        world.chain.losePeers(node);
+        world.run(8);
+        world.nodes.stopped().forEach(other -> world.nodes.start(other, false));
+        world.run(8);
+        assertThat(world.chain.heldBy(node)).contains(prevote);
+    }
+
+    private Plan recoverWaitingChain() {
+        new Exits(world, operator).lose(bundle);
+        return operator.recover(true, false);
+    }
+
+    private void restartAndHeal() {
+        world.startNodes(World.Signer.CLUSTER, false);
+        world.run(8);
+        assertThat(new Healing(world, operator).run()).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void recoveryFindsThePrevoteThatANodeWithoutPeersLacks(int cutOff) throws IOException {
+        Position prevote = signThroughCluster(Layout.TWO_NODES);
+        world.chain.losePeers(cutOff);
+        world.setHalted(true);
+        world.run(8);
+        assertThat(world.chain.networkHas(prevote)).isTrue();
+        assertThat(world.chain.nodeHas(cutOff, prevote)).isFalse();
+
+        assertThat(recoverWaitingChain()).isInstanceOf(Plan.Done.class);
+        restartAndHeal();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, 0, false", "2, 1, false", "2, 1, true", "1, 0, true"})
+    void recoveryFindsThePrevoteThatOnlyANodeWithoutPeersHas(int nodes, int holder, boolean independentRpc)
+            throws IOException {
+        Position prevote = signThroughCluster(new Layout(nodes, true, independentRpc));
+        holdPrevote(holder, prevote);
+
+        assertThat(recoverWaitingChain()).isInstanceOf(Plan.Done.class);
+        HeightRoundStep mark = world.leader.mark();
+        restartAndHeal();
+        assertThat(mark).isEqualTo(World.position(prevote));
+    }
+
+    @Test
+    void recoveryAsksAboutAStoppedNodeThatHoldsThePrevote() throws IOException {
+        Position prevote = signThroughCluster(Layout.TWO_NODES);
+        holdPrevote(1, prevote);
+        world.stopNode(1);
+
+        assertThat(recoverWaitingChain()).isNotInstanceOf(Plan.Done.class);
+        assertThat(world.leader.is(KeyState::pausedForRecovery)).isTrue();
+        restartAndHeal();
+    }
+
+    @Test
+    void recoveryEndsAlthoughANodeIsLostForGood() throws IOException {
+        signThroughCluster(Layout.TWO_NODES);
+        world.loseNode(0);
+        new Exits(world, operator).lose(bundle);
+
+        restartAndHeal();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 1", "1, 2", "2, 2"})
+    void takeOverCanBeRepeatedAfterEveryQuestion(int nodes, int question) throws IOException {
+        startOldSigner(new Layout(nodes, true, false), false);
+        operator.interruptAt(question);
+
+        assertThat(operator.takeOver()).isInstanceOf(Plan.Done.class);
+        assertThat(world.events).contains(question == 1 ? Event.INTERRUPTED : Event.INTERRUPTED_WITHOUT_RPC);
+        assertThat(world.leader.is(KeyState::lacksStateFile)).isTrue();
+        restartAndHeal();
+    }
+}
