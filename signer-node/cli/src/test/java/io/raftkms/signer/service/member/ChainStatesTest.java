@@ -10,6 +10,7 @@ import com.google.protobuf.ByteString;
 import io.raftkms.consensus.ledger.Answer;
 import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.ledger.KeySelection;
+import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.rule.Guess;
 import io.raftkms.consensus.rule.KeyState;
@@ -22,6 +23,7 @@ import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.signer.service.api.ChainDefinition;
 import io.raftkms.signer.service.report.ChainState;
 import io.raftkms.signer.service.report.ChainStatus;
+import io.raftkms.signer.service.report.Verdict;
 import io.raftkms.signer.service.rpc.FakeNode;
 import io.raftkms.signer.simulator.SimulatedValidator.SigningOutcome;
 import java.io.IOException;
@@ -142,6 +144,33 @@ class ChainStatesTest {
                 .startsWith("raftkms chain take-over chain-2 -c ");
         assertThat(scene.status("").out()).startsWith("READY");
         assertThat(scene.http("/readyz")).startsWith("200");
+    }
+
+    @Test
+    void unfinishedRecoveryIsDownUntilItsChainIsGivenUp() throws Exception {
+        single().signing().recoverWithoutChain();
+
+        assertThat(scene.run("status -c " + scene.file("a")).exitCode()).isEqualTo(25);
+        assertThat(scene.http("/healthz/cluster")).startsWith("503 ");
+        assertThat(scene.status("--health").exitCode()).isZero();
+        List<Remedy> steps = scene.line(ChainState.NOT_ENROLLED).why().advice().remedies();
+        assertThat(steps)
+                .extracting(Remedy::command)
+                .containsExactly(List.of("chain", "remove"), List.of("state", "recover"));
+        String retire = String.join(" ", steps.get(0).words()) + " --yes";
+        assertThat(scene.run(retire.replace(" --retire", "")).err()).contains(MessageCode.MARK_UNCONFIRMED.code());
+        scene.works(retire + " --dry-run");
+        assertThat(scene.http("/healthz/cluster")).startsWith("503 ");
+
+        scene.works(retire);
+
+        assertThat(scene.key().sealed()).isTrue();
+        assertThat(scene.key().mark().height()).isEqualTo(3);
+        assertThat(scene.http("/healthz/cluster")).isEqualTo("200 healthy");
+        assertThat(scene.report("a").overview().problems()).noneMatch(problem -> problem.severity() == Verdict.DOWN);
+        scene.works(retire);
+        scene.works("state recover --yes -c " + scene.file("a"));
+        assertThat(scene.key().sealed()).isTrue();
     }
 
     @Test

@@ -180,6 +180,19 @@ final class StatusScene implements AutoCloseable {
         }
     }
 
+    /** Replaces a single member by a recovered one in the same directory, whose file has lost the chain and its key. */
+    void recoverWithoutChain() throws Exception {
+        stop("a");
+        List<Integer> ports = FreePorts.take(3);
+        works(
+                "cluster recover --survivor %s --out new --fenced a=retired-by-this-command --member d=127.0.0.1:%d,%d,http=%d"
+                        .formatted(file("a").getParent(), ports.get(0), ports.get(1), ports.get(2)));
+        Files.move(file("a").getParent(), directory.resolve("old"));
+        Files.move(directory.resolve("new/d"), file("a").getParent());
+        edit(text -> text.replaceAll("(?ms)^\\[\\[(chain|validator|providers\\.\\w+)]].*?(?=^\\[|\\z)", ""));
+        start();
+    }
+
     private RunningMember leader() {
         return soon().until(
                         () -> running.values().stream()

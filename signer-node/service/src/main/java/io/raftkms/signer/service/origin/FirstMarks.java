@@ -10,7 +10,6 @@ import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.protocol.signbytes.Step;
-import io.raftkms.signer.service.api.KeyFloor;
 import io.raftkms.signer.service.api.RecoveryFile;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -126,18 +125,17 @@ public final class FirstMarks {
         return keysOf(HomeOrigin.RECOVER);
     }
 
-    /** Those of the {@link #recovered} keys that the recovery file does not show as sealed. */
+    /** Those of the {@link #recovered} keys that signed in the lost cluster: neither sealed, nor only the next key. */
     public List<HomeOrigin.Key> awaited() {
         if (recovered().isEmpty()) {
             return List.of();
         }
         try {
-            List<HomeOrigin.Key> sealed =
-                    RecoveryFile.read(home.orElseThrow().resolve(RecoveryFile.NAME)).keys().stream()
-                            .filter(KeyFloor::sealed)
-                            .map(old -> new HomeOrigin.Key(old.chainId(), old.publicKey()))
-                            .toList();
-            return recovered().stream().filter(key -> !sealed.contains(key)).toList();
+            return RecoveryFile.read(home.orElseThrow().resolve(RecoveryFile.NAME)).keys().stream()
+                    .filter(old -> !old.sealed())
+                    .map(old -> new HomeOrigin.Key(old.chainId(), old.publicKey()))
+                    .filter(recovered()::contains)
+                    .toList();
         } catch (IOException | CommandException unknown) {
             return recovered();
         }

@@ -4,6 +4,7 @@ import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.Placeholder;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.signer.service.api.KeyReport;
+import io.raftkms.signer.service.origin.OutdatedRelays;
 import io.raftkms.signer.signing.reason.ReasonCode;
 import java.util.Comparator;
 import java.util.List;
@@ -63,6 +64,20 @@ final class NodeTroubles {
 
     private NotReady noLink() {
         String file = ConfigurationPaths.ofSelf(report);
+        List<String> listed = chain.definition().map(DefinedChain::relays).orElse(List.of());
+        if (!listed.isEmpty()
+                && chain.unsealed().stream().anyMatch(key -> report.isRecovered(chain.id(), key.address()))) {
+            // The data of a recovery can be older than a move of the node.
+            return new NotReady(
+                    "no member or relay has a link to a node of " + chain.id(),
+                    Advice.of(
+                                    "start relay " + String.join(" or ", listed) + ", and move it to this cluster. ",
+                                    OutdatedRelays.bringIn(),
+                                    " ",
+                                    OutdatedRelays.replace(listed.get(0)))
+                            .map(Remedy::asOptional)
+                            .after(Remedy.startRelay(listed.get(0))));
+        }
         if (chain.isDefined()) {
             return new NotReady(
                     "no member or relay has a link to a node of " + chain.id(),

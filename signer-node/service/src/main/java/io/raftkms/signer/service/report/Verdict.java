@@ -6,6 +6,6 @@ public enum Verdict {
     OK,
     /** Something needs attention, but no chain has stopped unless an operator stopped it. */
     DEGRADED,
-    /** The cluster has no leader, or at least one chain should sign and does not. */
+    /** The cluster has no leader, or at least one chain should sign and does not, as in an unfinished recovery. */
     DOWN
 }
