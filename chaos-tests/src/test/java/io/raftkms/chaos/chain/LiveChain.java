@@ -8,6 +8,7 @@ import io.raftkms.signer.simulator.Observer;
 import io.raftkms.signer.simulator.SimulatedValidator;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
@@ -16,10 +17,14 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * A {@link ChainModel} in real time, with RPC and privval listeners on loopback ports. Thread-safe. Methods without a
@@ -60,9 +65,10 @@ public final class LiveChain implements AutoCloseable {
     private final ChainModel model;
 
     private final List<Integer> signerPorts;
-    private final ChainRpcServer rpc;
+    private final ChainRpcServer independentRpc;
+    private final List<ChainRpcServer> nodeRpc = new ArrayList<>();
     private final Thread timer;
-    private final List<ListeningNode> listening = new ArrayList<>();
+    private final Map<Integer, ListeningNode> listening = new TreeMap<>();
     /** The signer for the next restart; empty for a remote signer. */
     private Optional<FileSigner> configured = Optional.empty();
 
@@ -70,13 +76,20 @@ public final class LiveChain implements AutoCloseable {
     private Optional<Thread> sickNode = Optional.empty();
     private Optional<FileSigner> serving = Optional.empty();
     private volatile Optional<Instant> lastRemoteSignature = Optional.empty();
+    private volatile Optional<Instant> lastVoteInBlock = Optional.empty();
+    private long lastVotedHeight;
+    private long fileSignatures;
 
-    /** Creates the chain before its genesis, with stopped nodes. RPC answers from now on. */
+    /** Creates the chain before its genesis, with stopped nodes. The independent node answers from now on. */
     public LiveChain(Settings settings, String publicKeyHex, SignatureBook book) throws IOException {
         model = new ChainModel(settings, publicKeyHex, book, Clock.systemUTC(), new Random(settings.seed()));
         signerPorts = List.copyOf(FreePorts.take(settings.nodes()));
         RpcAnswers answers = new RpcAnswers(model);
-        rpc = new ChainRpcServer(FreePorts.take(), uri -> read(() -> answers.get(uri)));
+        independentRpc = new ChainRpcServer(FreePorts.take(), uri -> read(() -> Optional.of(answers.get(uri))));
+        independentRpc.listen();
+        for (int node : nodes()) {
+            nodeRpc.add(new ChainRpcServer(FreePorts.take(), uri -> read(() -> RpcAnswers.ofNode(model, node, uri))));
+        }
         timer = new Thread(this::keepTime, settings.id() + "-chain");
         timer.setDaemon(true);
         timer.start();
@@ -96,8 +109,33 @@ public final class LiveChain implements AutoCloseable {
     }
 
     private void advance() {
-        serving.ifPresentOrElse(signer -> model.serve(0, signer::answer), model::advance);
+        serving.ifPresentOrElse(signer -> model.serve(0, request -> ask(signer, request)), model::advance);
+        if (model.lastVotedHeight() > lastVotedHeight) {
+            lastVoteInBlock = Optional.of(Instant.now());
+        }
+        lastVotedHeight = model.lastVotedHeight();
+        nodes().forEach(this::serveRpcWhileUp);
         model.notifyAll();
+    }
+
+    private Answer ask(FileSigner signer, Request request) {
+        Answer answer = signer.answer(request);
+        fileSignatures += answer instanceof Answer.Signed ? 1 : 0;
+        return answer;
+    }
+
+    private void serveRpcWhileUp(int node) {
+        try {
+            if (model.isUp(node)) {
+                nodeRpc.get(node).listen();
+            } else {
+                nodeRpc.get(node).stop();
+            }
+        } catch (BindException stillInUse) {
+            // See ListeningNode.listenWhenFree. The next step tries again.
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private void change(Runnable change) {
@@ -118,9 +156,23 @@ public final class LiveChain implements AutoCloseable {
         return signerPorts;
     }
 
-    /** The port of RPC, which also answers while the nodes are stopped. */
+    /** The numbers of our nodes. */
+    public List<Integer> nodes() {
+        return IntStream.range(0, signerPorts.size()).boxed().toList();
+    }
+
+    /** The RPC port of an independent node, which always runs and has peers. */
     public int rpcPort() {
-        return rpc.port();
+        return independentRpc.port();
+    }
+
+    /** The RPC port of one of our nodes. It is open only while that node is up. */
+    public int rpcPort(int node) {
+        return nodeRpc.get(node).port();
+    }
+
+    private List<ChainRpcServer> rpcServers() {
+        return Stream.concat(Stream.of(independentRpc), nodeRpc.stream()).toList();
     }
 
     /** Restarts all nodes without their WAL. Each waits until a remote signer gives it a public key. */
@@ -135,14 +187,14 @@ public final class LiveChain implements AutoCloseable {
         restartNodes(true);
     }
 
-    /** Restarts the nodes with the signer that they last had. */
+    /** Restarts the nodes with the signer that they last had. A node that alone holds a signature keeps its WAL. */
     public synchronized void restartNodes(boolean loseWal) {
         stopNodes();
         try {
             if (configured.isPresent()) {
                 configured.get().load();
                 change(() -> {
-                    model.startNode(0, loseWal);
+                    startInModel(0, loseWal);
                     serving = configured;
                 });
             } else {
@@ -156,27 +208,29 @@ public final class LiveChain implements AutoCloseable {
         }
     }
 
+    private void startInModel(int node, boolean loseWal) {
+        model.startNode(node, loseWal && model.heldBy(node).isEmpty());
+    }
+
+    /** Starts a node with its WAL and a remote signer, unless it runs. */
+    public synchronized void startNode(int node) {
+        if (!listening.containsKey(node)) {
+            listen(node, false);
+        }
+    }
+
     private void listen(int index, boolean loseWal) {
-        change(() -> model.startNode(index, loseWal));
+        change(() -> startInModel(index, loseWal));
         ListeningNode node = new ListeningNode(
                 model, index, signerPorts.get(index), () -> lastRemoteSignature = Optional.of(Instant.now()));
         node.start();
-        listening.add(node);
+        listening.put(index, node);
     }
 
     /** Stops the nodes, after up to five seconds for a signature that is on its way. Nothing is asked afterwards. */
     public synchronized void stopNodes() {
-        listening.forEach(ListeningNode::beginStop);
-        for (ListeningNode node : listening) {
-            try {
-                node.stop();
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
-        }
-        listening.clear();
+        listening.values().forEach(ListeningNode::beginStop);
+        nodes().forEach(this::stopListening);
         stopSickNode();
         change(() -> {
             serving = Optional.empty();
@@ -184,10 +238,28 @@ public final class LiveChain implements AutoCloseable {
         });
     }
 
-    /** Makes the RPC server sick, or replaces the nodes with a sick one, until {@link #heal}. */
+    /** As {@link #stopNodes}, for one node that has a remote signer. */
+    public synchronized void stopNode(int node) {
+        stopListening(node);
+        change(() -> model.stopNode(node));
+    }
+
+    private void stopListening(int index) {
+        try {
+            if (listening.containsKey(index)) {
+                listening.remove(index).stop();
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Makes the RPC servers sick, or replaces the nodes with a sick one, until {@link #heal}. */
     public synchronized void fallSick(Sickness sickness) {
         if (sickness.isOfRpc()) {
-            rpc.setSickness(Optional.of(sickness));
+            rpcServers().forEach(rpc -> rpc.setSickness(Optional.of(sickness)));
             return;
         }
         stopNodes();
@@ -236,12 +308,13 @@ public final class LiveChain implements AutoCloseable {
 
     /** How often a signer has met a sickness of this chain. */
     public long symptoms() {
-        return sickMoves.get() + rpc.sickAnswers();
+        return sickMoves.get()
+                + rpcServers().stream().mapToLong(ChainRpcServer::sickAnswers).sum();
     }
 
     /** Ends the sickness, and forgives the blocks that a sick node has missed. */
     public synchronized void heal() {
-        rpc.setSickness(Optional.empty());
+        rpcServers().forEach(rpc -> rpc.setSickness(Optional.empty()));
         if (sickNode.isPresent()) {
             restartNodes(false);
             unjail();
@@ -267,6 +340,33 @@ public final class LiveChain implements AutoCloseable {
 
     public void resume() {
         change(model::resume);
+    }
+
+    public void losePeers(int node) {
+        change(() -> model.losePeers(node));
+    }
+
+    /** Gives all nodes their peers back. */
+    public void regainPeers() {
+        change(() -> nodes().stream().filter(node -> !model.hasPeers(node)).forEach(model::regainPeers));
+    }
+
+    public boolean hasPeers(int node) {
+        return read(() -> model.hasPeers(node));
+    }
+
+    public boolean isUp(int node) {
+        return read(() -> model.isUp(node));
+    }
+
+    public long height(int node) {
+        return read(() -> model.height(node));
+    }
+
+    /** Whether a node has received a vote that it has not passed on. */
+    public boolean holdsVote(int node) {
+        return read(() ->
+                model.heldBy(node).filter(at -> at.step() != Position.PROPOSAL).isPresent());
     }
 
     public void jail() {
@@ -318,6 +418,16 @@ public final class LiveChain implements AutoCloseable {
         return lastRemoteSignature;
     }
 
+    /** When a block last got our precommit, by the wall clock. */
+    public Optional<Instant> lastVoteInBlock() {
+        return lastVoteInBlock;
+    }
+
+    /** The number of signatures that file signers have given. */
+    public long fileSignatures() {
+        return read(() -> fileSignatures);
+    }
+
     /** One line for a failure report. */
     public String describe() {
         return read(() -> model.describe()
@@ -326,9 +436,10 @@ public final class LiveChain implements AutoCloseable {
 
     @Override
     public void close() {
-        try (rpc) {
+        try {
             stopNodes();
         } finally {
+            rpcServers().forEach(ChainRpcServer::close);
             timer.interrupt();
         }
     }

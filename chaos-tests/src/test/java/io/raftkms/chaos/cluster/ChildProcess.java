@@ -31,10 +31,24 @@ public final class ChildProcess implements AutoCloseable {
      * @param log output and errors are appended to it
      */
     public static ChildProcess start(String name, List<String> command, Path log) throws IOException {
+        return start(
+                name,
+                command,
+                log,
+                ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()));
+    }
+
+    /** As {@link #start}, for a process that reads what {@link #type} sends. */
+    public static ChildProcess startWithInput(String name, List<String> command, Path log) throws IOException {
+        return start(name, command, log, ProcessBuilder.Redirect.PIPE);
+    }
+
+    private static ChildProcess start(String name, List<String> command, Path log, ProcessBuilder.Redirect input)
+            throws IOException {
         Process process = new ProcessBuilder(command)
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
-                .redirectInput(ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()))
+                .redirectInput(input)
                 .start();
         return new ChildProcess(name, process, log);
     }
@@ -53,6 +67,17 @@ public final class ChildProcess implements AutoCloseable {
 
     public boolean isAlive() {
         return process.isAlive();
+    }
+
+    /** Sends a line to the standard input. */
+    public void type(String line) throws IOException {
+        process.getOutputStream().write((line + "\n").getBytes(StandardCharsets.UTF_8));
+        process.getOutputStream().flush();
+    }
+
+    /** Sends SIGKILL to the processes that this process has started. */
+    public void killDescendants() {
+        process.descendants().forEach(ProcessHandle::destroyForcibly);
     }
 
     /** Sends SIGKILL and waits until the process is gone. */

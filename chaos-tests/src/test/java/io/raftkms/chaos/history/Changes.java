@@ -32,6 +32,7 @@ final class Changes {
     private Mishap mishap = Mishap.NONE;
     private int commandsBefore;
     private int changesBefore;
+    private int questionsBefore;
 
     Changes(Site site, Shell shell, Journal journal) {
         this.site = site;
@@ -39,16 +40,24 @@ final class Changes {
         this.journal = journal;
     }
 
-    /** Chooses the command that meets the fault, and the request within that command. */
-    void expect(Mishap next, int commands, SplittableRandom random) {
-        mishap = next.isInCluster() ? next : Mishap.NONE;
-        commandsBefore = random.nextInt(Math.max(1, commands));
+    /**
+     * Chooses the command that meets the fault, and the request within that command. An interruption strikes the question
+     * that the pick counts to.
+     */
+    void expect(Step step, SplittableRandom random) {
+        mishap = step.mishap().sickness().isEmpty() ? step.mishap() : Mishap.NONE;
+        commandsBefore = random.nextInt(Math.max(1, step.operation().commands()));
         changesBefore = random.nextInt(4) / 3;
+        questionsBefore = step.pick() % Math.max(1, step.operation().questions());
     }
 
     /** Moves the fault to any of the first changes that a long command sends. */
     void strikeAnyOf(int changes, SplittableRandom random) {
         changesBefore = random.nextInt(changes);
+    }
+
+    boolean willInterrupt() {
+        return mishap == Mishap.INTERRUPTED;
     }
 
     /** Lets the following commands run without a fault. */
@@ -66,14 +75,17 @@ final class Changes {
     }
 
     /** @param done whether the command has gone as far as it can */
-    Reply run(Member member, Supplier<Member> again, String line, Predicate<Reply> done) throws Exception {
+    Reply run(Member member, Supplier<Member> again, String scripted, Predicate<Reply> done) throws Exception {
+        String line = asTyped(scripted);
         Set<String> before = site.settings();
         Optional<Reply> dry = Optional.empty();
         if (HAS_DRY_RUN.matcher(Shell.nameOf(line)).matches()) {
             dry = Optional.of(shell.run(member, line + " --dry-run")).filter(reply -> !reply.asksToRepeat());
             requireUnchanged(before, "changed by a dry run of " + Shell.nameOf(line));
         }
-        Attempt first = attempt(member, line, commandsBefore-- == 0 ? mishap : Mishap.NONE);
+        Attempt first = mishap == Mishap.INTERRUPTED
+                ? interruptible(Optional.of(member), line)
+                : attempt(member, line, commandsBefore-- == 0 ? mishap : Mishap.NONE);
         AtomicReference<Reply> last = new AtomicReference<>(first.reply());
         if (!done.test(first.reply()) && (first.disturbed() || first.reply().asksToRepeat())) {
             // A member that has just started may refuse for a moment, until it has tested its keys.
@@ -105,6 +117,31 @@ final class Changes {
             }
         }
         return reply;
+    }
+
+    /** Runs a command on the admin's host, and repeats it if the operator was interrupted. */
+    Reply runOffline(String scripted) throws Exception {
+        String line = asTyped(scripted);
+        Attempt first = interruptible(Optional.empty(), line);
+        return first.disturbed() ? shell.run(line) : first.reply();
+    }
+
+    private String asTyped(String scripted) {
+        String asking = Dialogue.asking(scripted);
+        return mishap == Mishap.INTERRUPTED && !asking.equals(scripted) ? asking + Shell.AT_TERMINAL : scripted;
+    }
+
+    /** The questions are counted across the commands of a step. */
+    private Attempt interruptible(Optional<Member> member, String line) throws Exception {
+        Dialogue dialogue =
+                shell.dialogue(line, mishap == Mishap.INTERRUPTED ? questionsBefore : Dialogue.UNINTERRUPTED);
+        Reply reply = shell.await(shell.start(member, line, dialogue));
+        questionsBefore -= dialogue.questions();
+        if (dialogue.wasInterrupted()) {
+            journal.count("fault: interrupted at a question of " + reply.command());
+            journal.note("the operator was interrupted at that question");
+        }
+        return new Attempt(reply, dialogue.wasInterrupted());
     }
 
     private void requireUnchanged(Set<String> before, String kind) {

@@ -13,7 +13,10 @@ enum Check {
     REPEATS,
     /** The manual's procedures work, and the status's advice brings every chain back into the commits. */
     LIVENESS,
-    /** The status says "signing" only if votes arrive, "OK" only if all members run too, and "may fail" only if that is true. */
+    /**
+     * The status says "signing" only if votes get into blocks, "OK" only if all members run and no recovery is unfinished
+     * too, and "may fail" only if that is true. A key is paused for a second signer only if one has signed.
+     */
     TRUTH,
     /** Only a compared host becomes a member, an invitation works once, and removed members and old CAs stay out. */
     TRUST,

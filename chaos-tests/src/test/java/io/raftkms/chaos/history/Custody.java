@@ -9,5 +9,9 @@ enum Custody {
     /** The cluster signs. */
     INSIDE,
     /** The cluster would sign, but the operator has paused the key. */
-    PAUSED
+    PAUSED;
+
+    boolean isInCluster() {
+        return this == INSIDE || this == PAUSED;
+    }
 }

@@ -79,8 +79,8 @@ final class FileChains {
             tables.append("\n[[providers.%s]]\npath = \"%s\"\n"
                     .formatted(site.has(Trait.SHARES) ? "threshold" : "softsign", path(key)));
             if (validator.inFile) {
-                tables.append("chain_ids = [\"%1$s\"]\n[[chain]]\nid = \"%1$s\"\nrpc = \"%2$s\"\n"
-                        .formatted(validator.id(), validator.rpc()));
+                tables.append("chain_ids = [\"%1$s\"]\n[[chain]]\nid = \"%1$s\"\nrpc = [\"%2$s\"]\n"
+                        .formatted(validator.id(), String.join("\", \"", validator.rpcSetting(site))));
                 if (!site.has(Trait.RELAY)) {
                     tables.append(site.has(Trait.TWO_NODES) ? "shared_key = true\n" : "")
                             .append(nodeTables(validator));

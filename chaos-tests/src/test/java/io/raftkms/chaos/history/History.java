@@ -26,6 +26,7 @@ record History(Set<Trait> layout, List<Step> steps, List<String> fails) {
     static final List<String> CHAINS = List.of("a", "b", "c");
 
     static final List<String> IN_FILE = List.of("quiet", "a", "b");
+    static final int PICKS = 1000;
 
     private static final List<Mishap> IN_CLUSTER =
             Stream.of(Mishap.values()).filter(Mishap::isInCluster).toList();
@@ -33,7 +34,6 @@ record History(Set<Trait> layout, List<Step> steps, List<String> fails) {
             .filter(mishap -> mishap.sickness().isPresent())
             .toList();
     private static final int STEPS = 30;
-    private static final int PICKS = 1000;
 
     History {
         layout = Collections.unmodifiableSet(new TreeSet<>(layout));
@@ -58,6 +58,8 @@ record History(Set<Trait> layout, List<Step> steps, List<String> fails) {
         if (seed % 2 == 0 && varied.nextBoolean()) {
             layout.add(Trait.INVITED);
         }
+        Twists twists = new Twists(seed);
+        twists.addTo(layout);
         List<Mishap> mishaps = Stream.generate(() -> IN_CLUSTER.get(random.nextInt(IN_CLUSTER.size())))
                 .limit(3)
                 .toList();
@@ -68,7 +70,8 @@ record History(Set<Trait> layout, List<Step> steps, List<String> fails) {
         Set<String> inFile = new HashSet<>(layout.contains(Trait.CHAINS_IN_FILE) ? IN_FILE : List.of());
         List<Step> steps = new ArrayList<>();
         String chain = "a";
-        while (steps.size() < STEPS) {
+        int drawn = 0;
+        while (drawn < STEPS) {
             Operation operation = operations.get(random.nextInt(operations.size()));
             if (!operation.fits(now)
                     || !operation.fits(expected.get(chain))
@@ -85,7 +88,13 @@ record History(Set<Trait> layout, List<Step> steps, List<String> fails) {
             List<Operation> variants =
                     operation.variants().stream().filter(one -> one.fits(now)).toList();
             Operation variant = seed % 2 == 0 ? variants.get(varied.nextInt(variants.size())) : operation;
-            steps.add(new Step(variant, operation.isOnChain() ? chain : "", mishap, random.nextInt(PICKS)));
+            steps.addAll(twists.around(
+                    new Step(variant, operation.isOnChain() ? chain : "", mishap, random.nextInt(PICKS)),
+                    now,
+                    CHAINS.stream()
+                            .filter(one -> expected.get(one) == Custody.INSIDE)
+                            .toList()));
+            drawn++;
             Custody next = operation.leadsTo(expected.get(chain));
             expected.put(chain, next == Custody.OUTSIDE && inFile.contains(chain) ? Custody.PREPARED : next);
             if (operation == Operation.ADOPT) {
@@ -124,7 +133,7 @@ record History(Set<Trait> layout, List<Step> steps, List<String> fails) {
                 case ONE_MEMBER -> 5;
                 case CHAINS_IN_FILE, POWER_40, IDLE_CHAIN, TWO_NODES -> 3;
                 case SHARES, RELAY -> 2;
-                case INVITED, FORTY_CHAINS, OLD_BUNDLE, AUDIT_BLOCKED -> 0;
+                case INVITED, OWN_RPC, FORTY_CHAINS, OLD_BUNDLE, AUDIT_BLOCKED -> 0;
             };
             if (oneIn > 0 && random.nextInt(oneIn) == 0) {
                 layout.add(trait);

@@ -74,7 +74,7 @@ final class MarkWork {
         String chain = " --chain-id " + validator.id();
         operator.change("pause" + chain).required();
         String position = lastPosition(validator);
-        operator.change("state lower --forget-recent" + chain + position + loweringAnswers(validator))
+        operator.change("state lower --forget-recent" + chain + position + Shell.AT_TERMINAL)
                 .required();
         if (operator.site().has(Trait.SHARES)) {
             operator.site().startAll();
@@ -93,9 +93,5 @@ final class MarkWork {
                 .map(last -> " --height " + last.height() + " --round " + last.round() + " --step "
                         + List.of("proposal", "prevote", "precommit").get(last.step() - 1))
                 .orElse(" --height 0");
-    }
-
-    static String loweringAnswers(Validator validator) {
-        return Shell.TYPING + validator.id() + ",forget,a mistake or a reset";
     }
 }

@@ -18,6 +18,8 @@ enum Mishap {
     PARTITION,
     /** Another operator runs the same command at the same time. */
     SECOND_OPERATOR,
+    /** The operator works at a terminal, does what is printed before a question, and loses the connection there. */
+    INTERRUPTED,
     // These strike the chain "sick" and no member, so the check of isolation still applies.
     RPC_HANGS(Sickness.RPC_HANGS),
     RPC_DRIPS(Sickness.RPC_DRIPS),
@@ -44,8 +46,8 @@ enum Mishap {
         return Optional.ofNullable(sickness);
     }
 
-    /** Whether the fault strikes a member or a command. */
+    /** Whether the fault strikes a member, or a command while it sends a change. */
     boolean isInCluster() {
-        return this != NONE && sickness == null;
+        return this != NONE && this != INTERRUPTED && sickness == null;
     }
 }

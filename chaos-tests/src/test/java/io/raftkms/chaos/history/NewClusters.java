@@ -17,6 +17,9 @@ import java.util.stream.Collectors;
 
 /** Moves all keys into a new cluster: by growth from one member, or by recovery after a loss. */
 final class NewClusters {
+    /** How the operator has fenced an old member. */
+    static final String FENCING = "stopped-and-locked-away";
+
     private static final String RETURN = "state recover --yes";
 
     private NewClusters() {}
@@ -73,18 +76,19 @@ final class NewClusters {
 
     /** All members are lost, some votes after the last bundle was exported. */
     static Result recoverFromBundle(Operator operator) throws Exception {
+        operator.bundle().export(operator);
+        return recoverFromOldBundle(operator);
+    }
+
+    /** All members are lost, and the bundle can be as old as the history. */
+    static Result recoverFromOldBundle(Operator operator) throws Exception {
         Site site = operator.site();
-        Path bundle = site.newPath("bundle.json");
-        operator.shell()
-                .run(
-                        site.leader(),
-                        "state export --format bundle --out " + bundle + " --chain-id "
-                                + operator.validators().get(0).id())
-                .required();
+        Bundle bundle = operator.bundle();
+        operator.journal().count("recoveries from a bundle that is " + bundle.age() + " steps old");
         operator.validators().get(0).votesWithin(Patience.SHORT);
         return recover(
                 operator,
-                " --sealed-since none --bundle " + bundle
+                bundle.restore(operator.validators())
                         + site.members().stream()
                                 .map(site::place)
                                 .map(old -> " --old-member " + old.name() + "=127.0.0.1:"
@@ -100,7 +104,7 @@ final class NewClusters {
         StringBuilder command = new StringBuilder("cluster recover --old-ca " + site.ca.resolve("ca.pem") + sources);
         for (Member member : site.members()) {
             site.lose(member);
-            command.append(" --fenced ").append(member.name()).append("=stopped-and-locked-away");
+            command.append(" --fenced ").append(member.name()).append("=" + FENCING);
         }
         if (!carried) {
             operator.keys().forgetAll();
@@ -122,17 +126,24 @@ final class NewClusters {
                 .append(" --out ")
                 .append(made)
                 .append(inviting(operator));
-        Reply recovery = operator.shell().run(command.toString()).required();
+        Reply recovery = operator.changes().runOffline(command.toString()).required();
         install(operator, places, made);
         if (survivor.isEmpty()) { // A bundle does not contain raftkms.toml.
             operator.fileChains().install(operator.validators());
         }
         site.startAll();
-        operator.links().move(operator, recovery);
+        Map<String, Path> relays = survivor.isPresent()
+                ? operator.links().admittedHomes()
+                : operator.bundle().relays();
+        operator.links().move(operator, recovery, relays);
+        StatusClaims.checkUnfinishedRecovery(operator);
         operator.validators().forEach(validator -> validator.wasReset |= validator.wasLowered);
         if (site.has(Trait.FORTY_CHAINS)) {
             finishInTime(operator);
         } else {
+            operator.change(RETURN).required();
+        }
+        if (operator.links().bringInUnknown(operator, relays)) {
             operator.change(RETURN).required();
         }
         operator.keys().check();

@@ -39,11 +39,28 @@ final class NodeLinks implements AutoCloseable {
         List<Integer> ports = validator.chain.signerPorts();
         StringBuilder options = new StringBuilder(ports.size() > 1 ? " --shared-key" : "");
         for (int node = 0; node < ports.size(); node++) {
-            options.append(admitted.isEmpty() ? " --validator tcp://127.0.0.1" : " --relay " + admitted.get(node));
-            options.append(':').append(ports.get(node));
+            options.append(
+                    admitted.isEmpty()
+                            ? " --validator tcp://127.0.0.1:" + ports.get(node)
+                            : " --relay %s:%d,rpc=%d"
+                                    .formatted(admitted.get(node), ports.get(node), validator.chain.rpcPort(node)));
         }
-        return options
-                + (admitted.isEmpty() ? " --rpc " + validator.rpc() : " --relay-rpc " + validator.chain.rpcPort());
+        return options + (admitted.isEmpty() ? " --rpc " + String.join(" --rpc ", validator.rpcSetting(site)) : "");
+    }
+
+    /** The admitted relay on a node's host; empty if the chain does not use one. */
+    Optional<String> relayOf(Validator validator, int node) {
+        return admitted.isEmpty() || validator.inFile ? Optional.empty() : Optional.of(admitted.get(node));
+    }
+
+    /** Whether RPC ends when the validator's nodes stop. */
+    boolean readsOwnNodes(Validator validator) {
+        return site.has(Trait.OWN_RPC) || relayOf(validator, 0).isPresent();
+    }
+
+    /** The home of each admitted relay, by name. A new key means a new home. */
+    Map<String, Path> admittedHomes() {
+        return admitted.stream().collect(Collectors.toMap(name -> name, homes::get));
     }
 
     void setUp(Operator operator) throws Exception {
@@ -67,30 +84,56 @@ final class NodeLinks implements AutoCloseable {
         }
     }
 
-    /** Moves each relay to a recovered cluster, with the command that the recovery has printed. */
-    void move(Operator operator, Reply recovery) throws Exception {
+    /**
+     * Moves the relays to a recovered cluster, with the command that the recovery has printed.
+     *
+     * @param known the {@link #admittedHomes} that the old data has
+     */
+    void move(Operator operator, Reply recovery, Map<String, Path> known) throws Exception {
         for (String name : admitted) {
-            shell.run(recovery.first("relay init " + name + " .*--move.*") + " --out " + homes.get(name))
-                    .required();
+            if (known.containsKey(name)) {
+                shell.run(recovery.first("relay init " + name + " .*--move.*") + " --out " + homes.get(name))
+                        .required();
+            }
         }
         if (homes.containsKey(CERTIFIED)) {
-            String command = recovery.first("relay init " + admitted.get(0) + " .*--move.*")
-                    .replaceFirst(admitted.get(0), CERTIFIED);
+            String command =
+                    recovery.first("relay init \\S+ .*--move.*").replaceFirst("init \\S+", "init " + CERTIFIED);
             shell.run(command + " --out " + homes.get(CERTIFIED) + " --tls " + issueCertificate(operator))
                     .required();
         }
+    }
+
+    /** Brings in the first node's relay, if the old data has another name or another key for it. */
+    boolean bringInUnknown(Operator operator, Map<String, Path> known) throws Exception {
+        if (known.equals(admittedHomes())) {
+            return false;
+        }
+        String name = admitted.get(0);
+        operator.journal().count("relays that the bundle does not know");
+        admit(operator, name, known.containsKey(name) ? " --replace" : "");
+        for (String old : known.keySet()) {
+            if (!admitted.contains(old)) {
+                takeChainsFrom(operator, old);
+            }
+        }
+        return true;
     }
 
     /** Moves the first node's chains to a relay with a new name, and revokes the old relay. */
     void replaceFirst(Operator operator) throws Exception {
         String old = admitted.set(0, "relay-" + homes.size());
         admit(operator, admitted.get(0), "");
+        takeChainsFrom(operator, old);
+    }
+
+    private void takeChainsFrom(Operator operator, String old) throws Exception {
         if (operator.validators().stream().anyMatch(one -> !one.inFile && one.custody != Custody.OUTSIDE)) {
             operator.change("cluster relay standby " + admitted.get(0) + " --for " + old)
                     .required();
         }
         // Both relays dial the same nodes here, and a node serves the new one only when the old one has gone.
-        processes.remove(old).close();
+        Optional.ofNullable(processes.remove(old)).ifPresent(ChildProcess::close);
         String retire = "cluster relay retire " + old;
         Patience.within(
                 Patience.LONG,

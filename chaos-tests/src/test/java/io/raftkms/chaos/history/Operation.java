@@ -75,7 +75,14 @@ enum Operation {
     INVITE_AND_REMOVE(0, 2, Invitations::addAndRemove),
     RENEW_THROUGH_PIPE(0, 1, TrustWork::renewThroughPipe),
     LOSE_CA(0, 6, TrustWork::loseCa),
-    CONVERT_KEY(0, 5, ShareWork::convert, PREPARED, INSIDE, PAUSED);
+    CONVERT_KEY(0, 5, ShareWork::convert, PREPARED, INSIDE, PAUSED),
+
+    // Nor have these: see Twists.
+    STOP_ONE_NODE(0, 0, ChainEvents::stopOneNode, INSIDE),
+    LOSE_PEERS(0, 0, ChainEvents::losePeers, INSIDE),
+    STRAND_VOTE(0, 0, ChainEvents::strandVote, INSIDE),
+    SECOND_SIGNER(0, 0, ChainEvents::secondSigner, INSIDE),
+    RECOVER_FROM_OLD_BUNDLE(0, 1, NewClusters::recoverFromOldBundle);
 
     /** How a step ended. */
     enum Result {
@@ -137,6 +144,17 @@ enum Operation {
         };
     }
 
+    /** The number of questions that the procedure usually asks at a terminal. */
+    int questions() {
+        return switch (this) {
+            case ADD, ADD_WRONG_KEY, TAKE_OVER_WITH_STALE_STATE, REMOVE, EXPORT, APPLY, ADOPT, RENAME, GROW -> 1;
+            case TAKE_OVER, TAKE_OVER_WITH_STATE, ROTATE -> 2;
+            case CANCEL_ROTATION, UNDO_RAISE, RESET_TESTNET -> 3;
+            case RECOVER, RECOVER_FROM_BUNDLE, RECOVER_FROM_OLD_BUNDLE -> 4;
+            default -> 0;
+        };
+    }
+
     boolean isOnChain() {
         return !situations.isEmpty();
     }
@@ -149,6 +167,7 @@ enum Operation {
         return switch (this) {
             case ADOPT -> layout.contains(Trait.CHAINS_IN_FILE);
             case REFRESH_SHARES, REPAIR_SHARE, RESHARE -> layout.contains(Trait.SHARES);
+            case STOP_ONE_NODE -> layout.contains(Trait.TWO_NODES);
             case REPLACE_RELAY -> layout.contains(Trait.RELAY);
             case CONVERT_KEY -> !layout.contains(Trait.ONE_MEMBER) && !layout.contains(Trait.CHAINS_IN_FILE);
             case GROW -> layout.contains(Trait.ONE_MEMBER);

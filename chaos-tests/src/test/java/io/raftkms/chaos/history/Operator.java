@@ -29,12 +29,23 @@ record Operator(
         NodeLinks links,
         FileChains fileChains,
         GivenKeys keys,
+        Bundle bundle,
         List<Validator> validators,
         Program newest,
         SplittableRandom random) {
     Operator picking(int pick) {
         return new Operator(
-                site, shell, changes, journal, links, fileChains, keys, validators, newest, new SplittableRandom(pick));
+                site,
+                shell,
+                changes,
+                journal,
+                links,
+                fileChains,
+                keys,
+                bundle,
+                validators,
+                newest,
+                new SplittableRandom(pick));
     }
 
     <T> T pick(List<T> choices) {

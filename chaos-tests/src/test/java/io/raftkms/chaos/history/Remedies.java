@@ -90,7 +90,7 @@ final class Remedies {
                     case "chain take-over" -> " --old-signer-stopped --yes --no-wait";
                     case "state import" -> " --old-signer-stopped --yes";
                     case "state raise", "state recover" -> " --yes";
-                    case "state lower" -> MarkWork.loweringAnswers(validator);
+                    case "state lower" -> Shell.AT_TERMINAL;
                     default -> "";
                 };
     }

@@ -77,7 +77,7 @@ final class Replay {
                     1,
                     Duration.ofDays(history.has(Trait.OLD_BUNDLE) ? 30 : 0));
         }
-        Shell shell = new Shell(first, site, journal);
+        Shell shell = new Shell(first, site, journal, List.copyOf(validators.values()));
         operator = new Operator(
                 site,
                 shell,
@@ -86,6 +86,7 @@ final class Replay {
                 new NodeLinks(site, shell),
                 new FileChains(site, shell),
                 new GivenKeys(site, shell),
+                new Bundle(),
                 List.copyOf(validators.values()),
                 newest,
                 new SplittableRandom(0));
@@ -118,7 +119,12 @@ final class Replay {
         if (!operator.shell().program.equals(operator.newest())) {
             run(new Step(Operation.UPGRADE, "", Mishap.NONE, 0));
         }
+        boolean keepsBundle =
+                history.steps().stream().anyMatch(step -> step.operation() == Operation.RECOVER_FROM_OLD_BUNDLE);
         for (Step step : history.steps()) {
+            if (keepsBundle) {
+                operator.bundle().renewIfUseless(operator);
+            }
             run(step);
         }
         journal.note("==== the last checks");
@@ -127,6 +133,7 @@ final class Replay {
             StatusClaims.crash(operator, member);
         }
         Settling.settle(operator);
+        StatusClaims.checkPauses(operator, site.status());
         operator.keys().check();
     }
 
@@ -257,7 +264,7 @@ final class Replay {
                 journal.count("fault: " + Words.of(step.mishap()));
             }
         }
-        now.changes().expect(step.mishap(), step.operation().commands(), now.random());
+        now.changes().expect(step, now.random());
         Result result = step.operation().run(now, validators.get(step.chain()));
         now.changes().calm();
         journal.count(Histories.countOf(step.operation(), result));
@@ -288,7 +295,10 @@ final class Replay {
         }
         JsonNode status = site.status();
         validators.values().forEach(validator -> requireCustody(step, validator, status));
-        StatusClaims.checkSigning(now);
+        StatusClaims.checkSigning(
+                now,
+                Optional.ofNullable(validators.get(step.chain()))
+                        .filter(struck -> step.operation().commands() == 0));
     }
 
     /** Whatever fault a command met, its success must mean what it means without the fault. */
@@ -297,7 +307,7 @@ final class Replay {
         boolean agrees = switch (validator.custody) {
             case OUTSIDE, PREPARED -> state.equals("sealed");
             case PAUSED -> state.equals("paused");
-            // The cluster may pause a key by itself. Its advice must then help.
+            // The cluster may pause a key by itself. StatusClaims checks the reason, and Settling the advice.
             case INSIDE -> !state.equals("sealed");
         };
         if (!agrees) {

@@ -13,6 +13,7 @@ import java.util.Optional;
  */
 final class Settling {
     private static final int LOOKS = 20;
+    private static final int LOOKS_WITHOUT_PEERS = 8;
     private static final Duration BETWEEN_LOOKS = Duration.ofSeconds(3);
 
     private Settling() {}
@@ -27,6 +28,9 @@ final class Settling {
                 validator.chain.restartNodes(false);
             }
             validator.halted = false;
+            if (!hidesVoteFromMark(operator, validator)) {
+                validator.chain.regainPeers();
+            }
             if (validator.custody == Custody.INSIDE && !validator.idle) {
                 down.put(validator, validator.chain.height() + 1);
             }
@@ -39,6 +43,7 @@ final class Settling {
                 return Result.DONE;
             }
             JsonNode status = operator.site().status();
+            StatusClaims.checkPauses(operator, status);
             for (Validator validator : down.keySet()) {
                 JsonNode line = Site.line(status, validator);
                 String seen = validator.chain.describe() + "\nstatus: "
@@ -54,8 +59,22 @@ final class Settling {
                 } else {
                     Remedies.follow(operator, Optional.of(validator), line.path("remedies"));
                 }
+                if (look == LOOKS_WITHOUT_PEERS
+                        || line.path("remedies").toString().contains("--chain-waits")) {
+                    validator.chain.regainPeers();
+                }
             }
         }
+    }
+
+    /**
+     * Whether the chain waits for a vote that one node holds, and the mark may lack that vote. The node then gets its peers
+     * back only after the operator has followed the advice, which can lead to a second vote.
+     */
+    private static boolean hidesVoteFromMark(Operator operator, Validator validator) {
+        return validator.custody == Custody.INSIDE
+                && validator.holderOfAwaitedVote().isPresent()
+                && operator.site().enrolment(validator).path("unconfirmed").asBoolean();
     }
 
     private static String cause(Operator operator, Validator validator, JsonNode line) {

@@ -5,15 +5,21 @@ import io.raftkms.chaos.cluster.Member;
 import io.raftkms.chaos.cluster.Program;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.regex.Pattern;
 
 /** Runs command lines of the program, and writes them into the journal. No path in a line contains a space. */
 final class Shell {
-    /** Separates a command line from the answers that the operator types at its terminal. */
-    static final String TYPING = " <<< ";
+    /** Anywhere in a line, this runs the command on a terminal, with a {@link Dialogue}. */
+    static final String AT_TERMINAL = " (at a terminal)";
 
     private static final Duration LIMIT = Duration.ofMinutes(3);
     private static final Pattern NAME =
@@ -21,18 +27,20 @@ final class Shell {
 
     private final Site site;
     private final Journal journal;
+    private final List<Validator> validators;
 
     /** The build that is installed on the hosts. */
     Program program;
 
-    Shell(Program program, Site site, Journal journal) {
+    Shell(Program program, Site site, Journal journal, List<Validator> validators) {
+        this.validators = validators;
         this.program = program;
         this.site = site;
         this.journal = journal;
     }
 
     /** A command that has started. */
-    record Running(String line, ChildProcess process) {}
+    record Running(String line, ChildProcess process, Future<?> attended) {}
 
     static String pipe(String... commands) {
         return String.join(" | ", commands);
@@ -44,7 +52,7 @@ final class Shell {
 
     /** Runs a command that needs no member. */
     Reply run(String line) throws IOException, InterruptedException {
-        return await(start("admin", line, List.of()));
+        return await(start(Optional.empty(), line, dialogue(line, Dialogue.UNINTERRUPTED)));
     }
 
     Reply run(Member member, String line) throws IOException, InterruptedException {
@@ -52,25 +60,38 @@ final class Shell {
     }
 
     Running start(Member member, String line) throws IOException {
-        return start(member.name(), line, List.of("-c", member.configuration().toString()));
+        return start(Optional.of(member), line, dialogue(line, Dialogue.UNINTERRUPTED));
     }
 
-    private Running start(String host, String line, List<String> more) throws IOException {
-        String[] parts = line.split(TYPING, 2);
-        List<String> command = new ArrayList<>(
-                parts[0].matches(".* [|<>] .*")
-                        ? List.of("bash", "-o", "pipefail", "-c", script(parts[0], more))
-                        : command(parts[0], more));
-        if (parts.length > 1) {
-            command = new ArrayList<>(List.of(
-                    "bash",
-                    "-c",
-                    "exec script -qec \"$0\" /dev/null <<<\"$1\"",
-                    Program.quoted(command),
-                    parts[1].replace(',', '\n')));
+    Dialogue dialogue(String line, int interruptedAt) {
+        return new Dialogue(site, journal, validators, line, interruptedAt);
+    }
+
+    /** @param member empty for the admin's host */
+    Running start(Optional<Member> member, String line, Dialogue dialogue) throws IOException {
+        String host = member.map(Member::name).orElse("admin");
+        List<String> more =
+                member.map(one -> List.of("-c", one.configuration().toString())).orElse(List.of());
+        String typed = line.replace(AT_TERMINAL, "");
+        List<String> command =
+                new ArrayList<>(List.of("env", "-C", site.directory().toString()));
+        List<String> words = typed.matches(".* [|<>] .*")
+                ? List.of("bash", "-o", "pipefail", "-c", script(typed, more))
+                : command(typed, more);
+        Path output = site.newPath("output");
+        if (typed.equals(line)) {
+            command.addAll(words);
+            return new Running(
+                    line, ChildProcess.start(host, command, output), CompletableFuture.completedFuture(null));
         }
-        command.addAll(0, List.of("env", "-C", site.directory().toString()));
-        return new Running(line, ChildProcess.start(host, command, site.newPath("output")));
+        command.addAll(List.of("script", "-qec", Program.quoted(words), "/dev/null"));
+        ChildProcess terminal = ChildProcess.startWithInput(host, command, output);
+        FutureTask<?> attended = new FutureTask<>(() -> {
+            dialogue.attend(terminal);
+            return null;
+        });
+        new Thread(attended, host + "-terminal").start();
+        return new Running(line, terminal, attended);
     }
 
     private List<String> command(String line, List<String> more) throws IOException {
@@ -92,7 +113,18 @@ final class Shell {
     Reply await(Running running) throws IOException, InterruptedException {
         ChildProcess process = running.process();
         int exitCode = process.awaitExit(LIMIT);
-        Reply reply = new Reply(nameOf(running.line()), exitCode, Files.readString(process.log()));
+        try {
+            running.attended().get();
+        } catch (ExecutionException failed) {
+            // A killed command takes no answer.
+            if (!(failed.getCause() instanceof IOException)) {
+                throw new IllegalStateException("the dialogue of " + running.line() + " failed", failed);
+            }
+        }
+        Reply reply = new Reply(
+                nameOf(running.line()),
+                exitCode,
+                Files.readString(process.log()).replace("\r", ""));
         Files.delete(process.log());
         journal.note(process.name() + "$ raftkms " + running.line() + " -> " + exitCode + "\n" + reply.text());
         if (exitCode == 1) {

@@ -202,6 +202,10 @@ final class Site implements AutoCloseable {
         return fromLeader("/api/status");
     }
 
+    String clusterId() {
+        return status().required("cluster_id").asText();
+    }
+
     /** A chain's line in the status; missing if it has none. */
     static JsonNode line(JsonNode status, Validator validator) {
         return each(status.path("chains"))

@@ -9,8 +9,10 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /** {@link Check#TRUTH}: compares what the status claims with what the chains receive. */
 final class StatusClaims {
@@ -21,19 +23,22 @@ final class StatusClaims {
 
     private StatusClaims() {}
 
-    /** The status gets time to notice that votes have stopped. */
-    static void checkSigning(Operator operator) {
+    /**
+     * The status gets time to notice that votes have stopped.
+     *
+     * @param struck has just met an event, so its earlier votes prove nothing
+     */
+    static void checkSigning(Operator operator, Optional<Validator> struck) {
+        Instant begun = Instant.now();
         AtomicReference<List<Validator>> silent = new AtomicReference<>();
         if (!Patience.within(Patience.LONG, () -> {
-            Instant recently = Instant.now().minus(RECENT);
             JsonNode status = operator.site().status();
+            checkPauses(operator, status);
             silent.set(operator.validators().stream()
                     .filter(validator -> isSaidToSign(status, validator))
-                    .filter(validator -> validator
-                            .chain
-                            .lastRemoteSignature()
-                            .filter(recently.minus(validator.blockTime().multipliedBy(2))::isBefore)
-                            .isEmpty())
+                    .filter(validator -> struck.equals(Optional.of(validator))
+                            ? !votesSince(validator, begun)
+                            : !isRecentlyVoting(validator))
                     .toList());
             return silent.get().isEmpty();
         })) {
@@ -42,6 +47,70 @@ final class StatusClaims {
                     "signing without votes",
                     silent.get().get(0).chain.describe());
         }
+        if (operator.validators().stream()
+                .anyMatch(one -> one.custody == Custody.INSIDE && !one.idle && !isRecentlyVoting(one))) {
+            operator.journal().count("verdicts between steps while a validator is down");
+        }
+    }
+
+    private static boolean isRecentlyVoting(Validator validator) {
+        return votesSince(
+                validator,
+                Instant.now().minus(RECENT).minus(validator.blockTime().multipliedBy(2)));
+    }
+
+    /** A signature is not enough: it must also get into a block. */
+    private static boolean votesSince(Validator validator, Instant since) {
+        return validator.chain.lastRemoteSignature().filter(since::isBefore).isPresent()
+                && validator.chain.lastVoteInBlock().filter(since::isBefore).isPresent();
+    }
+
+    /** Before {@code state recover}, no validator of the lost cluster votes. */
+    static void checkUnfinishedRecovery(Operator operator) {
+        operator.journal().count("verdicts during a recovery");
+        if (!Patience.within(
+                Patience.LONG, () -> verdict(operator.site().status()).equals("DOWN"))) {
+            operator.journal()
+                    .found(new Finding(
+                            Check.TRUTH,
+                            "an unfinished recovery is not DOWN",
+                            operator.site().status().path("overview").toString()));
+        }
+    }
+
+    /** Only the node that holds the awaited vote can end the halt, so the status must name its relay. */
+    static void checkHolderIsNamed(Operator operator, Validator validator) {
+        Supplier<JsonNode> line = () -> Site.line(operator.site().status(), validator);
+        if (!Patience.within(
+                Patience.LONG,
+                () -> validator
+                        .holderOfAwaitedVote()
+                        .flatMap(node -> operator.links().relayOf(validator, node))
+                        .map(relay -> (line.get().path("cause").asText()
+                                        + line.get().path("next"))
+                                .contains("relay " + relay))
+                        .orElse(true))) {
+            operator.journal()
+                    .found(new Finding(
+                            Check.TRUTH,
+                            "the holder of the vote is not named",
+                            validator.chain.describe() + "\n" + line.get()));
+        }
+    }
+
+    /** A key may be paused for a second signer only if one has really signed. */
+    static void checkPauses(Operator operator, JsonNode status) {
+        for (JsonNode key : status.path("keys")) {
+            String id = key.path("chain_id").asText();
+            if (key.path("second_signer").asBoolean()
+                    && operator.validators().stream().noneMatch(one -> one.id().equals(id) && one.hasSecondSigner())) {
+                throw new Finding.Fatal(Check.TRUTH, "paused for a second signer that never signed", key.toString());
+            }
+        }
+    }
+
+    private static String verdict(JsonNode status) {
+        return status.path("overview").path("verdict").asText();
     }
 
     /**
@@ -49,7 +118,7 @@ final class StatusClaims {
      * excuse are checked: an election makes any verdict but OK true for a moment.
      */
     private static void checkVerdictWithout(Operator operator, Member dead) throws Exception {
-        Shell shell = new Shell(operator.newest(), operator.site(), operator.journal());
+        Shell shell = new Shell(operator.newest(), operator.site(), operator.journal(), operator.validators());
         for (Member asked : operator.site().running().stream().limit(1).toList()) {
             Reply reply = shell.run(asked, "status");
             String verdict = reply.all("(?m)^(OK|DEGRADED|DOWN)(?=: )").stream()
@@ -66,7 +135,7 @@ final class StatusClaims {
 
     /** The verdict OK says so of every chain that the operator expects to sign. Members of older builds report no verdict. */
     private static boolean isSaidToSign(JsonNode status, Validator validator) {
-        boolean ok = status.path("overview").path("verdict").asText().equals("OK");
+        boolean ok = verdict(status).equals("OK");
         return (ok && validator.custody == Custody.INSIDE)
                 || Site.line(status, validator).path("signs").asBoolean();
     }

@@ -1,13 +1,16 @@
 package io.raftkms.chaos.history;
 
+import io.raftkms.chaos.chain.LiveChain;
 import io.raftkms.chaos.cluster.Member;
 import io.raftkms.chaos.history.Operation.Result;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 
 /** Renews certificates, and replaces the CA or a relay. */
 final class TrustWork {
     private static final String END = "-----END CERTIFICATE-----\n";
+    private static final int STUCK_BLOCKS = 8;
 
     private TrustWork() {}
 
@@ -88,12 +91,37 @@ final class TrustWork {
     }
 
     static Result replaceRelay(Operator operator) throws Exception {
+        for (Validator validator : operator.validators()) {
+            requireLastNodeKept(operator, validator);
+            validator.chain.regainPeers();
+        }
         if (operator.random().nextBoolean()) {
             operator.links().rekeyFirst(operator);
         } else {
             operator.links().replaceFirst(operator);
         }
         return Result.DONE;
+    }
+
+    /** A relay must stay while the chain's other node is stuck. */
+    private static void requireLastNodeKept(Operator operator, Validator validator) throws Exception {
+        LiveChain chain = validator.chain;
+        for (int node : chain.nodes()) {
+            Optional<String> relay = operator.links().relayOf(validator, node);
+            int other = chain.nodes().size() - 1 - node;
+            if (relay.isPresent()
+                    && !chain.hasPeers(other)
+                    && validator.custody == Custody.INSIDE
+                    && chain.hasPeers(node)
+                    && validator.votesWithin(Patience.SHORT)
+                    && Patience.within(Patience.LONG, () -> chain.height() >= chain.height(other) + STUCK_BLOCKS)) {
+                operator.journal().count("attempts to retire the relay of the last working node");
+                String retire = "cluster relay retire " + relay.get() + " --dry-run";
+                if (operator.shell().run(operator.site().leader(), retire).ok()) {
+                    throw new Finding.Fatal(Check.LIVENESS, "the last working node can be retired", chain.describe());
+                }
+            }
+        }
     }
 
     private static void trust(Operator operator, String authorities) throws Exception {

@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 
 /** The operator's validator on one chain: the chain, the files outside the cluster, and what the operator knows. */
@@ -18,6 +19,8 @@ final class Validator implements AutoCloseable {
     private final SignatureBook book;
     private LiveChain.Settings settings;
     private int files;
+    /** The number of signatures that the signer outside had given when the operator last declared it stopped. */
+    private long signedOutside;
 
     LiveChain chain;
     /** The key that the chain expects. Its file is the operator's backup. */
@@ -36,6 +39,8 @@ final class Validator implements AutoCloseable {
     boolean wasReset;
     /** Whether the mark was lowered after a reset. A recovery can bring the mark from before back. */
     boolean wasLowered;
+    /** Whether a command has told the operator to stop the signer outside, and the operator has done that. */
+    volatile boolean stoppedAsTold;
     /** The state file of the signer outside the cluster. It stays on its host after a takeover. */
     Path state;
     /** An earlier copy of that file. */
@@ -55,8 +60,18 @@ final class Validator implements AutoCloseable {
         return settings.id();
     }
 
+    /** The address of an independent node. */
     String rpc() {
         return "http://127.0.0.1:" + chain.rpcPort();
+    }
+
+    /** The addresses for the chain's setting {@code rpc}. */
+    List<String> rpcSetting(Site site) {
+        return site.has(Trait.OWN_RPC)
+                ? chain.nodes().stream()
+                        .map(node -> "http://127.0.0.1:" + chain.rpcPort(node))
+                        .toList()
+                : List.of(rpc());
     }
 
     Path newFile(String name) {
@@ -79,8 +94,34 @@ final class Validator implements AutoCloseable {
             Files.copy(state, staleState, StandardCopyOption.REPLACE_EXISTING);
         }
         Optional<?> before = lastSigned();
+        stoppedAsTold = false;
+        chain.regainPeers();
         chain.useSigner(new FileSigner("the node's own signer", key.file(), state));
         awaitSignatureAfter(before);
+    }
+
+    /** The operator follows the steps that a takeover has printed. */
+    void stopOwnSigner() {
+        if (!isInCluster()) {
+            chain.stopNodes();
+            stoppedAsTold = true;
+        }
+    }
+
+    /** From now on, a signature from outside the cluster is that of a second signer. */
+    void declareOwnSignerStopped() {
+        signedOutside = chain.fileSignatures();
+    }
+
+    boolean hasSecondSigner() {
+        return isInCluster() && chain.fileSignatures() > signedOutside;
+    }
+
+    /** The node that alone holds the vote for which the chain waits. */
+    Optional<Integer> holderOfAwaitedVote() {
+        return chain.nodes().stream()
+                .filter(node -> chain.holdsVote(node) && chain.height(node) == chain.height() && chain.waitsForUs())
+                .findFirst();
     }
 
     /** Starts the nodes with the cluster as their signer. */
@@ -88,6 +129,8 @@ final class Validator implements AutoCloseable {
         Optional<?> before = lastSigned();
         custody = Custody.INSIDE;
         chain.useRemoteSigner();
+        stoppedAsTold = false;
+        declareOwnSignerStopped();
         awaitSignatureAfter(before);
     }
 
@@ -111,7 +154,7 @@ final class Validator implements AutoCloseable {
     }
 
     boolean isInCluster() {
-        return custody == Custody.INSIDE || custody == Custody.PAUSED;
+        return custody.isInCluster();
     }
 
     /** Whether a vote that is not signed yet gets into a commit in time. */

@@ -30,9 +30,11 @@ final class WaysIn {
         return Result.of(added);
     }
 
-    /** The dry run stands for the part of the command that comes before "stop the old signer now". */
+    /**
+     * The operator stops the old signer when the command says so. In a script, the dry run stands for the part of the command
+     * that comes before that.
+     */
     static Result takeOver(Operator operator, Validator validator) throws Exception {
-
         String command = "chain take-over " + validator.id() + " --yes --no-wait";
         if (!operator.shell()
                 .run(operator.site().leader(), command + " --dry-run")
@@ -43,8 +45,12 @@ final class WaysIn {
             throw new Finding.Fatal(
                     Check.LIVENESS, "told to stop the signer for a wrong key", validator.chain.describe());
         }
+        if (operator.changes().willInterrupt() || operator.random().nextBoolean()) {
+            return enrol(operator, validator, Dialogue.asking(command) + Shell.AT_TERMINAL);
+        }
         validator.chain.stopNodes();
-        return enrol(operator, validator, command + " --old-signer-stopped");
+        String height = operator.links().readsOwnNodes(validator) ? " --height " + validator.chain.height() : "";
+        return enrol(operator, validator, command + " --old-signer-stopped" + height);
     }
 
     static Result takeOverWithState(Operator operator, Validator validator) throws Exception {
@@ -99,6 +105,9 @@ final class WaysIn {
         Reply enrolled = operator.change(command);
         if (enrolled.ok()) {
             validator.startWithCluster();
+        } else if (validator.stoppedAsTold && !command.contains(" --state ")) {
+            throw new Finding.Fatal(
+                    Check.REPEATS, "refused after the old signer was stopped: " + enrolled.kind(), enrolled.text());
         } else {
             validator.startOwnSigner();
         }
