@@ -212,9 +212,9 @@ public final class LiveChain implements AutoCloseable {
         model.startNode(node, loseWal && model.heldBy(node).isEmpty());
     }
 
-    /** Starts a node with its WAL and a remote signer, unless it runs. */
+    /** Starts a stopped node with its WAL, if the nodes have a remote signer. */
     public synchronized void startNode(int node) {
-        if (!listening.containsKey(node)) {
+        if (configured.isEmpty() && !listening.containsKey(node)) {
             listen(node, false);
         }
     }
@@ -421,6 +421,11 @@ public final class LiveChain implements AutoCloseable {
     /** When a block last got our precommit, by the wall clock. */
     public Optional<Instant> lastVoteInBlock() {
         return lastVoteInBlock;
+    }
+
+    /** Whether the first node runs with a file signer. */
+    public boolean hasFileSigner() {
+        return read(() -> serving.isPresent());
     }
 
     /** The number of signatures that file signers have given. */

@@ -80,6 +80,9 @@ final class Dialogue {
     }
 
     private Optional<String> answerTo(String prompt) {
+        if (prompt.contains("is already permanently stopped")) {
+            return subject.map(validator -> validator.chain.hasFileSigner() ? "" : "stopped");
+        }
         if (prompt.contains("type it if the chain is halted")) {
             return subject.map(validator -> String.valueOf(validator.chain.height() + 1));
         }

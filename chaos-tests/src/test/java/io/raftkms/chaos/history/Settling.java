@@ -61,6 +61,8 @@ final class Settling {
                 }
                 if (look == LOOKS_WITHOUT_PEERS
                         || line.path("remedies").toString().contains("--chain-waits")) {
+                    // The command refuses while a node is stopped, because that node may hold the last vote.
+                    validator.chain.nodes().forEach(validator.chain::startNode);
                     validator.chain.regainPeers();
                 }
             }
