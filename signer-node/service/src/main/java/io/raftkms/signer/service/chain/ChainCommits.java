@@ -1,7 +1,6 @@
 package io.raftkms.signer.service.chain;
 
 import io.raftkms.consensus.message.Advice;
-import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.message.Placeholder;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.rule.KeyId;
@@ -98,6 +97,7 @@ final class ChainCommits {
 
     private HaltWatch halt;
     private ChainValidators validators;
+    private OpenValidators open;
     private long next = NOT_BEGUN;
     /** Whether commits were left out after an interruption, and have not been searched since. */
     private boolean skipped;
@@ -160,6 +160,7 @@ final class ChainCommits {
         this.retry = new RetryPause(nanoTime);
         this.halt = new HaltWatch(node, nanoTime, clock);
         this.validators = new ChainValidators(node, nanoTime);
+        this.open = new OpenValidators(node);
 
         counts.show(chainId);
     }
@@ -266,6 +267,7 @@ final class ChainCommits {
         keys.values().forEach(WatchedKey::startRow);
         halt = new HaltWatch(node, nanoTime, clock);
         validators = new ChainValidators(node, nanoTime);
+        open = new OpenValidators(node);
     }
 
     /**
@@ -341,13 +343,19 @@ final class ChainCommits {
             validators.followNewest(newest, addresses());
         }
         if (quiet) {
+            open.readAbove(halt.tip().orElseThrow().height());
             Progress before = halt.progress();
-            Optional<ConsensusState> votes = halt.judge(validators.set(), signed);
+            Optional<ConsensusState> votes = halt.judge(validators.set().map(open::with), signed);
             if (before != Progress.HALTED && halt.progress() == Progress.HALTED) {
                 LOG.warn("chain {}: RPC shows no block after {}", chainId, newest);
             }
-            keys.values().forEach(key -> key.lookAtOpenHeight(halt.waitsAt(), validators.set(), votes));
+            keys.values().forEach(key -> key.lookAtOpenHeight(halt.waitsAt(), presentValidators(), votes));
         }
+    }
+
+    /** Those of the open height while the chain is quiet, and otherwise those of the last commit that was followed. */
+    private Optional<ValidatorSet> presentValidators() {
+        return halt.tip().flatMap(tip -> open.above(tip.height())).or(validators::set);
     }
 
     /** The blocks below a row are not compared, so they have to be searched. */
@@ -546,7 +554,7 @@ final class ChainCommits {
 
     private Seen see() {
         Optional<String> trouble = trouble(halt.tip().isEmpty() ? 1 : BLIND_FAILURES);
-        Optional<ValidatorSet> set = validators.set().filter(known -> trouble.isEmpty());
+        Optional<ValidatorSet> set = presentValidators().filter(known -> trouble.isEmpty());
         Progress progress = trouble.isEmpty() ? halt.progress() : Progress.UNKNOWN;
         Optional<Long> haltedAt = progress == Progress.HALTED ? Optional.of(halt.waitsAt()) : Optional.empty();
         return new Seen(
@@ -562,12 +570,15 @@ final class ChainCommits {
 
     private List<String> describe() {
         List<String> lines = new ArrayList<>();
-        alarms.values()
-                .forEach(
-                        alarm -> lines.add("ALARM: " + alarm.sentence() + ". " + MessageCode.COPIED_KEY.toDo(chainId)));
+        alarms.values().forEach(alarm -> alarm.line().ifPresent(lines::add));
         keys.values().forEach(key -> key.warnings().forEach(text -> lines.add("WARNING: " + text)));
         searches.values().forEach(older -> older.warning.ifPresent(text -> lines.add("WARNING: " + text)));
-        trouble(TOLD_FAILURES).ifPresent(why -> lines.add("WARNING: " + notCompared(why) + ". " + repair()));
+        // If the node of a prepared chain falls silent, the chain's line in the status has the remedy.
+        boolean fellSilent =
+                keys.isEmpty() && halt.tip().isPresent() && !node.failures().isEmpty();
+        trouble(TOLD_FAILURES)
+                .filter(why -> !fellSilent)
+                .ifPresent(why -> lines.add("WARNING: " + notCompared(why) + ". " + repair()));
         if (next != NOT_BEGUN
                 && retry.failures() == 0
                 && nanoTime.getAsLong() - allAnsweredNanos > SPARE_PATIENCE_NANOS) {

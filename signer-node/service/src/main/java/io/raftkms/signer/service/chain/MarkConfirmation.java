@@ -351,7 +351,7 @@ final class MarkConfirmation {
         run.suspect = true;
         String sentence = MessageCode.COPIED_KEY + " chain " + key.chainId() + ": " + sighting(alarm.vote())
                 + ". Another signer created that signature after this cluster received the key, so the key is paused";
-        LOG.error("ALARM: {}. {}", sentence, MessageCode.COPIED_KEY.toDo(key.chainId()));
+        LOG.error("ALARM: {}. {}", sentence, CopiedKeyAlarm.advice(key.chainId(), true));
         ledger.submit(alarm.command());
         return new Progress(Progress.Kind.ALARM, sentence);
     }

@@ -1,7 +1,6 @@
 package io.raftkms.signer.service.chain;
 
 import io.raftkms.consensus.cluster.ClusterMember;
-import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.rule.DoubleSignRule;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
@@ -132,7 +131,7 @@ public final class MarkConfirmations {
                                 + ": RPC cannot confirm the high-water mark: " + progress.sentence()));
         Stream<String> copied = alarms.entrySet().stream()
                 .map(alarm -> "ALARM: " + alarm.getValue() + ". "
-                        + MessageCode.COPIED_KEY.toDo(alarm.getKey().chainId()));
+                        + CopiedKeyAlarm.advice(alarm.getKey().chainId(), true));
         return Stream.concat(copied, blocked).toList();
     }
 

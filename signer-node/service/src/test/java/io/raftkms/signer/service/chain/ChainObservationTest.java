@@ -45,6 +45,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a leader observes of a chain whose block 100 has just appeared, with a block every second. */
 @Timeout(120)
@@ -225,6 +226,21 @@ class ChainObservationTest {
         sign(101);
         watchFor(5);
         assertThat(own().votesNotCounted()).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void haltAtAKeySwitchShowsTheValidatorsOfTheOpenHeight(boolean joins) {
+        Map<String, Long> ours = Map.of(address, 1L);
+        Map<String, Long> theirs = Map.of(FakeNode.OTHER, 1L);
+        node.validators(joins ? theirs : ours);
+        node.validatorsFrom(101, joins ? ours : theirs);
+        node.times(height -> NOW.minusSeconds(100 - height + (height < 98 ? 600 : 0)));
+        lookAt(100);
+        watchFor(15);
+
+        assertThat(seen().halted()).isTrue();
+        assertThat(own().inValidatorSet()).isEqualTo(joins);
     }
 
     @Test
@@ -480,7 +496,9 @@ class ChainObservationTest {
                 .as("the first call of the other chain has not ended yet")
                 .extracting(ChainObservation::chainId)
                 .containsExactly(CHAIN);
-        assertThat(other.asked).hasSize(1);
+        assertThat(other.asked)
+                .as("one call, which is repeated once if it stays silent")
+                .hasSizeBetween(1, 2);
     }
 
     private static ChainSettings chain(String id, List<URI> rpc) {

@@ -10,7 +10,6 @@ import ch.qos.logback.core.read.ListAppender;
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.ledger.KeySelection;
-import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
@@ -155,7 +154,7 @@ class CommitWatchTest {
                 + " cluster did not create";
         assertThat(watch.warnings())
                 .containsExactly("ALARM: " + sentence.formatted(SETTLED + 1, address) + ". "
-                        + MessageCode.COPIED_KEY.toDo(CHAIN));
+                        + CopiedKeyAlarm.advice(CHAIN, false));
         assertThat(lines.list)
                 .singleElement()
                 .satisfies(line -> assertThat(line.getLevel()).isEqualTo(Level.ERROR))
@@ -197,6 +196,20 @@ class CommitWatchTest {
         assertThat(mark()).isEqualTo(HeightRoundStep.endOf(SETTLED + 2));
         reserve(precommit(SETTLED + 2, 0));
         assertThat(mark()).isEqualTo(HeightRoundStep.endOf(SETTLED + 2));
+    }
+
+    @Test
+    void alarmEndsWhenTheKeyIsResumed() {
+        signsWithAlarm();
+        includeVoteOfACopy(SETTLED);
+        lookAt(SETTLED + 1);
+        lookAt(SETTLED + 1);
+        assertThat(watch.warnings()).anyMatch(line -> line.startsWith("ALARM"));
+
+        member.commit(new Command.Resume(new KeySelection.Every()));
+        lookAt(SETTLED + 1);
+
+        assertThat(watch.warnings()).noneMatch(line -> line.startsWith("ALARM"));
     }
 
     @Test
