@@ -114,7 +114,12 @@ final class NodeLinks implements AutoCloseable {
         admit(operator, name, known.containsKey(name) ? " --replace" : "");
         for (String old : known.keySet()) {
             if (!admitted.contains(old)) {
-                takeChainsFrom(operator, old);
+                for (Validator validator : operator.validators()) {
+                    if (!validator.inFile && validator.custody != Custody.OUTSIDE) {
+                        operator.change("chain set " + validator.id() + options(validator)).required();
+                    }
+                }
+                operator.change("cluster relay revoke " + old).required();
             }
         }
         return true;
@@ -124,16 +129,12 @@ final class NodeLinks implements AutoCloseable {
     void replaceFirst(Operator operator) throws Exception {
         String old = admitted.set(0, "relay-" + homes.size());
         admit(operator, admitted.get(0), "");
-        takeChainsFrom(operator, old);
-    }
-
-    private void takeChainsFrom(Operator operator, String old) throws Exception {
         if (operator.validators().stream().anyMatch(one -> !one.inFile && one.custody != Custody.OUTSIDE)) {
             operator.change("cluster relay standby " + admitted.get(0) + " --for " + old)
                     .required();
         }
         // Both relays dial the same nodes here, and a node serves the new one only when the old one has gone.
-        Optional.ofNullable(processes.remove(old)).ifPresent(ChildProcess::close);
+        processes.remove(old).close();
         String retire = "cluster relay retire " + old;
         Patience.within(
                 Patience.LONG,
