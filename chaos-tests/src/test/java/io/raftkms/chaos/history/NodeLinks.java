@@ -116,7 +116,8 @@ final class NodeLinks implements AutoCloseable {
             if (!admitted.contains(old)) {
                 for (Validator validator : operator.validators()) {
                     if (!validator.inFile && validator.custody != Custody.OUTSIDE) {
-                        operator.change("chain set " + validator.id() + options(validator)).required();
+                        operator.change("chain set " + validator.id() + options(validator))
+                                .required();
                     }
                 }
                 operator.change("cluster relay revoke " + old).required();
