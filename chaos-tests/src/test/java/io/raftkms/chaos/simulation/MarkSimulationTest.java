@@ -71,8 +71,7 @@ class MarkSimulationTest {
                             + "\nRepeat: mvn -pl chaos-tests -am test -Dtest=MarkSimulationTest -Dsurefire.failIfNoSpecifiedTests=false -Draftkms.simulation.seed="
                             + failed);
         }
-        reports.forEach(System.out::println);
-        assertThat(firstFailures).isEmpty();
+        assertThat(reports).isEmpty();
         assertThat(done).containsOnlyKeys(Action.values());
         assertThat(events).containsOnlyKeys(Event.values());
     }

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkms.chaos.judge.Canonical.Position;
 import io.raftkms.consensus.ledger.LedgerState;
+import io.raftkms.consensus.message.CommandException.Failure;
+import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.service.plan.Plan;
@@ -102,12 +104,13 @@ class MishapTest {
     }
 
     @Test
-    void recoveryAsksAboutAStoppedNodeThatHoldsThePrevote() throws IOException {
+    void recoveryWaitsForAStoppedNodeThatHoldsThePrevote() throws IOException {
         Position prevote = signThroughCluster(Layout.TWO_NODES);
         holdPrevote(1, prevote);
         world.stopNode(1);
 
-        assertThat(recoverWaitingChain()).isNotInstanceOf(Plan.Done.class);
+        assertThat(Submissions.failure(recoverWaitingChain()).map(Failure::code))
+                .contains(MessageCode.WATCH_NOT_DONE);
         assertThat(world.leader.is(KeyState::pausedForRecovery)).isTrue();
         restartAndHeal();
     }

@@ -31,7 +31,7 @@ final class Simulation {
 
     /** @param seed decides the chain and its state before the first move */
     record History(long seed, Layout layout, List<Move> moves) {
-        /** One node that keeps its peers, an independent RPC node, and an operator who is never interrupted. */
+        /** One node that keeps its peers, an independent RPC node, and no interruption at a question. */
         static History plain(long seed) {
             Random random = scrambled(~seed);
             return new History(
