@@ -1133,10 +1133,11 @@ public enum MessageCode {
     WATCH_NOT_DONE(
             2510,
             ExitCode.REFUSED,
-            "Could not watch enough blocks",
-            "The command saw too few blocks to tell whether another signer uses the key. Nothing was enrolled.",
-            "Check the --rpc address. If that node is unreliable, add a second node with another"
-                    + " --rpc option. If the chain is slow, pass a smaller number to --watch-blocks."),
+            "Could not read enough of the chain",
+            "The command saw too few blocks to tell whether another signer uses the key, or it could not read a node"
+                    + " that may hold the key's last vote. Nothing was changed.",
+            "Check the nodes that the message names. If a node is unreliable, add a second node with --rpc. If the"
+                    + " chain is slow, pass a smaller number to --watch-blocks."),
     UPGRADE_REFUSED(
             2511,
             ExitCode.REFUSED,
@@ -1239,7 +1240,8 @@ public enum MessageCode {
                     + " it finds a newer signature by the other signer.",
             "Pause the chain with `raftkms pause --chain-id CHAIN_ID` on any member. Then find the other signer,"
                     + " and stop it permanently. Before you resume, wait for three new blocks and run"
-                    + " `raftkms state raise --chain-id CHAIN_ID --height H`, where H is the latest block height."),
+                    + " `raftkms state raise --chain-id CHAIN_ID --height H`, where H is the latest block height."
+                    + " If the chain is halted, `raftkms status` shows the steps."),
     CHAIN_NOT_WAITING(
             2517,
             ExitCode.REFUSED,

@@ -254,16 +254,19 @@ final class TakeOverProgress {
 
     private void requireNotPaused(KeyReport now) {
         if (KeyHolders.isPaused(now)) {
+            Advice next = connection
+                    .status()
+                    .chain(key.chainId())
+                    .filter(line -> line.chainState() == ChainState.PAUSED)
+                    .map(line -> line.why().advice())
+                    .orElseGet(() -> Advice.of(
+                            "For the next step, run: ",
+                            Remedy.run("status").at(connection.configuration().file())));
             throw new CommandException(
                     MessageCode.TAKE_OVER_UNFINISHED,
                     "the key of " + key.chainId() + " is paused"
                             + (Boolean.TRUE.equals(now.secondSigner()) ? ", because another signer still uses it" : ""),
-                    Advice.of(
-                                    "Make sure that no other signer runs. Then resume the key, and repeat this command: ",
-                                    Remedy.run("resume")
-                                            .chain(key.chainId())
-                                            .at(connection.configuration().file()))
-                            .after(Remedy.stopOtherSigner(key.chainId())));
+                    next);
         }
     }
 

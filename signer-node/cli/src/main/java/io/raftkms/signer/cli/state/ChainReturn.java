@@ -74,6 +74,8 @@ final class ChainReturn {
             askForHeights();
             confirm();
         }
+        new RecoveredRelays(connection, record).absent().forEach(err::println);
+        err.flush();
         return lines(chain -> true);
     }
 
@@ -92,6 +94,7 @@ final class ChainReturn {
             table.print(err);
             err.println("Compare these blocks with a block explorer. Each key will sign only above its chain's block.");
             record.oldMembers().forEach(member -> err.println("fenced " + member.member() + ": " + member.how()));
+            new RecoveredRelays(connection, record).review().forEach(err::println);
             err.println(RecoveryRecord.WARNING);
             if (wanted.chainWaits()) {
                 err.println(

@@ -155,6 +155,7 @@ final class StateRecoverCommand extends BaseCommand {
                         file));
             }
             chains = new ChainReturn(connection, record, request, yes, err()).run();
+            connection.bundleNote(environment.clock().instant()).ifPresent(result::note);
         }
         chains.stream().filter(chain -> chainId != null && chain.code() != null).forEach(StateRecoverCommand::fail);
         result.print(new Result(keys, chains), out -> {

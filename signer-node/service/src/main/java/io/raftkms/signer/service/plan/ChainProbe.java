@@ -32,29 +32,7 @@ public interface ChainProbe {
     Evidence<Signature> signatureAbove(HeightRoundStep mark);
 
     /** The key's last votes at the height that is being decided, as each known node shows them. */
-    default OpenVotes openVotes() {
-        Evidence<HeightRoundStep> vote = openVote();
-        return new OpenVotes(
-                vote.trouble().isPresent()
-                        ? java.util.List.of()
-                        : java.util.List.of(new OpenVotes.Shown(
-                                "node",
-                                true,
-                                vote.found().map(HeightRoundStep::height).orElse(1L),
-                                vote.found())),
-                vote.trouble().map(why -> new OpenVotes.Unread(true, why)).stream()
-                        .toList(),
-                java.util.OptionalLong.empty(),
-                vote.readAt());
-    }
-
-    /** The highest of those votes. */
-    default Evidence<HeightRoundStep> openVote() {
-        OpenVotes votes = openVotes();
-        return votes.highest().isEmpty() && votes.trouble().isPresent()
-                ? new Evidence.Unreadable<>(votes.trouble().get(), votes.readAt())
-                : Evidence.of(votes.highest().map(OpenVotes.Vote::at), votes.readAt());
-    }
+    OpenVotes openVotes();
 
     /** Why the chain may not go on without the key; absent if recent commits have enough other votes. */
     Evidence<String> dependence();

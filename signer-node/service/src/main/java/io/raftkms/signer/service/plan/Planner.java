@@ -238,7 +238,7 @@ public final class Planner {
     }
 
     private Plan fromFiles(Claim.FromFiles given) {
-        ChosenFile chosen = ChosenFile.among(given.files(), key, this::say);
+        ChosenFile chosen = ChosenFile.among(given.files(), key, state, this::say);
         file = Optional.of(chosen);
         boolean belowSeal = state.filter(
                         one -> one.sealed() && chosen.enrolment().mark().compareTo(one.mark()) < 0)

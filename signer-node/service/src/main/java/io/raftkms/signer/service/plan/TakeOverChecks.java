@@ -324,11 +324,24 @@ final class TakeOverChecks {
         return Remedy.run("chain take-over").with(id, "--old-signer-stopped", "--height", Placeholder.HEIGHT);
     }
 
+    /** A sealed key may have had no other signer, as after a rename that was called off. */
     private Advice withFile(String introduction) {
-        return Advice.of(
+        Advice advice = Advice.of(
                         introduction + "stop the old signer, copy its state file, and run: ",
                         Remedy.run("chain take-over").with(id, "--state", Placeholder.STATE_FILE))
                 .after(Remedy.stopOtherSigner(id));
+        if (facts.ledger().key(intent.key()).filter(KeyState::sealed).isEmpty()) {
+            return advice;
+        }
+        return Advice.of(
+                advice,
+                "\nIf no other signer has used the key since its seal, import the file that this cluster wrote at the"
+                        + " seal: ",
+                Remedy.run("state import")
+                        .chain(id)
+                        .with("--never-used-elsewhere", Placeholder.FILE)
+                        .onLeader()
+                        .asOptional());
     }
 
     private void say(String line) {
