@@ -6,6 +6,7 @@ import io.raftkms.signer.service.api.EnrolmentReport;
 import io.raftkms.signer.service.plan.PlanReport;
 import io.raftkms.signer.service.plan.PlanRequest;
 import io.raftkms.signer.service.plan.Stage;
+import io.raftkms.signer.service.plan.Statement;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 
@@ -83,6 +84,11 @@ final class PlanLoop {
         throw first;
     }
 
+    /** A relay that has just got the chain reads its node a moment later. */
+    private static boolean asksBecauseRpcFails(PlanReport plan) {
+        return plan.question() != null && plan.question().statement().equals(Statement.ALREADY_STOPPED.name());
+    }
+
     private record Answered(PlanRequest request, PlanReport plan) {}
 
     /** Plans until no question and no obstacle is left. */
@@ -91,11 +97,14 @@ final class PlanLoop {
         long began = nanoTime.getAsLong();
         while (true) {
             PlanReport plan = surroundings.plan(request);
-            if (plan.question() != null) {
+            boolean isPatient = nanoTime.getAsLong() - began < PATIENCE.toNanos();
+            if (isPatient && asksBecauseRpcFails(plan)) {
+                surroundings.pause();
+            } else if (plan.question() != null) {
                 request = request.answering(plan.question(), surroundings.ask(plan));
             } else if (plan.failure() == null) {
                 return new Answered(request, plan);
-            } else if (plan.waits() && nanoTime.getAsLong() - began < PATIENCE.toNanos()) {
+            } else if (plan.waits() && isPatient) {
                 surroundings.pause();
             } else {
                 throw plan.failure().toException();

@@ -54,8 +54,10 @@ public final class RpcProbe implements ChainProbe {
     private static final Duration SEARCH = Duration.ofSeconds(4);
     /** If an operator has named nodes. They may be public and far away. */
     private static final Duration LONG_SEARCH = Duration.ofSeconds(10);
-    /** For one answer of an untrusted node, so that such a node cannot hold up a command by answering slowly. */
-    private static final Duration UNTRUSTED_ANSWER = Duration.ofSeconds(5);
+    /** Of an untrusted node, which must not hold up a command by answering slowly. */
+    private static final Duration SHORT_SEARCH = Duration.ofSeconds(2);
+    /** For the votes of one among several nodes. */
+    private static final Duration VOTES = Duration.ofSeconds(7);
     /** An address may stand for several nodes, of which one fails or lags. */
     private static final int TRIES = 3;
 
@@ -152,7 +154,7 @@ public final class RpcProbe implements ChainProbe {
     public Evidence<Signature> signatureAbove(HeightRoundStep mark) {
         return signature.get(() -> {
             Instant readAt = clock.instant();
-            List<Map.Entry<Node, Evidence<Signature>>> answers = askEach(node -> search(node, mark));
+            List<Map.Entry<Node, Evidence<Signature>>> answers = askEach(node -> node.ask(search(node, mark)));
             List<Evidence<Signature>> ofTrusted = answers.stream()
                     .filter(answer -> answer.getKey().trusted)
                     .map(Map.Entry::getValue)
@@ -168,7 +170,7 @@ public final class RpcProbe implements ChainProbe {
 
     /** An untrusted node can supply neither an aggregated vote, which it could have invented, nor the chain's height. */
     private Query<Signature> search(Node node, HeightRoundStep mark) {
-        Duration limit = node.trusted && hasGivenNodes() ? LONG_SEARCH : SEARCH;
+        Duration limit = !node.trusted ? SHORT_SEARCH : hasGivenNodes() ? LONG_SEARCH : SEARCH;
         long newest = status().found().map(NodeStatus::height).orElse(0L);
         return rpc -> {
             ChainSignatures.Search search = signatures.search(rpc, mark, limit, nanoTime);
@@ -191,16 +193,30 @@ public final class RpcProbe implements ChainProbe {
             Instant readAt = clock.instant();
             List<OpenVotes.Shown> shown = new ArrayList<>();
             List<OpenVotes.Unread> unread = new ArrayList<>();
-            for (Map.Entry<Node, Evidence<OpenVotes.Shown>> answer : askEach(this::votes)) {
+            for (Map.Entry<Node, Evidence<OpenVotes.Shown>> answer : askEach(this::votesInTime)) {
                 answer.getValue().found().ifPresent(shown::add);
                 answer.getValue()
                         .trouble()
                         .ifPresent(why -> unread.add(new OpenVotes.Unread(answer.getKey().trusted, why)));
             }
+            own.relaysWithoutRpc().stream()
+                    .filter(relay -> hasRpc())
+                    .map(relay -> "the node behind relay " + relay + ": the chain's settings turn its RPC off")
+                    .forEach(why -> unread.add(new OpenVotes.Unread(false, why)));
             OptionalLong newest =
                     status().found().stream().mapToLong(NodeStatus::height).findFirst();
             return new OpenVotes(shown, unread, newest, readAt);
         });
+    }
+
+    /** The only trusted node gets all the time that its calls take. */
+    private CompletableFuture<Evidence<OpenVotes.Shown>> votesInTime(Node node) {
+        CompletableFuture<Evidence<OpenVotes.Shown>> answer = node.ask(votes(node));
+        Evidence<OpenVotes.Shown> late =
+                new Evidence.Unreadable<>("node " + node.rpc + ": it answers too slowly", clock.instant());
+        return node.trusted && trusted().count() == 1
+                ? answer
+                : answer.completeOnTimeout(late, VOTES.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     /** Before the first block, nothing proves that a node's votes belong to this chain, so none count. */
@@ -252,10 +268,10 @@ public final class RpcProbe implements ChainProbe {
     }
 
     /** Asks every node at the same time. */
-    private <T> List<Map.Entry<Node, Evidence<T>>> askEach(Function<Node, Query<T>> question) {
+    private <T> List<Map.Entry<Node, Evidence<T>>> askEach(Function<Node, CompletableFuture<Evidence<T>>> question) {
         nodes.forEach(Node::askStatus);
         List<Map.Entry<Node, CompletableFuture<Evidence<T>>>> calls = nodes.stream()
-                .map(node -> Map.entry(node, node.ask(question.apply(node))))
+                .map(node -> Map.entry(node, question.apply(node)))
                 .toList();
         return calls.stream()
                 .map(call -> Map.entry(call.getKey(), await(call.getValue())))
@@ -337,14 +353,12 @@ public final class RpcProbe implements ChainProbe {
         }
 
         <T> CompletableFuture<Evidence<T>> ask(Query<T> query) {
-            CompletableFuture<Evidence<T>> answer = statusCall()
+            return statusCall()
                     .thenApplyAsync(
                             first -> first instanceof Evidence.Unreadable<NodeStatus> silent
                                     ? new Evidence.Unreadable<>(silent.why(), silent.readAt())
                                     : read(alone, query),
                             reads);
-            Evidence<T> late = new Evidence.Unreadable<>("node " + rpc + ": it answers too slowly", clock.instant());
-            return trusted ? answer : answer.completeOnTimeout(late, UNTRUSTED_ANSWER.toNanos(), TimeUnit.NANOSECONDS);
         }
 
         private CompletableFuture<Evidence<NodeStatus>> statusCall() {

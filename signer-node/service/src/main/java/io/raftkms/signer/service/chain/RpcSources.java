@@ -24,14 +24,27 @@ import java.util.stream.Stream;
  * @param addresses the chain's {@code rpc}, and those that an operator gave to a command
  * @param authorities are trusted for all addresses
  * @param stopOnForeignSignature whether a signature that the cluster did not make pauses the key
+ * @param relaysWithoutRpc the names of the relays whose nodes are not to be read
  */
 public record RpcSources(
         String chainId,
         List<URI> addresses,
         ExtraAuthorities authorities,
         List<RelayPort> relays,
-        boolean stopOnForeignSignature) {
+        boolean stopOnForeignSignature,
+        List<String> relaysWithoutRpc) {
+    /** For a chain whose relays all read their nodes. */
+    public RpcSources(
+            String chainId,
+            List<URI> addresses,
+            ExtraAuthorities authorities,
+            List<RelayPort> relays,
+            boolean stopOnForeignSignature) {
+        this(chainId, addresses, authorities, relays, stopOnForeignSignature, List.of());
+    }
+
     public RpcSources {
+        relaysWithoutRpc = List.copyOf(relaysWithoutRpc);
         addresses = List.copyOf(addresses);
         relays = List.copyOf(relays);
     }
@@ -48,7 +61,12 @@ public record RpcSources(
                 chain.rpc().stream().map(URI::create).toList(),
                 ExtraAuthorities.ofPem(chain.rpcCa()),
                 relays,
-                chain.stopOnForeignSignature());
+                chain.stopOnForeignSignature(),
+                chain.relays().stream()
+                        .filter(node -> node.rpcPort() == RelayNode.NO_RPC && !chain.removed())
+                        .map(RelayNode::relay)
+                        .distinct()
+                        .toList());
     }
 
     /** @param settings of the member's configuration with the defined chains in it; empty if it lacks the chain */
@@ -61,7 +79,8 @@ public record RpcSources(
                 defined.map(chain -> of(chain).relays()).orElse(List.of()),
                 commits.map(CommitSettings::stopOnForeignSignature)
                         .or(() -> defined.map(ChainDefinition::stopOnForeignSignature))
-                        .orElse(false));
+                        .orElse(false),
+                defined.map(chain -> of(chain).relaysWithoutRpc()).orElse(List.of()));
     }
 
     /** With these addresses before the others. */
@@ -71,7 +90,8 @@ public record RpcSources(
                 Stream.concat(given.addresses().stream(), addresses.stream()).toList(),
                 authorities.and(given.authorities()),
                 relays,
-                stopOnForeignSignature);
+                stopOnForeignSignature,
+                relaysWithoutRpc);
     }
 
     /** Whether the chain has no RPC. */

@@ -75,7 +75,9 @@ public final class ChainGuards {
                             "node " + vote.node() + " of chain " + key.chainId() + " has a vote by " + address + " at "
                                     + vote.at(),
                             state.reached(),
-                            next.apply(vote.at()));
+                            vote.trusted()
+                                    ? next.apply(vote.at())
+                                    : Advice.of(next.apply(vote.at()), "\n", MarkAdvice.distrust(key.chainId())));
                 });
     }
 

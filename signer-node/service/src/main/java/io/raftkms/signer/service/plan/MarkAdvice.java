@@ -2,6 +2,8 @@ package io.raftkms.signer.service.plan;
 
 import io.raftkms.consensus.ledger.LedgerState;
 import io.raftkms.consensus.message.Advice;
+import io.raftkms.consensus.message.CommandException.Failure;
+import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.message.Placeholder;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.rule.KeyId;
@@ -20,7 +22,7 @@ final class MarkAdvice {
     /** What to do about {@link #mayHoldVote}. The command that does without the node follows. */
     static final String READ_EVERY_NODE = "Start that node and its relay, or wait until it is in sync, and repeat the"
             + " command. If the node is lost for good, make sure that it never starts again, and that no other"
-            + " validator has received a vote of this key for that height. Then run: ";
+            + " validator has received a vote of this key for that height. Then run this command with the chain's last block: ";
 
     private MarkAdvice() {}
 
@@ -28,6 +30,24 @@ final class MarkAdvice {
     static String mayHoldVote(List<String> doubts, long height) {
         return "a node that may hold the key's last vote does not show its votes for height " + height + ": "
                 + String.join("; ", doubts);
+    }
+
+    /** The way past a node behind a relay whose word is wrong. */
+    static Advice distrust(String chainId) {
+        return Advice.of(
+                "If you know that the node behind the relay is wrong, stop reading the relays' nodes: ",
+                Remedy.run("chain set").with(chainId, "--no-relay-rpc").asOptional());
+    }
+
+    /** A stuck node looks like a halted chain, so no mark is advised while another node is further. */
+    static Failure nodeIsAhead(List<String> ahead, long height, Remedy withOtherNode) {
+        return Failure.of(
+                MessageCode.WATCH_NOT_DONE,
+                "the chain may not be halted at height " + height + ": " + String.join("; ", ahead),
+                Advice.of(
+                        "The key may have voted at the later height. Check the chain's height in a block explorer, and use"
+                                + " a node that has its newest block: ",
+                        withOtherNode));
     }
 
     static Remedy raise(String chainId, HeightRoundStep mark) {

@@ -1,11 +1,13 @@
 package io.raftkms.signer.service.plan;
 
 import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.protocol.signbytes.Step;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -48,15 +50,28 @@ public record OpenVotes(List<Shown> shown, List<Unread> unread, OptionalLong new
     /** A vote that counts, and the node that has it. */
     public record Vote(HeightRoundStep at, String node, boolean trusted) {}
 
-    /** The highest vote that counts, if the chain is where the trusted nodes show it. */
-    public Optional<Vote> highest() {
-        return highest(trustedHeights().max(Comparator.naturalOrder()).orElse(newest.orElse(-1) + 1));
+    /**
+     * The highest vote that counts for a key that will sign above this mark. If no trusted node shows the open height, that is
+     * the height at which the key would sign first.
+     */
+    public Optional<Vote> highestFor(HeightRoundStep mark) {
+        return newest.isPresent() ? highestAt(height -> false) : highestAtHalt(mark);
     }
 
-    /** The highest vote that counts, if the chain is deciding this height. */
-    public Optional<Vote> highest(long open) {
+    /** The highest vote that counts, if the operator says that the chain waits right above this position. */
+    public Optional<Vote> highestAtHalt(HeightRoundStep floor) {
+        return highestAt(height -> height >= floor.nextHeight() && height <= heightAfter(floor));
+    }
+
+    /** The height at which a chain waits above a position. A precommit usually ends its height. */
+    static long heightAfter(HeightRoundStep floor) {
+        return floor.height() + (floor.step() == Step.PRECOMMIT ? 1 : 0);
+    }
+
+    private Optional<Vote> highestAt(LongPredicate alsoOpen) {
+        long open = trustedHeights().reduce(newest.orElse(-1) + 1, Math::max);
         return shown.stream()
-                .filter(node -> node.trusted() || node.height() == open)
+                .filter(node -> node.trusted() || node.height() == open || alsoOpen.test(node.height()))
                 .flatMap(node -> node.vote().map(at -> new Vote(at, node.node(), node.trusted())).stream())
                 .max(Comparator.comparing(Vote::at).thenComparing(Vote::trusted));
     }
@@ -71,17 +86,20 @@ public record OpenVotes(List<Shown> shown, List<Unread> unread, OptionalLong new
         return Optional.of(reasons.isEmpty() ? "the chain has no RPC address" : reasons);
     }
 
-    /**
-     * The nodes that may hold a vote which {@link #highest(long)} lacks, each with the reason. A node that is past the open
-     * height is among them, because it no longer shows the votes for that height.
-     */
+    /** The nodes that may hold a vote which does not count, each with the reason. */
     public List<String> doubts(long open) {
-        return Stream.concat(
-                        unread.stream().map(Unread::why),
-                        shown.stream()
-                                .filter(node -> node.height() > open)
-                                .map(node ->
-                                        "node " + node.node() + ": it is already deciding height " + node.height()))
+        return Stream.concat(unread.stream().map(Unread::why), ahead(open).stream())
+                .toList();
+    }
+
+    /** Describes the nodes that are past this height. Either they are wrong, or the chain is not halted there. */
+    List<String> ahead(long open) {
+        return shown.stream()
+                .filter(node -> node.height() > open)
+                .map(node -> "node " + node.node() + ": it is already deciding height " + node.height()
+                        + node.vote()
+                                .map(at -> ", and has the key's vote at " + at)
+                                .orElse(""))
                 .toList();
     }
 

@@ -15,7 +15,6 @@ import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.consensus.rule.MarkTrust;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
-import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.signer.service.api.EnrolmentReport;
 import java.util.ArrayList;
 import java.util.List;
@@ -354,7 +353,7 @@ public final class Planner {
         chain.requireNoVoteAbove(after(), floor, stated.isPresent());
         requireNoSignatureAbove(after().reached());
         if (stated.isEmpty() && intent.lacks(Statement.HALTED_HEIGHT)) {
-            return new Plan.Ask(Statement.HALTED_HEIGHT, floor.height() + (floor.step() == Step.PRECOMMIT ? 1 : 0));
+            return new Plan.Ask(Statement.HALTED_HEIGHT, OpenVotes.heightAfter(floor));
         }
         return new Plan.Submit(commands);
     }
@@ -430,7 +429,9 @@ public final class Planner {
                 && after.doubt().map(doubt -> doubt.trust().allowsSigning()).orElse(true);
         if (signsAtOnce && changesKey()) {
             guards.requireNotAbove(
-                    facts.chain().openVotes().highest(), after, vote -> MarkAdvice.afterVote(intent, facts, vote));
+                    facts.chain().openVotes().highestFor(after.reached()),
+                    after,
+                    vote -> MarkAdvice.afterVote(intent, facts, vote));
             guards.whyVotesAreUnread()
                     .filter(why -> unchecked.isEmpty())
                     .ifPresent(why ->

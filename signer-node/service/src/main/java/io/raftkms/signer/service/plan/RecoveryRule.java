@@ -269,6 +269,11 @@ public final class RecoveryRule {
                                     .chain(facts.chainId())
                                     .with("--chain-waits", "--rpc", Placeholder.URL)));
         }
+        List<String> ahead = chain.openVotes().ahead(shown + 1);
+        if (given.isEmpty() && !ahead.isEmpty()) {
+            return new Plan.Wait(MarkAdvice.nodeIsAhead(
+                    ahead, shown + 1, again(facts).with("--chain-waits", "--rpc", Placeholder.URL)));
+        }
         List<String> doubts = chain.openVotes().doubts(shown + 1);
         if (given.isEmpty() && !doubts.isEmpty()) {
             return new Plan.Wait(Failure.of(
@@ -328,11 +333,11 @@ public final class RecoveryRule {
                             again(facts).withIf(waits, "--chain-waits").with("--rpc", Placeholder.URL)));
         }
         OpenVotes votes = chain.openVotes();
-        Optional<HeightRoundStep> lastVote = votes.highest(newest + 1).map(OpenVotes.Vote::at);
+        Optional<HeightRoundStep> lastVote =
+                votes.highestAtHalt(HeightRoundStep.endOf(newest)).map(OpenVotes.Vote::at);
         if (!facts.claims().confirmedHeight().equals(OptionalLong.of(newest))) {
-            return waits
-                    ? new Plan.Ask(Statement.CHAIN_WAITS, newest, warnings(votes, newest + 1))
-                    : new Plan.Ask(Statement.CHAIN_HEIGHT, newest);
+            return new Plan.Ask(
+                    waits ? Statement.CHAIN_WAITS : Statement.CHAIN_HEIGHT, newest, warnings(votes, newest, waits));
         }
         List<HeightRoundStep> known = new ArrayList<>(List.of(LOWEST, state.mark(), HeightRoundStep.endOf(newest)));
         lastVote.ifPresent(known::add);
@@ -354,13 +359,14 @@ public final class RecoveryRule {
     }
 
     /** Names the nodes on which the mark depends although they are not trusted, or cannot be read. */
-    private static List<String> warnings(OpenVotes votes, long open) {
+    private static List<String> warnings(OpenVotes votes, long newest, boolean waits) {
+        long open = newest + 1;
         List<String> warnings = new ArrayList<>();
-        votes.highest(open)
+        votes.highestAtHalt(HeightRoundStep.endOf(newest))
                 .filter(vote -> !vote.trusted())
                 .ifPresent(vote -> warnings.add("only node " + vote.node() + " reports the key's vote at " + vote.at()
                         + ", and the key will sign above that vote"));
-        if (!votes.doubts(open).isEmpty()) {
+        if (waits && !votes.doubts(open).isEmpty()) {
             warnings.add(MarkAdvice.mayHoldVote(votes.doubts(open), open));
         }
         return warnings;

@@ -6,6 +6,7 @@ import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.message.Placeholder;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.consensus.rule.KnownVersions;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
@@ -25,6 +26,7 @@ import java.util.function.Consumer;
  * <tr><td>a node has a vote above the mark<td>refuse, even with {@link Statement#IGNORE_RPC}
  * <tr><td>{@link Statement#IGNORE_RPC}<td>name the nodes that cannot be read
  * <tr><td>the trusted nodes answer, but show no votes<td>refuse
+ * <tr><td>a node is past the halted height; with a state file, only if it has a vote of the key<td>refuse
  * <tr><td>the mark is from a state file, which has the last vote<td>name the nodes that cannot be read
  * <tr><td>the operator gives the mark, and the only node cannot be read<td>name it; it is stopped during a takeover
  * <tr><td>a node cannot be read<td>refuse, because it may hold the last vote
@@ -125,8 +127,7 @@ final class WaitingChain {
             return;
         }
         OpenVotes votes = facts.chain().openVotes();
-        guards.requireNotAbove(
-                votes.highest(floor.nextHeight()), after, vote -> MarkAdvice.afterVote(intent, facts, vote));
+        guards.requireNotAbove(votes.highestAtHalt(floor), after, vote -> MarkAdvice.afterVote(intent, facts, vote));
         guards.whyVotesAreUnread().filter(why -> nodeAnswers()).ifPresent(why -> {
             throw new CommandException(
                     MessageCode.WATCH_NOT_DONE,
@@ -134,23 +135,38 @@ final class WaitingChain {
                     "Give the address of another node with --rpc. If you have no other node, and you know"
                             + " what the key has signed, add --ignore-rpc.");
         });
-        List<String> doubts = votes.doubts(floor.nextHeight());
+        long open = OpenVotes.heightAfter(floor);
+        List<String> doubts = votes.doubts(open);
+        if (doubts.isEmpty()) {
+            return;
+        }
+        boolean hasFile = intent.claim() instanceof Claim.FromFiles;
+        boolean votedLater = votes.shown().stream()
+                .anyMatch(node -> node.height() > open && node.vote().isPresent());
+        if (readsRpc && (hasFile ? votedLater : !votes.ahead(open).isEmpty())) {
+            Remedy again = (hasFile
+                            ? Remedy.run("chain take-over").with(intent.chainId(), "--state", Placeholder.STATE_FILE)
+                            : Remedy.run("state raise").chain(intent.chainId()))
+                    .with("--chain-waits", "--rpc", Placeholder.URL);
+            throw new CommandException(List.of(MarkAdvice.nodeIsAhead(votes.ahead(open), open, again)));
+        }
         boolean isOnlyNode = votes.shown().isEmpty() && doubts.size() == 1;
-        boolean isVouchedFor = !readsRpc || intent.claim() instanceof Claim.FromFiles || (stated && isOnlyNode);
-        if (!doubts.isEmpty() && !isVouchedFor) {
-            throw new CommandException(
-                    MessageCode.WATCH_NOT_DONE,
-                    MarkAdvice.mayHoldVote(doubts, floor.nextHeight()) + "; nothing was changed",
-                    Advice.of(
-                            MarkAdvice.READ_EVERY_NODE,
-                            MarkAdvice.raise(intent.chainId(), floor)
-                                    .with("--chain-waits", "--ignore-rpc")
-                                    .withIf(facts.chain().hasGivenNodes(), "--rpc", Placeholder.URL)
-                                    .asOptional()));
+        if (!readsRpc || hasFile || (stated && isOnlyNode)) {
+            say.accept("warning: " + MarkAdvice.mayHoldVote(doubts, open));
+            return;
         }
-        if (!doubts.isEmpty()) {
-            say.accept("warning: " + MarkAdvice.mayHoldVote(doubts, floor.nextHeight()));
-        }
+        // A height from a refused request is only the node's word, so the operator must look it up.
+        Remedy raise = stated || nodeAnswers()
+                ? MarkAdvice.raise(intent.chainId(), floor)
+                : Remedy.run("state raise").chain(intent.chainId()).with("--height", Placeholder.HEIGHT);
+        throw new CommandException(
+                MessageCode.WATCH_NOT_DONE,
+                MarkAdvice.mayHoldVote(doubts, open) + "; nothing was changed",
+                Advice.of(
+                        MarkAdvice.READ_EVERY_NODE,
+                        raise.with("--chain-waits", "--ignore-rpc")
+                                .withIf(facts.chain().hasGivenNodes(), "--rpc", Placeholder.URL)
+                                .asOptional()));
     }
 
     private boolean nodeAnswers() {

@@ -66,7 +66,7 @@ class DisagreeingNodesTest {
 
         OpenVotes votes = relaysOnly().openVotes();
 
-        assertThat(votes.highest())
+        assertThat(votes.highestFor(MARK))
                 .contains(new OpenVotes.Vote(PREVOTE, secondPort().toString(), true));
         assertThat(votes.trouble()).isEmpty();
         assertThat(votes.doubts(101)).isEmpty();
@@ -79,7 +79,7 @@ class DisagreeingNodesTest {
         second.hasVote(address, 101, 1, Step.PREVOTE);
 
         for (ChainProbe probe : List.of(withRpc(), probe(List.of(), RpcAddresses.of(independent.uri())))) {
-            assertThat(probe.openVotes().highest()).hasValueSatisfying(vote -> {
+            assertThat(probe.openVotes().highestFor(MARK)).hasValueSatisfying(vote -> {
                 assertThat(vote.at()).isEqualTo(new HeightRoundStep(101, 1, Step.PRECOMMIT));
                 assertThat(vote.node()).contains("val-1");
                 assertThat(vote.trusted()).isFalse();
@@ -94,7 +94,7 @@ class DisagreeingNodesTest {
         ChainProbe probe = withRpc();
 
         assertThat(probe.status().found().map(NodeStatus::height)).contains(100L);
-        assertThat(probe.openVotes().highest()).isEmpty();
+        assertThat(probe.openVotes().highestFor(MARK)).isEmpty();
         assertThat(probe.openVotes().doubts(101)).singleElement().asString().contains("val-2");
     }
 
@@ -145,6 +145,17 @@ class DisagreeingNodesTest {
         assertThat(withRpc().signatureAbove(MARK).found()).isPresent();
     }
 
+    @Test
+    void nodeWhoseRpcIsTurnedOffMayHoldAVote() {
+        RpcSources sources =
+                new RpcSources(CHAIN, List.of(), ExtraAuthorities.NONE, List.of(secondPort()), false, List.of("val-1"));
+
+        OpenVotes votes = probe(sources, RpcAddresses.NONE).openVotes();
+
+        assertThat(votes.trouble()).isEmpty();
+        assertThat(votes.doubts(101)).singleElement().asString().contains("val-1");
+    }
+
     /** Each node fails only when both have been asked, so a probe that asked them in turn would never end. */
     @Test
     void deadNodesAreAskedAtTheSameTimeAndOnlyForTheirStatus() {
@@ -182,13 +193,12 @@ class DisagreeingNodesTest {
 
     private ChainProbe probe(List<URI> rpc, RpcAddresses given) {
         List<RelayPort> ports = List.of(new RelayPort("val-1", first.uri().getPort()), secondPort());
+        return probe(new RpcSources(CHAIN, rpc, ExtraAuthorities.NONE, ports, false), given);
+    }
+
+    private ChainProbe probe(RpcSources sources, RpcAddresses given) {
         return new RpcProbe(
-                new KeyId(CHAIN, key.publicKey()),
-                new RpcSources(CHAIN, rpc, ExtraAuthorities.NONE, ports, false),
-                given,
-                relays,
-                Clock.systemUTC(),
-                System::nanoTime);
+                new KeyId(CHAIN, key.publicKey()), sources, given, relays, Clock.systemUTC(), System::nanoTime);
     }
 
     private RelayPort secondPort() {

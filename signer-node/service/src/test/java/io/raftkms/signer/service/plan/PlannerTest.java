@@ -477,6 +477,35 @@ class PlannerTest {
         assertRefused(intent, MessageCode.CHAIN_NOT_WAITING);
     }
 
+    @Test
+    void voteRightAboveAStateFileCountsAlthoughTheTrustedNodeIsDead() {
+        chain.unreadable = true;
+        chain.secondNodeHas(new HeightRoundStep(101, 0, Step.PREVOTE), false);
+
+        assertRefused(Intent.of(KEY, file(100), OLD_SIGNER_STOPPED), MessageCode.MARK_BELOW_SIGNATURE);
+
+        apply(new Command.Enrol(KEY, floor(50)));
+        apply(new Command.Distrust(KEY));
+        assertRefused(
+                Intent.of(KEY, file(100), OLD_SIGNER_STOPPED, CHAIN_WAITS, HALTED_HEIGHT),
+                MessageCode.MARK_BELOW_SIGNATURE);
+    }
+
+    @Test
+    void noMarkIsAdvisedWhileANodeIsPastTheHaltedHeight() {
+        apply(new Command.Enrol(KEY, floor(90)));
+        chain.halted = true;
+        chain.secondNodeHas(precommit(102), false);
+
+        Plan.Refuse refusal = (Plan.Refuse) plan(Intent.of(KEY, DETECTED, CHAIN_WAITS, HALTED_HEIGHT));
+
+        assertThat(refusal.code()).isEqualTo(MessageCode.WATCH_NOT_DONE);
+        assertThat(refusal.failure().advice().remedies())
+                .flatExtracting(Remedy::words)
+                .contains("--rpc")
+                .doesNotContain("--height", "--ignore-rpc");
+    }
+
     private Intent answer(Intent intent, Statement expected, String typed) {
         Plan.Ask question = (Plan.Ask) plan(intent);
         assertThat(question.statement()).isEqualTo(expected);

@@ -260,7 +260,9 @@ class RecoveryRuleTest {
         chain.halted = true;
         chain.secondNodeHas(new HeightRoundStep(9000, 0, Step.PREVOTE), false);
 
-        assertThat(run(WAITS)).isInstanceOf(Plan.Wait.class);
+        assertThat(((Plan.Wait) run(WAITS)).reason().advice().remedies().get(0).words())
+                .contains("--rpc")
+                .doesNotContain("--height");
         run(new Claims(true, NEWEST, NEWEST));
 
         assertKey(HeightRoundStep.endOf(500), MarkTrust.WAITING_CHAIN, false);
