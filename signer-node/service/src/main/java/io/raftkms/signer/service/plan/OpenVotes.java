@@ -51,11 +51,11 @@ public record OpenVotes(List<Shown> shown, List<Unread> unread, OptionalLong new
     public record Vote(HeightRoundStep at, String node, boolean trusted) {}
 
     /**
-     * The highest vote that counts for a key that will sign above this mark. If no trusted node shows the open height, that is
-     * the height at which the key would sign first.
+     * The highest vote that counts for a key that will sign above this mark. If the trusted nodes are dead, or stuck below the
+     * height at which the key would sign first, that height is the open one.
      */
     public Optional<Vote> highestFor(HeightRoundStep mark) {
-        return newest.isPresent() ? highestAt(height -> false) : highestAtHalt(mark);
+        return newest.orElse(-1) >= heightAfter(mark) ? highestAt(height -> false) : highestAtHalt(mark);
     }
 
     /** The highest vote that counts, if the operator says that the chain waits right above this position. */

@@ -477,9 +477,11 @@ class PlannerTest {
         assertRefused(intent, MessageCode.CHAIN_NOT_WAITING);
     }
 
-    @Test
-    void voteRightAboveAStateFileCountsAlthoughTheTrustedNodeIsDead() {
-        chain.unreadable = true;
+    @ParameterizedTest
+    @CsvSource({"true", "false"})
+    void voteRightAboveAStateFileCountsAlthoughTheTrustedNodeIsDeadOrStuck(boolean dead) {
+        chain.unreadable = dead;
+        chain.newest = 50;
         chain.secondNodeHas(new HeightRoundStep(101, 0, Step.PREVOTE), false);
 
         assertRefused(Intent.of(KEY, file(100), OLD_SIGNER_STOPPED), MessageCode.MARK_BELOW_SIGNATURE);
