@@ -74,7 +74,8 @@ final class Claims {
         String path = chosen.file().path();
         return new CommandException(
                 MessageCode.IMPORT_REFUSED,
-                "the key is sealed at " + sealed.mark() + ", and the state file shows no vote above the seal",
+                "the key is sealed at " + sealed.mark()
+                        + ": another signer may be using it. The position in the file must be above the seal",
                 Advice.of(
                         "If another signer has used the key, give that signer's newest state file. If none has, run on"
                                 + " the leader: ",

@@ -56,9 +56,7 @@ public final class GrowthRule {
             return new Plan.Refuse(
                     MessageCode.GROWTH_REFUSED,
                     subject + " is paused, but would not stay paused in the new cluster",
-                    key.pausedForSecondSigner()
-                            ? Advice.of("Stop the second signer. ", resume).after(Remedy.stopOtherSigner(chain))
-                            : resume);
+                    key.pausedForSecondSigner() ? NextStep.afterSecondSigner(chain) : resume);
         }
         boolean sealedByGrowth = key.sealed() && inHomes.get().begun();
         if (key.sealed() && !sealedByGrowth && !growth.neverUsedElsewhere()) {
