@@ -103,9 +103,9 @@ record RecoverySteps(
         record.admissions()
                 .forEach(relay -> out.println("  "
                         + OutdatedRelays.revoke(relay.name()).at(configuration).sentence()));
-        out.println("  " + OutdatedRelays.bringIn().at(configuration).sentence() + " After the first `"
-                + Remedy.named("state recover") + "`, give the chains their present nodes with `"
-                + Remedy.named("chain set") + "`, and repeat the recovery's last step.");
+        out.println("  " + OutdatedRelays.bringIn().at(configuration).sentence()
+                + " Once the last step has defined the chains, give them their present nodes with `"
+                + Remedy.named("chain set") + "`, and repeat that step.");
     }
 
     private String floor(KeyFloor key) {
