@@ -250,27 +250,31 @@ final class MarkConfirmation {
     private Optional<Progress> judge(Witnesses.Sighting sighting) throws IOException, InterruptedException {
         long first = Math.max(sighting.newest(), run.highest);
         witnessed = Optional.of(Attempt.after(witnessed, run.since, state().seal(), run.began, first));
-        if (finding(sighting).isEmpty()) {
-            return Optional.empty();
-        }
-        // Another member may have signed it as a leader that this one does not know of.
-        ledger.complete();
-        ConfirmationRule.Outcome outcome = finding(sighting).orElse(null);
-        if (outcome instanceof ConfirmationRule.Alarm alarm) {
-            return Optional.of(alarm(alarm));
-        }
-        return outcome instanceof ConfirmationRule.Raise raise ? Optional.of(raise(raise)) : Optional.empty();
+        return judge(sighting, false);
     }
 
-    /** After a lowering, a node that was left on the abandoned chain must not undo it with the cluster's own votes. */
-    private Optional<ConfirmationRule.Outcome> finding(Witnesses.Sighting sighting) {
+    /** @param complete whether the ledger has everything that was signed before the vote was read */
+    private Optional<Progress> judge(Witnesses.Sighting sighting, boolean complete)
+            throws IOException, InterruptedException {
         KeyState state = state();
         NewestBlock block = new NewestBlock(sighting.newest(), Instant.EPOCH);
-        return Optional.of(ConfirmationRule.decide(
-                        state, witnessed.orElseThrow(), block, List.of(sighting.vote()), clock.instant()))
-                .filter(outcome -> (outcome instanceof ConfirmationRule.Alarm && !state.pausedForSecondSigner())
-                        || (outcome instanceof ConfirmationRule.Raise
-                                && state.lowering().isEmpty()));
+        var outcome = ConfirmationRule.decide(
+                state, witnessed.orElseThrow(), block, List.of(sighting.vote()), clock.instant());
+        if (outcome instanceof ConfirmationRule.Alarm alarm && !state.pausedForSecondSigner()) {
+            return complete ? Optional.of(alarm(alarm)) : judgeWithCompleteLedger(sighting);
+        }
+        // After a lowering, a node that was left on the abandoned chain must not undo it with the cluster's own votes.
+        if (outcome instanceof ConfirmationRule.Raise raise && state.lowering().isEmpty()) {
+            return complete ? Optional.of(raise(raise)) : judgeWithCompleteLedger(sighting);
+        }
+        return Optional.empty();
+    }
+
+    /** Another member may have signed the vote as a leader that this one does not know of. */
+    private Optional<Progress> judgeWithCompleteLedger(Witnesses.Sighting sighting)
+            throws IOException, InterruptedException {
+        ledger.complete();
+        return judge(sighting, true);
     }
 
     private NodeStatus current() throws IOException, InterruptedException {

@@ -11,8 +11,8 @@ import java.util.function.Predicate;
  * The calls for one question to one address. The next call may reach another node behind a load balancer, and another
  * {@link Spelling} passes a cache. All calls share one time limit, and a later call never spoils an earlier answer.
  *
- * <p>No further call is made if one got no response, if the server limits its callers or refuses the plain question, if it
- * has no status, or if half of the time is over.
+ * <p>No further call is made if the server limits its callers, if half of the time is over, or if the plain question gets
+ * no response, is refused, or fails for the status.
  */
 final class Inquiry<T> {
     /** For a question whose answer may be kept by a cache. */
@@ -67,7 +67,7 @@ final class Inquiry<T> {
     private CompletableFuture<List<T>> call(int number, Duration left, Duration limit, long beganNanos) {
         Spelling spelling = spellings.get(number);
         return way.call(question, spelling, left)
-                .handle((reply, failed) -> failed == null ? take(spelling, reply) : giveUp(failed))
+                .handle((reply, failed) -> failed == null ? take(spelling, reply) : takeSilence(spelling, failed))
                 .thenCompose(again -> {
                     Duration rest = limit.minusNanos(System.nanoTime() - beganNanos);
                     if (again && number + 1 < spellings.size() && rest.compareTo(limit.dividedBy(2)) > 0) {
@@ -96,14 +96,15 @@ final class Inquiry<T> {
         }
     }
 
-    private boolean giveUp(Throwable failed) {
+    /** A firewall may close the connection when it sees an unusual URL. */
+    private boolean takeSilence(Spelling spelling, Throwable failed) {
         Throwable cause = failed instanceof IOException ? failed : failed.getCause();
         if (!(cause instanceof IOException silent)) {
             throw new IllegalStateException("cannot call a node", failed);
         }
-        if (failure == null) {
+        if (failure == null || spelling == Spelling.PLAIN) {
             failure = silent;
         }
-        return false;
+        return spelling != Spelling.PLAIN;
     }
 }

@@ -67,7 +67,8 @@ public final class LoopbackRpc {
                 .thenCompose(unique -> holds(unique, usable)
                         ? CompletableFuture.completedFuture(Optional.of(unique))
                         : get(node, question, Spelling.PADDED)
-                                .thenApply(padded -> Optional.of(padded).filter(reply -> holds(reply, usable))));
+                                .thenApply(padded -> Optional.of(padded).filter(reply -> holds(reply, usable))))
+                .exceptionally(refused -> Optional.empty());
     }
 
     private static boolean holds(RpcReply reply, NodeAnswer.Reading<Boolean> test) {

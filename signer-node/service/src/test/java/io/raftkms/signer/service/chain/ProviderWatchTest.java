@@ -121,7 +121,7 @@ class ProviderWatchTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = "NORMALIZED", mode = EnumSource.Mode.EXCLUDE)
+    @EnumSource(names = {"KEPT_APART", "UNKNOWN_PARAMETERS_REFUSED"})
     void cachedStatusIsNoHalt(Urls urls) {
         provider.caches(urls, "/status", "/consensus_state", "/validators");
         watch(false);

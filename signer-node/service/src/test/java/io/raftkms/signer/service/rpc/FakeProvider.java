@@ -28,6 +28,7 @@ public final class FakeProvider implements AutoCloseable {
     public enum Urls {
         KEPT_APART,
         UNKNOWN_PARAMETERS_REFUSED,
+        UNKNOWN_PARAMETERS_DROP_THE_CONNECTION,
         /** No URL passes the cache. */
         NORMALIZED
     }
@@ -88,6 +89,11 @@ public final class FakeProvider implements AutoCloseable {
                 .toList();
         if (urls == Urls.UNKNOWN_PARAMETERS_REFUSED && !parameters.stream().allMatch(FakeProvider::isKnown)) {
             send(exchange, 400, "unknown parameter");
+            return;
+        }
+        if (urls == Urls.UNKNOWN_PARAMETERS_DROP_THE_CONNECTION
+                && !parameters.stream().allMatch(FakeProvider::isKnown)) {
+            exchange.close();
             return;
         }
         String query = parameters.stream().filter(FakeProvider::isKnown).collect(Collectors.joining("&"));

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The first reads of a new reader, as a command makes them, behind a provider's proxy. */
@@ -56,9 +57,14 @@ class ProviderReadsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void providerThatRefusesUnknownParametersIsRead(boolean relayed) throws Exception {
-        provider.caches(Urls.UNKNOWN_PARAMETERS_REFUSED);
+    @CsvSource({
+        "UNKNOWN_PARAMETERS_REFUSED, false",
+        "UNKNOWN_PARAMETERS_REFUSED, true",
+        "UNKNOWN_PARAMETERS_DROP_THE_CONNECTION, false",
+        "UNKNOWN_PARAMETERS_DROP_THE_CONNECTION, true"
+    })
+    void providerThatRefusesUnknownParametersIsRead(Urls urls, boolean relayed) throws Exception {
+        provider.caches(urls);
         ChainRpc chain = reader(relayed);
 
         assertThat(chain.nextValidators(0).height()).isEqualTo(101);
