@@ -306,8 +306,13 @@ final class RelayCommands {
                             + "; if the name is right, add --unheard");
             // The relay's host may be in an intruder's hands, so nothing delays or refuses a revocation.
             RevokeReport report = connection.call(AdminRoute.REVOKE_RELAY, new RevokeRequest(relay));
-            NodeSuccession.warning(new NodeSuccession(connection).dependingOn(relay, status))
-                    .ifPresent(this::say);
+            try {
+                NodeSuccession.warning(new NodeSuccession(connection).dependingOn(relay, status))
+                        .ifPresent(this::say);
+            } catch (CommandException noStatus) {
+                say("note: the remaining nodes could not be checked: "
+                        + noStatus.failures().get(0).detail());
+            }
             return report;
         }
 

@@ -159,7 +159,19 @@ public final class RecoveryCommands implements RouteGroup {
         }
     }
 
+    /** A run can end between the enrollment and the rotation, so an enrolled key may also still need its successor. */
     private CompletableFuture<RecoverReport.Key> enrol(RequestedKey one) {
+        boolean sealed = one.sealed()
+                || member.ledger().key(one.key()).filter(KeyState::sealed).isPresent();
+        if (sealed || configured.get().contains(one.key())) {
+            return enrolItself(one);
+        }
+        return successors
+                .apply(one.key())
+                .thenCompose(next -> next.map(key -> enrolAndRotate(one, key)).orElseGet(() -> enrolItself(one)));
+    }
+
+    private CompletableFuture<RecoverReport.Key> enrolItself(RequestedKey one) {
         boolean already = member.ledger().key(one.key()).isPresent();
         if (!already && !one.sealed() && !configured.get().contains(one.key())) {
             // A member that lacks an enrolled key does not stand for election: enrolling this one could cost the
@@ -167,11 +179,8 @@ public final class RecoveryCommands implements RouteGroup {
             String fix = DefinedChain.isPrepared(member.ledger(), one.key())
                     ? "Send the key's backup to the members with " + Remedy.named("chain add")
                     : "Add the chain and its key to raftkms.toml on every member, and restart the members";
-            return successors
-                    .apply(one.key())
-                    .thenCompose(next -> next.map(key -> enrolAndRotate(one, key))
-                            .orElseGet(() -> CompletableFuture.completedFuture(leftOut(
-                                    one, "this member has no such key. " + fix + ". Then run this command again"))));
+            return CompletableFuture.completedFuture(
+                    leftOut(one, "this member has no such key. " + fix + ". Then run this command again"));
         }
         CompletableFuture<Answer> enrolled = already
                 ? CompletableFuture.completedFuture(new Answer.Done())
@@ -184,8 +193,10 @@ public final class RecoveryCommands implements RouteGroup {
 
     /** The rotation hands the floor and the pause to the new key, and seals the old one. */
     private CompletableFuture<RecoverReport.Key> enrolAndRotate(RequestedKey one, KeyId next) {
-        return submitLater(new Command.Enrol(one.key(), one.floor(), true, one.withoutFile()))
-                .thenCompose(answer -> pause(one))
+        CompletableFuture<Answer> enrolled = member.ledger().key(one.key()).isPresent()
+                ? CompletableFuture.completedFuture(new Answer.Done())
+                : submitLater(new Command.Enrol(one.key(), one.floor(), true, one.withoutFile()));
+        return enrolled.thenCompose(answer -> pause(one))
                 .thenCompose(answer -> submit(new Command.Rotate(one.key(), next.publicKey(), true)))
                 .thenApply(answer -> report(next, false))
                 .exceptionally(failure -> leftOut(one, whyItMustWait(failure)));

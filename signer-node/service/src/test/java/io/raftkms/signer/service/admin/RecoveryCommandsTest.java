@@ -25,6 +25,7 @@ import io.raftkms.signer.service.report.MemberFacts;
 import io.raftkms.signer.service.report.MemberPlace;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -59,6 +60,30 @@ class RecoveryCommandsTest {
         assertThat(state(KEY).mark()).isEqualTo(HeightRoundStep.endOf(170));
         assertThat(state(KEY).pause()).isPresent();
         assertThat(state(SEALED).pause()).isPresent();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theSuccessorOfAMissingKeyGetsItsFloorAlsoAfterAnInterruption(boolean interrupted) {
+        KeyId next = new KeyId(KEY.chainId(), new RecordedKey(3).publicKey());
+        RecoveryCommands withNextKey = new RecoveryCommands(
+                member,
+                ledger,
+                "cluster",
+                () -> List.of(next),
+                old -> CompletableFuture.completedFuture(Optional.of(next)));
+        member.commit(new Command.FinalizeUpgrade(KnownVersions.newest()));
+        if (interrupted) {
+            member.commit(new Command.Enrol(KEY, floor(170), true));
+        }
+
+        withNextKey.recover(request(key(KEY, 170, false))).join();
+        withNextKey.recover(request(key(KEY, 170, false))).join();
+
+        assertThat(state(KEY).sealed()).isTrue();
+        assertThat(state(next).mark()).isEqualTo(HeightRoundStep.endOf(170));
+        assertThat(state(next).paused()).isTrue();
+        assertThat(state(next).pausedForRecovery()).isFalse();
     }
 
     /** Where a key is enrolled, the ledger is upgraded only by another command. */
