@@ -7,12 +7,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.raftkms.consensus.cluster.FreePorts;
 import io.raftkms.consensus.ledger.Answer;
 import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.ledger.KeySelection;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.rule.Guess;
+import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.consensus.rule.KnownVersions;
 import io.raftkms.consensus.rule.Pause;
@@ -268,6 +270,59 @@ class ChainStatesTest {
         scene.startNode();
         scene.signsAgain(10, 12);
         assertThat(scene.status("").out()).doesNotContain("ALARM");
+    }
+
+    @Test
+    void mistypedHeightOfATakeoverIsReportedAndCanBeLowered() throws Exception {
+        FakeNode rpc = takenOverAt(90_000);
+        KeyId key = scene.key().key();
+
+        ChainStatus chain = soon().until(
+                        () -> scene.report("a").chain(CHAIN).orElseThrow(),
+                        line -> line.remedies().size() == 3);
+        List<Remedy> steps = chain.why().advice().remedies();
+        assertThat(steps.get(1).command()).containsExactly("state", "lower");
+        scene.works(String.join(" ", steps.get(0).words()));
+        // The command asks for a terminal.
+        assertThat(scene.commit(new Command.Lower(key, HeightRoundStep.endOf(20), true, "a test")))
+                .isInstanceOf(Answer.Lowered.class);
+        scene.works(String.join(" ", steps.get(2).words()));
+
+        signsOnceConfirmed(rpc);
+    }
+
+    @Test
+    void stepsAfterASecondSignerAlsoFinishATakeover() throws Exception {
+        FakeNode rpc = takenOverAt(10);
+        scene.commit(new Command.Pause(new KeySelection.One(scene.key().key()), new Pause(OptionalLong.empty(), true)));
+
+        scene.follow(scene.line(ChainState.PAUSED).next().replace("HEIGHT", "20"));
+
+        signsOnceConfirmed(rpc);
+    }
+
+    /** Enrols the key without a state file. RPC answers only afterwards, and shows block 20. */
+    private FakeNode takenOverAt(long height) throws Exception {
+        single().start()
+                .works("chain take-over " + CHAIN + " --old-signer-stopped --no-wait --rpc http://127.0.0.1:"
+                        + FreePorts.take(1).get(0) + " --height " + height + " -c " + scene.file("a"));
+        assertThat(scene.key().lacksStateFile()).isTrue();
+        FakeNode rpc = scene.rpc();
+        rpc.times(block -> Instant.now());
+        rpc.isAt(20);
+        scene.setOnChain("rpc = \"" + rpc.uri() + "\"");
+        scene.reload();
+        return rpc;
+    }
+
+    private void signsOnceConfirmed(FakeNode rpc) throws Exception {
+        AtomicLong height = new AtomicLong(20);
+        soon().pollInterval(Duration.ofMillis(500)).until(() -> {
+            rpc.isAt(height.incrementAndGet());
+            return scene.key().doubt().isEmpty();
+        });
+        scene.startNode();
+        assertThat(scene.votes(height.get() + 1, height.get() + 1)).isTrue();
     }
 
     @Test

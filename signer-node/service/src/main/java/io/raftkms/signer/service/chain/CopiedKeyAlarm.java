@@ -100,9 +100,4 @@ final class CopiedKeyAlarm {
                         "`, then ",
                         NextStep.afterSecondSigner(chainId));
     }
-
-    /** The newest such signature, with its message code. */
-    String sentence() {
-        return sentence;
-    }
 }

@@ -77,17 +77,7 @@ final class ChainJudge {
         this.networks = new NetworkTroubles(report, chain);
         this.vote = chain.haltedAt()
                 .map(height -> HeldVote.at(height, report, chain))
-                .orElseGet(() -> contestedWithoutRpc(report, chain));
-    }
-
-    /** Without RPC, the sign of such a halt is that all nodes fell silent after one of them was refused. */
-    private static Optional<HeldVote> contestedWithoutRpc(ClusterReport report, ChainEvidence chain) {
-        return chain.inUse().stream()
-                .filter(key -> !chain.signs()
-                        && chain.observed().map(ChainObservation::halted).isEmpty())
-                .flatMap(key -> HeldVote.at(key.mark().height(), report, chain).stream())
-                .filter(HeldVote::contested)
-                .findFirst();
+                .orElseGet(() -> HeldVote.withoutRpc(report, chain));
     }
 
     /** The lines of all chains, those that need an operator first. A mistyped chain id is a warning, and has no line. */

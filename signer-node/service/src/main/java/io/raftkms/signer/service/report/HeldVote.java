@@ -4,6 +4,7 @@ import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.protocol.signbytes.Step;
+import io.raftkms.signer.service.chain.ChainObservation;
 import io.raftkms.signer.signing.reason.HolderKind;
 import io.raftkms.signer.signing.reason.PositionText;
 import io.raftkms.signer.signing.reason.ReasonCode;
@@ -57,6 +58,19 @@ record HeldVote(String chainId, long height, List<HeldLink> links, boolean certa
         return voted && !others.isEmpty()
                 ? Optional.of(new HeldVote(chain.id(), height, others, false, !outvoted.isEmpty()))
                 : Optional.empty();
+    }
+
+    /** Without RPC, the sign of such a halt is that all nodes fell silent after one of them was refused. */
+    static Optional<HeldVote> withoutRpc(ClusterReport report, ChainEvidence chain) {
+        if (chain.signs()
+                || chain.observed().map(ChainObservation::halted).isPresent()
+                || chain.links().stream().map(HeldVote::node).distinct().count() < 2) {
+            return Optional.empty();
+        }
+        return chain.inUse().stream()
+                .flatMap(key -> at(key.mark().height(), report, chain).stream())
+                .filter(HeldVote::contested)
+                .findFirst();
     }
 
     /** Whether this refusal only follows from the vote. */

@@ -33,8 +33,10 @@ export class ChainTable {
           text.toLowerCase().includes(wanted),
         ),
       );
-      const chains = this.#unfolded ? matching : matching.slice(0, FEW);
+      // A prepared chain comes last, and must not be folded away if it is a problem.
       const listed = new Set(status.overview.problems.map(problem => problem.chain_id));
+      matching.sort((one, other) => Number(listed.has(other.chain_id)) - Number(listed.has(one.chain_id)));
+      const chains = this.#unfolded ? matching : matching.slice(0, FEW);
       fillTable('#chains', chains.map(chain => row(chain, live, listed.has(chain.chain_id))), chains.map(explanation));
       this.#shown(chains);
       find('#filter-row').hidden = status.chains.length <= FEW && wanted === '';
