@@ -11,6 +11,7 @@ import io.raftkms.signer.service.chain.HaltWatch.Progress;
 import io.raftkms.signer.service.chain.HaltWatch.Tip;
 import io.raftkms.signer.service.chain.WatchedKey.CommitResult;
 import io.raftkms.signer.service.chain.WatchedKey.Comparison;
+import io.raftkms.signer.service.plan.ConfirmationRule.NewestBlock;
 import io.raftkms.signer.service.plan.VoteFinding;
 import io.raftkms.signer.service.rpc.ChainRpc;
 import io.raftkms.signer.service.rpc.ChainSignatures;
@@ -25,10 +26,12 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongPredicate;
@@ -95,6 +98,11 @@ final class ChainCommits {
     /** This chain's keys in the ledger at several times, oldest first. Guarded by itself. */
     private final Deque<List<KeyState>> noted = new ArrayDeque<>();
 
+    private final Set<Long> foreignAt = new HashSet<>();
+    /** The witnesses that were named in the log for a vote that does not fit the chain. */
+    private final Set<String> misfits = new HashSet<>();
+
+    private Optional<NewestBlock> believed = Optional.empty();
     private HaltWatch halt;
     private ChainValidators validators;
     private OpenValidators open;
@@ -238,12 +246,19 @@ final class ChainCommits {
         if (key == null || key.judge(sighting) == VoteFinding.NOTHING) {
             return;
         }
+        if (believed.filter(block -> sighting.contradicts(block, clock.instant()))
+                .isPresent()) {
+            if (misfits.add(sighting.node())) {
+                LOG.warn("{}", sighting.warning());
+            }
+            return;
+        }
         ledger.complete();
         remember();
         VoteFinding finding = key.judge(sighting);
         act(key, finding, sighting.vote().at().height());
         if (finding == VoteFinding.SECOND_SIGNER && keys.containsKey(key.key())) {
-            counts.add(chainId, CommitResult.FOREIGN);
+            count(sighting.vote().at().height(), CommitResult.FOREIGN);
         }
     }
 
@@ -317,6 +332,9 @@ final class ChainCommits {
         }
         // A stuck node shows one old block again and again, which does not move the tip.
         boolean isTip = newest == halt.tip().orElseThrow().height();
+        if (isTip) {
+            believed = Optional.of(new NewestBlock(newest, status.time()));
+        }
         boolean restarted = isTip && newest < next - MOST_BEHIND;
         if (next == NOT_BEGUN || restarted) {
             keys.values().forEach(WatchedKey::startRow);
@@ -469,11 +487,19 @@ final class ChainCommits {
             // An unfinished commit does not show that a vote was missed.
             boolean tells = commit.isFinal() || commit.signers().contains(key.address());
             if (!tells || key.count(commit, one.getValue(), validators.set())) {
-                counts.add(chainId, one.getValue());
+                count(height, one.getValue());
                 settled &= one.getValue() == CommitResult.IN_TIME || one.getValue() == CommitResult.FOREIGN;
             }
         }
         unsettled.compared(height, settled);
+    }
+
+    /** Several nodes may show the same foreign vote. */
+    private void count(long height, CommitResult result) {
+        if (result != CommitResult.FOREIGN || foreignAt.add(height)) {
+            counts.add(chainId, result);
+        }
+        foreignAt.removeIf(one -> Math.abs(one - height) > 2 * MOST_BEHIND);
     }
 
     private List<String> addresses() {

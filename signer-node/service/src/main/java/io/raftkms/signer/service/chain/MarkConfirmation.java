@@ -1,5 +1,6 @@
 package io.raftkms.signer.service.chain;
 
+import io.raftkms.consensus.chain.RpcEvidence;
 import io.raftkms.consensus.ledger.Answer;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.rule.DoubleSignRule;
@@ -20,9 +21,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -57,6 +60,9 @@ final class MarkConfirmation {
     private final LedgerCalls ledger;
     private final Clock clock;
     private final LongSupplier nanoTime;
+
+    /** The witnesses that were named in the log for a vote that does not fit the chain. */
+    private final Set<String> misfits = new HashSet<>();
 
     private Optional<Attempt> attempt = Optional.empty();
     /** Serves only the alarm about a witness's votes. */
@@ -229,26 +235,46 @@ final class MarkConfirmation {
         try {
             long now = nanoTime.getAsLong();
             boolean due = run.lookedNanos.stream().allMatch(last -> now - last >= BETWEEN_LOOKS_NANOS);
-            hearWitnesses(due).ifPresent(found -> progress = found);
+            hearWitnesses(due, 0).ifPresent(found -> progress = found);
         } catch (IOException e) {
             progress = run.delayed(e.getMessage());
         }
     }
 
-    /** Returns what has followed from their votes, if anything has. */
-    private Optional<Progress> hearWitnesses(boolean look) throws IOException, InterruptedException {
+    /**
+     * Returns what has followed from their votes, if anything has.
+     *
+     * @param confirmed the height that is about to be confirmed, or 0
+     */
+    private Optional<Progress> hearWitnesses(boolean look, long confirmed) throws IOException, InterruptedException {
+        // A key that only awaits a jump is in use, and the commit watch knows its votes better than the ledger does.
+        if (state().doubt().isEmpty()) {
+            return Optional.empty();
+        }
         if (look) {
             Duration patience = run.lookedNanos.isEmpty() ? FOR_WITNESSES : Duration.ZERO;
             run.lookedNanos = OptionalLong.of(nanoTime.getAsLong());
             witnesses.look(List.of(key), COMMITS, height -> true, patience);
         }
         List<Progress> followed = new ArrayList<>();
-        witnesses.offer(sighting -> judge(sighting).ifPresent(followed::add));
+        witnesses.offer(sighting -> {
+            SeenVote vote = sighting.vote();
+            if (vote.at().height() > confirmed || vote.notBefore().isAfter(run.began)) {
+                judge(sighting).ifPresent(followed::add);
+            }
+        });
         return followed.stream().max(Comparator.comparing(Progress::kind));
     }
 
     private Optional<Progress> judge(Witnesses.Sighting sighting) throws IOException, InterruptedException {
-        long first = Math.max(sighting.newest(), run.highest);
+        if (newest.filter(block -> sighting.contradicts(block, clock.instant())).isPresent()) {
+            if (misfits.add(sighting.node())) {
+                LOG.warn("{}", sighting.warning());
+            }
+            return Optional.empty();
+        }
+        long first =
+                Math.max(sighting.newest(), Math.max(run.highest, state().mark().height()));
         witnessed = Optional.of(Attempt.after(witnessed, run.since, state().seal(), run.began, first));
         return judge(sighting, false);
     }
@@ -258,16 +284,34 @@ final class MarkConfirmation {
             throws IOException, InterruptedException {
         KeyState state = state();
         NewestBlock block = new NewestBlock(sighting.newest(), Instant.EPOCH);
-        var outcome = ConfirmationRule.decide(
-                state, witnessed.orElseThrow(), block, List.of(sighting.vote()), clock.instant());
+        var outcome =
+                ConfirmationRule.decide(state, witnessedAttempt(), block, List.of(sighting.vote()), clock.instant());
         if (outcome instanceof ConfirmationRule.Alarm alarm && !state.pausedForSecondSigner()) {
             return complete ? Optional.of(alarm(alarm)) : judgeWithCompleteLedger(sighting);
         }
         // After a lowering, a node that was left on the abandoned chain must not undo it with the cluster's own votes.
         if (outcome instanceof ConfirmationRule.Raise raise && state.lowering().isEmpty()) {
-            return complete ? Optional.of(raise(raise)) : judgeWithCompleteLedger(sighting);
+            return complete ? Optional.of(raiseToChain(raise)) : judgeWithCompleteLedger(sighting);
         }
         return Optional.empty();
+    }
+
+    /** A witness cannot put the alarm's first height below that of the nodes that are believed. */
+    private Attempt witnessedAttempt() {
+        Attempt own = witnessed.orElseThrow();
+        long believed = attempt.map(one -> one.first().firstHeight()).orElse(0L);
+        RpcEvidence first = new RpcEvidence(
+                own.first().began(), Math.max(believed, own.first().firstHeight()));
+        return new Attempt(own.since(), own.seal(), own.evidence(), first);
+    }
+
+    /** Each raise begins the evidence again, so one raise covers all old votes that a syncing node is yet to show. */
+    private Progress raiseToChain(ConfirmationRule.Raise raise) throws IOException, InterruptedException {
+        Progress raised = raise(raise);
+        if (run.highest > raise.vote().at().height()) {
+            ledger.raise(key, run.highest);
+        }
+        return raised;
     }
 
     /** Another member may have signed the vote as a leader that this one does not know of. */
@@ -303,7 +347,8 @@ final class MarkConfirmation {
         if (outcome instanceof ConfirmationRule.Raise raise) {
             return raise(raise);
         }
-        Optional<Progress> heard = hearWitnesses(true);
+        Optional<Progress> heard =
+                hearWitnesses(true, outcome instanceof ConfirmationRule.Confirm ? block.height() : 0);
         if (heard.isPresent()) {
             return heard.get();
         }

@@ -222,12 +222,17 @@ final class WatchedKey {
     /** What a vote proves that a witness has shown. */
     VoteFinding judge(Witnesses.Sighting sighting) {
         if (firstWitnessed == NOT_BEGUN) {
-            firstWitnessed = sighting.newest();
+            firstWitnessed = Math.max(sighting.newest(), watchedAbove.height());
         }
         SeenVote vote = sighting.vote();
-        return signed.has(vote.at(), vote.signBytes())
-                ? VoteFinding.NOTHING
-                : judge(vote, Optional.of(watchFrom(firstCompared == NOT_BEGUN ? firstWitnessed : firstCompared)));
+        if (signed.has(vote.at(), vote.signBytes())) {
+            return VoteFinding.NOTHING;
+        }
+        if (vote.notBefore().isBefore(watchedSince)) {
+            // An old vote above the heights that the cluster signs now is from before a restart of the chain.
+            return signingFrom.isPresent() ? VoteFinding.NOTHING : judge(vote, Optional.empty());
+        }
+        return judge(vote, Optional.of(watchFrom(firstCompared == NOT_BEGUN ? firstWitnessed : firstCompared)));
     }
 
     private Watch watchFrom(long firstHeight) {

@@ -1,6 +1,7 @@
 package io.raftkms.signer.service.chain;
 
 import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.signer.service.plan.ConfirmationRule.NewestBlock;
 import io.raftkms.signer.service.plan.SeenVote;
 import io.raftkms.signer.service.rpc.ChainRpc;
 import io.raftkms.signer.service.rpc.Commit;
@@ -48,7 +49,23 @@ final class Witnesses {
      *
      * @param newest the newest block of the node that has shown the vote
      */
-    record Sighting(KeyId key, SeenVote vote, long newest) {}
+    record Sighting(KeyId key, SeenVote vote, long newest, String node) {
+        /** Whether the vote is from before a restart of the chain under the same id, as a believed block shows. */
+        boolean contradicts(NewestBlock believed, Instant now) {
+            long height = vote.at().height();
+            return believed.rulesOut(height, now)
+                    || (height > believed.height()
+                            && vote.dated()
+                            && vote.notBefore().isBefore(believed.time()));
+        }
+
+        /** For a vote that is not acted on. */
+        String warning() {
+            return "chain " + key.chainId() + ": node " + node + " shows a vote of the key at height "
+                    + vote.at().height() + " that does not fit the chain, so the vote is ignored. Check whether that"
+                    + " node still has the blocks from before a restart of the chain";
+        }
+    }
 
     /** Acts on a vote. If this fails, the vote is offered again. */
     interface Judge {
@@ -190,7 +207,7 @@ final class Witnesses {
                         .map(vote -> vote.dated()
                                 ? vote
                                 : new SeenVote(vote.at(), vote.signBytes(), Instant.MIN, false, false))
-                        .ifPresent(vote -> found.addLast(new Sighting(key, vote, newest)));
+                        .ifPresent(vote -> found.addLast(new Sighting(key, vote, newest, rpc.toString())));
             }
             if (commit.height() == newest) {
                 readAsNewest = newest;

@@ -8,10 +8,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.ledger.KeySelection;
 import io.raftkms.consensus.rule.Pause;
+import io.raftkms.protocol.signbytes.CanonicalMessage.CanonicalVote;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.signer.service.rpc.FakeNode;
 import io.raftkms.signer.service.rpc.FakeProvider;
 import io.raftkms.signer.service.rpc.NodeRpc;
+import io.raftkms.signer.signing.leader.Requests;
 import java.io.IOException;
 import java.net.URI;
 import java.util.List;
@@ -243,6 +246,67 @@ class WitnessesTest {
 
             assertThat(chain.state().doubt()).isEmpty();
         }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void voteFromBeforeARestartOfTheChainDoesNotStopAKeyInUse(Fault fault) {
+        watch();
+
+        blocks(12, height -> {
+            chain.sign(height, rpc);
+            advance(fault, height + 1);
+            showOldVoteAt(5000);
+        });
+
+        assertThat(chain.state().pause()).isEmpty();
+        assertThat(chain.state().mark().height()).isEqualTo(FIRST + 11);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {5000, 5_000_000})
+    void voteFromBeforeARestartOfTheChainDoesNotRaiseAnUnconfirmedMark(long old) throws Exception {
+        MarkConfirmation confirmation = confirmation(Runnable::run);
+        showOldVoteAt(old);
+
+        steps(confirmation, 3, height -> reach(height, rpc));
+
+        assertThat(chain.state().doubt()).isEmpty();
+        assertThat(chain.state().mark()).isEqualTo(HeightRoundStep.endOf(FIRST + 2));
+    }
+
+    @Test
+    void voteBelowTheMarkWithALateTimeIsNoAlarm() throws Exception {
+        MarkConfirmation confirmation = confirmation(Runnable::run);
+        rpc.fail();
+
+        steps(confirmation, 10, step -> {
+            long height = step - FIRST + 5;
+            chain.show(WatchedChain.precommit(height, 1_000_000), relayed);
+            reach(height, relayed);
+        });
+
+        assertThat(chain.state().pause()).isEmpty();
+    }
+
+    @Test
+    void oldVotesOfASyncingNodeBeginAConfirmationAgainOnlyOnce() throws Exception {
+        MarkConfirmation confirmation = confirmation(Runnable::run);
+
+        steps(confirmation, 4, height -> {
+            chain.signElsewhere(height - 50, relayed);
+            reach(height - 50, relayed);
+            reach(height, rpc);
+        });
+
+        assertThat(chain.state().doubt()).isEmpty();
+    }
+
+    private void showOldVoteAt(long height) {
+        chain.show(
+                new CanonicalVote(Step.PRECOMMIT.messageType(), height, 0, Requests.BLOCK, FakeNode.GENESIS, CHAIN),
+                relayed);
+        reach(height, relayed);
     }
 
     private void watch() {
