@@ -302,6 +302,33 @@ class WitnessesTest {
         assertThat(chain.state().doubt()).isEmpty();
     }
 
+    @Test
+    void foreignVoteThatTwoRelaysShowIsCountedOnce() throws IOException {
+        FakeNode second = chain.node();
+        chain.watch(List.of(rpc.uri()), List.of(relayed.uri(), second.uri()));
+        chain.signElsewhere(FIRST + 6, relayed, second);
+
+        blocks(12, height -> {
+            chain.sign(height);
+            reach(height + 1, rpc, relayed, second);
+        });
+
+        assertThat(chain.commits("foreign")).isEqualTo(1);
+    }
+
+    @Test
+    void witnessesAreNotHeardForAKeyWhoseMarkIsConfirmed() throws Exception {
+        MarkConfirmation confirmation = confirmation(Runnable::run);
+        long since = chain.state().awaitsConfirmation().orElseThrow();
+        steps(confirmation, 3, height -> reach(height, rpc));
+        relayed.asked.clear();
+
+        reach(FIRST + 3, rpc);
+        confirmation.step(since + 1);
+
+        assertThat(relayed.asked).isEmpty();
+    }
+
     private void showOldVoteAt(long height) {
         chain.show(
                 new CanonicalVote(Step.PRECOMMIT.messageType(), height, 0, Requests.BLOCK, FakeNode.GENESIS, CHAIN),
