@@ -136,7 +136,11 @@ class AlertsTest {
                         ChainState.SIGNING,
                         "RaftkmsRpcFailing",
                         "Check the RPC node",
-                        one -> one.node.notFinalFrom(FakeNode.FIRST)),
+                        one -> {
+                            // An unfinished commit that has the vote is usable.
+                            one.node.notFinalFrom(FakeNode.FIRST);
+                            one.votes = height -> Vote.LATE;
+                        }),
                 after(
                         "the only node is stuck",
                         ChainState.WAITING_FOR_NODE,
