@@ -7,6 +7,8 @@ import java.util.List;
 /** What happens to a chain or its nodes without the operator. {@link Settling} ends a halt, and brings
  * lost peers back. */
 final class ChainEvents {
+    private static final int STRANDING_TRIES = 8;
+
     private ChainEvents() {}
 
     static Result halt(Operator unused, Validator validator) {
@@ -55,23 +57,40 @@ final class ChainEvents {
     static Result strandVote(Operator operator, Validator validator) {
         LiveChain chain = validator.chain;
         int holder = operator.pick(chain.nodes());
-        List<Integer> others = chain.nodes().stream()
-                .filter(node -> node != holder && chain.isUp(node))
-                .toList();
         if (!chain.isUp(holder) || !chain.hasPeers(holder) || !validator.votesWithin(Patience.SHORT)) {
             return Result.SKIPPED;
         }
+        for (int tried = 1; !strands(validator, holder); tried++) {
+            chain.regainPeers();
+            if (tried == STRANDING_TRIES || !validator.votesWithin(Patience.SHORT)) {
+                return Result.SKIPPED;
+            }
+        }
+        operator.journal().count("votes that only one node holds");
+        StatusClaims.checkHolderIsNamed(operator, validator);
+        return Result.DONE;
+    }
+
+    /** False if the other node has asked for the same vote, so that a chain which needs the vote has gone on. */
+    private static boolean strands(Validator validator, int holder) {
+        LiveChain chain = validator.chain;
+        List<Integer> others = chain.nodes().stream()
+                .filter(node -> node != holder && chain.isUp(node))
+                .toList();
         others.forEach(chain::stopNode);
         long before = chain.height();
         Patience.within(Patience.SHORT, () -> chain.height() > before);
         chain.losePeers(holder);
         boolean held = Patience.within(Patience.SHORT, () -> chain.holdsVote(holder));
         others.forEach(chain::startNode);
-        if (held) {
-            operator.journal().count("votes that only one node holds");
-            StatusClaims.checkHolderIsNamed(operator, validator);
+        if (!held || !validator.isNeeded()) {
+            return held;
         }
-        return Result.DONE;
+        Patience.within(
+                Patience.LONG,
+                () -> chain.height() > chain.height(holder)
+                        || (others.stream().allMatch(chain::isUp) && chain.waitsForUs()));
+        return validator.holderOfAwaitedVote().isPresent();
     }
 
     /** Someone starts the node with its old key file for a while. The cluster must notice that, and then sign again. */
