@@ -198,8 +198,9 @@ final class TakeOverChecks {
             notes.accept(Advice.of(
                     "warning: " + id + " cannot be read: " + whyBlind().get()
                             + ". The key signs nothing before RPC has confirmed its mark, and nothing at or below the"
-                            + " height that you give. If RPC does not return when the node has started, give the old"
-                            + " signer's state file: ",
+                            + " height that you give. RPC usually returns when the node has started.\n",
+                    otherNode(),
+                    "Without RPC, give the old signer's state file: ",
                     Remedy.run("chain take-over")
                             .with(id, "--state", Placeholder.STATE_FILE)
                             .asOptional()));
@@ -297,8 +298,8 @@ final class TakeOverChecks {
         return evidence.found();
     }
 
-    private CommandException unreadable(String why) {
-        Advice otherNode = chain.usesRelays()
+    private Advice otherNode() {
+        return chain.usesRelays()
                 ? Advice.of(
                         "If the node's RPC listens on another port of 127.0.0.1, run: ",
                         Remedy.run("chain set")
@@ -310,10 +311,13 @@ final class TakeOverChecks {
                                 .asOptional(),
                         "\n")
                 : Advice.of("Give another node with --rpc. ");
+    }
+
+    private CommandException unreadable(String why) {
         return refused(
                 id + " cannot be read: " + why,
                 Advice.of(
-                        otherNode,
+                        otherNode(),
                         "If the old signer is already stopped, run: ",
                         withHeight().asOptional(),
                         "\n",
