@@ -39,6 +39,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -162,13 +163,16 @@ class RecoveryFromABundleTest {
     @Test
     void signatureSeenOnTheChainStopsItBeforeAnythingIsMade() throws Exception {
         try (FakeNode node = node()) {
-            node.signedIn(FakeNode.FIRST + 14);
+            // The node makes a block at every read of its status, so the watch can begin at any of these.
+            node.signedIn(LongStream.range(FakeNode.FIRST + 14, FakeNode.FIRST + 100)
+                    .boxed()
+                    .toArray(Long[]::new));
 
             assertRefused(
                     recover(FENCED, "--rpc", node.uri().toString(), "--watch-blocks", "2"),
                     22,
                     "RK-2509",
-                    "block 114 on chain chain-1");
+                    "on chain chain-1");
         }
     }
 

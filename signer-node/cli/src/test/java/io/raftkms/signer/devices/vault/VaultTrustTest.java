@@ -14,7 +14,6 @@ import io.raftkms.signer.signing.keys.ProcessGroups;
 import io.raftkms.signer.signing.keys.SecretFile;
 import java.io.DataInputStream;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -29,7 +28,6 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
@@ -81,22 +79,26 @@ class VaultTrustTest {
     @Test
     void serverWithoutTlsIsNoMystery() throws Exception {
         try (ServerSocket plain = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            CompletableFuture<Void> answered = CompletableFuture.runAsync(() -> {
-                try (Socket caller = plain.accept()) {
-                    // Read the whole TLS record: closing with unread bytes would reset the connection.
-                    DataInputStream hello = new DataInputStream(caller.getInputStream());
-                    hello.skipNBytes(3);
-                    hello.skipNBytes(hello.readUnsignedShort());
-                    caller.getOutputStream().write("HTTP/1.1 400 Bad Request\r\n\r\n".getBytes(US_ASCII));
-                } catch (IOException e) {
-                    throw new UncheckedIOException(e);
-                }
-            });
+            new Thread(() -> answerInPlainText(plain), "plain-http").start();
 
             assertThatThrownBy(() -> device(URI.create("https://127.0.0.1:" + plain.getLocalPort()), Optional.empty())
                             .open())
                     .hasMessageContaining("serves https");
-            answered.join();
+        }
+    }
+
+    /** Answers every connection, because the client may repeat its call, and an unanswered one would time out. */
+    private static void answerInPlainText(ServerSocket server) {
+        while (!server.isClosed()) {
+            try (Socket caller = server.accept()) {
+                // Read the whole TLS record: closing with unread bytes would reset the connection.
+                DataInputStream hello = new DataInputStream(caller.getInputStream());
+                hello.skipNBytes(3);
+                hello.skipNBytes(hello.readUnsignedShort());
+                caller.getOutputStream().write("HTTP/1.1 400 Bad Request\r\n\r\n".getBytes(US_ASCII));
+            } catch (IOException closed) {
+                // The test has ended, or the caller has gone.
+            }
         }
     }
 
