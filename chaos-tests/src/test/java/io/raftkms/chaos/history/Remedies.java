@@ -85,7 +85,7 @@ final class Remedies {
         return printed.replace("STATE_FILE", validator.state.toString())
                         .replace("KEY_FILE", validator.key.file().toString())
                         .replace("URL", validator.rpc())
-                        .replace(" --height HEIGHT", MarkWork.lastPosition(validator))
+                        .replace(" --height HEIGHT", height(printed, validator))
                 + switch (Shell.nameOf(printed)) {
                     case "chain take-over" -> " --old-signer-stopped --yes --no-wait";
                     case "state import" -> " --old-signer-stopped --yes";
@@ -93,6 +93,13 @@ final class Remedies {
                     case "state lower" -> Shell.AT_TERMINAL;
                     default -> "";
                 };
+    }
+
+    /** After a second signer, the advice asks for the chain's latest height. Otherwise it means the key's last signature. */
+    private static String height(String printed, Validator validator) {
+        return printed.startsWith("state raise") && !printed.contains("--chain-waits") && validator.hasSecondSigner()
+                ? " --height " + validator.chain.height()
+                : MarkWork.lastPosition(validator);
     }
 
     /** With {@code --chain-waits}, the operator states that nothing is signed at the open height above the mark. */
