@@ -239,8 +239,10 @@ final class Site implements AutoCloseable {
         JsonNode status = status();
         for (JsonNode key : status.path("keys")) {
             boolean stopped = !key.path("state").asText().equals("enrolled") && !key.hasNonNull("paused_from");
-            facts.add((stopped ? key.path("mark").toString() : "")
-                    + ((ObjectNode) key).retain("chain_id", "address", "state", "paused_from", "lowering"));
+            // The watch raises the mark of a recovering key to the lost cluster's last signature, whenever RPC returns.
+            facts.add(
+                    (stopped && !key.hasNonNull("recovering") ? key.path("mark").toString() : "")
+                            + ((ObjectNode) key).retain("chain_id", "address", "state", "paused_from", "lowering"));
         }
         status.path("members")
                 .forEach(member -> facts.add("member " + member.path("name").asText()));
