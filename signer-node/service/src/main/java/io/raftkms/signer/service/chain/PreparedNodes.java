@@ -10,7 +10,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /**
  * Notices when a node of a prepared chain stops. In a takeover, the operator stops the node before the key is enrolled,
@@ -46,8 +45,9 @@ public final class PreparedNodes {
 
     /** Asks the nodes that are due. Called every second by one thread, which it holds for up to half a second. */
     public void check() {
+        // A standby or an independent RPC node must not hide the node that was stopped.
         List<RpcSources> wanted = readers.all(chain -> isPrepared.test(chain.id())).stream()
-                .flatMap(PreparedNodes::eachNode)
+                .flatMap(chain -> chain.eachNode().stream())
                 .toList();
         nodes.keySet().retainAll(wanted);
         Map<String, ChainTasks.Task> due = new HashMap<>();
@@ -70,17 +70,6 @@ public final class PreparedNodes {
                 .filter(node -> node.answered)
                 .map(node -> new PreparedNode(node.rpc.chainId(), node.rpc.toString(), node.failures >= SILENT_AFTER))
                 .toList();
-    }
-
-    /** A standby or an independent RPC node must not hide the node that was stopped. */
-    private static Stream<RpcSources> eachNode(RpcSources all) {
-        return Stream.concat(
-                all.relays().stream()
-                        .map(relay ->
-                                new RpcSources(all.chainId(), List.of(), all.authorities(), List.of(relay), false)),
-                all.addresses().stream()
-                        .map(address ->
-                                new RpcSources(all.chainId(), List.of(address), all.authorities(), List.of(), false)));
     }
 
     /** Only one task at a time writes to it. */

@@ -124,6 +124,18 @@ public record RpcSources(
         return ChainRpc.of(chainId, trusted(relayed, limit));
     }
 
+    /** Each known node as a source of its own, those behind the relays first. */
+    List<RpcSources> eachNode() {
+        return Stream.concat(
+                        relays.stream()
+                                .map(relay -> new RpcSources(chainId, List.of(), authorities, List.of(relay), false)),
+                        addresses.stream()
+                                .distinct()
+                                .map(address ->
+                                        new RpcSources(chainId, List.of(address), authorities, List.of(), false)))
+                .toList();
+    }
+
     /** The nodes that may supply the height, a halt, and the absence of a vote. */
     List<NodeRpc> trusted(RelayedRpc relayed, Duration limit) {
         return (usesRelays() ? relayed(relayed, limit) : direct(limit)).toList();

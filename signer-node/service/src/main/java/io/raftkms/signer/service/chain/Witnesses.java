@@ -22,7 +22,6 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -88,17 +87,12 @@ final class Witnesses {
 
     /** The nodes behind the relays, and the addresses. A node that is the only one to be believed is read anyway. */
     static Witnesses of(RpcSources all, ChainReaders readers, Executor threads, LongSupplier nanoTime) {
-        String chainId = all.chainId();
-        List<RpcSources> direct = all.addresses().stream()
-                .distinct()
-                .map(address -> new RpcSources(chainId, List.of(address), all.authorities(), List.of(), false))
+        List<RpcSources> nodes = all.eachNode();
+        List<RpcSources> believed = nodes.stream()
+                .filter(node -> node.usesRelays() == all.usesRelays())
                 .toList();
-        List<RpcSources> relayed = all.relays().stream()
-                .map(relay -> new RpcSources(chainId, List.of(), all.authorities(), List.of(relay), false))
-                .toList();
-        List<RpcSources> believed = direct.isEmpty() ? relayed : direct;
         return new Witnesses(
-                Stream.concat(relayed.stream(), direct.stream())
+                nodes.stream()
                         .filter(node -> !believed.equals(List.of(node)))
                         .map(node -> readers.reader(node, CALL))
                         .toList(),
