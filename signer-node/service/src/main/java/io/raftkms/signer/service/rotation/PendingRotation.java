@@ -63,8 +63,8 @@ final class PendingRotation {
             ValidatorSet set = newestSet(chain, reached, afterBlock ? LAG : Duration.ZERO);
             if (set.contains(address(next)) && set.contains(address(old))) {
                 obstacle = Optional.of("both keys are in the validator set, so another validator may have registered"
-                        + " the new public key. The cluster keeps using the old key as long as that key is in the"
-                        + " set");
+                        + " the new public key. The cluster signs only with the old key as long as that key is in"
+                        + " the set, so the chain gets no vote for the new key's power");
                 return Optional.empty();
             }
             Optional<Command.Rotate> due = Optional.empty();

@@ -290,7 +290,12 @@ final class ShareRule {
     void keepUp(ConsensusPublicKey key) {
         try {
             for (KeyState state : member.caughtUp() ? member.ledger().keys() : List.<KeyState>of()) {
-                if (state.key().publicKey().equals(key) && keys.byId().containsKey(state.key())) {
+                VerifiedKey own =
+                        state.key().publicKey().equals(key) ? keys.byId().get(state.key()) : null;
+                if (own != null
+                        && (own.share().isEmpty()
+                                || !given.awaitsFirstShare(
+                                        state.key(), own.share().get()))) {
                     given.keepUp(state);
                 }
             }

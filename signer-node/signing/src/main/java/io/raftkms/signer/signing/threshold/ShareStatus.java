@@ -230,9 +230,10 @@ public final class ShareStatus {
         List<KeyState> lowered = new ArrayList<>();
         for (KeyState state : member.caughtUp() ? member.ledger().keys() : List.<KeyState>of()) {
             try {
-                if (Optional.ofNullable(keys.byId().get(state.key()))
-                                .flatMap(VerifiedKey::share)
-                                .isPresent()
+                Optional<ShareKeyFile> file =
+                        Optional.ofNullable(keys.byId().get(state.key())).flatMap(VerifiedKey::share);
+                if (file.isPresent()
+                        && !given.awaitsFirstShare(state.key(), file.get())
                         && given.standsAgainstLowering(state)) {
                     lowered.add(state);
                 }

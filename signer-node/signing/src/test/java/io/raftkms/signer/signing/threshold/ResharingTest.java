@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.ledger.Command;
+import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.protocol.threshold.KeyShare;
 import io.raftkms.protocol.threshold.Shares;
 import io.raftkms.signer.signing.keys.KeyFaultException;
@@ -385,6 +386,41 @@ class ResharingTest {
                         : reply);
 
         assertThatThrownBy(() -> operator.refresh("a")).hasMessageContaining("c runs an older release");
+    }
+
+    @Test
+    void newcomerThatReplaysALoweredMarkNeedsNoConsentToTheLowering() throws Exception {
+        Holder d = members.get("d");
+        d.restartWith(List.of());
+        members.reserved(1);
+        members.reserved(5000);
+        operator.check(NAMES);
+        assertThat(d.keys.status().unacceptedLowerings()).isEmpty();
+        ByteString afterReset = members.reservedAgain(2);
+        for (String holder : ABC) {
+            members.get(holder)
+                    .keys
+                    .acceptLowering(members.key.chainId(), HeightRoundStep.endOf(1))
+                    .join();
+        }
+
+        repair("d");
+
+        assertThat(d.keys.status().unacceptedLowerings()).isEmpty();
+        assertThat(members.verifies(afterReset, d.sign(afterReset))).isTrue();
+    }
+
+    @Test
+    void memberThatHasLostItsShareKeepsItsRecordUpToDate() throws Exception {
+        Holder d = members.get("d");
+        assertSigns("d");
+        d.restartWith(List.of());
+        members.reserved(5000);
+        operator.check(NAMES);
+
+        members.reservedAgain(2);
+
+        assertThat(d.keys.status().unacceptedLowerings()).containsExactly(members.key.chainId());
     }
 
     @Test
