@@ -148,7 +148,37 @@
       </dependency>
       <dependency>
         <groupId>io.raftkms</groupId>
-        <artifactId>raftkms-service</artifactId>
+        <artifactId>raftkms-admin-api</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.raftkms</groupId>
+        <artifactId>raftkms-marks</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.raftkms</groupId>
+        <artifactId>raftkms-home</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.raftkms</groupId>
+        <artifactId>raftkms-daemon</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.raftkms</groupId>
+        <artifactId>raftkms-operator</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.raftkms</groupId>
+        <artifactId>raftkms-cli</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.raftkms</groupId>
+        <artifactId>raftkms-lab</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -171,7 +201,37 @@
       </dependency>
       <dependency>
         <groupId>io.raftkms</groupId>
-        <artifactId>raftkms-service</artifactId>
+        <artifactId>raftkms-admin-api</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.raftkms</groupId>
+        <artifactId>raftkms-marks</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.raftkms</groupId>
+        <artifactId>raftkms-home</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.raftkms</groupId>
+        <artifactId>raftkms-daemon</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.raftkms</groupId>
+        <artifactId>raftkms-operator</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.raftkms</groupId>
+        <artifactId>raftkms-cli</artifactId>
         <version>${project.version}</version>
         <type>test-jar</type>
       </dependency>

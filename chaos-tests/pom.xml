@@ -49,7 +49,7 @@
     <!-- Has Maven package the program first. None of its classes is needed: members are started as processes. -->
     <dependency>
       <groupId>io.raftkms</groupId>
-      <artifactId>raftkms-cli</artifactId>
+      <artifactId>raftkms-program</artifactId>
       <version>${project.version}</version>
       <type>pom</type>
       <scope>test</scope>
@@ -102,7 +102,29 @@
     </dependency>
     <dependency>
       <groupId>io.raftkms</groupId>
-      <artifactId>raftkms-service</artifactId>
+      <artifactId>raftkms-admin-api</artifactId>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.raftkms</groupId>
+      <artifactId>raftkms-marks</artifactId>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.raftkms</groupId>
+      <artifactId>raftkms-daemon</artifactId>
       <scope>test</scope>
       <exclusions>
         <exclusion>
@@ -141,7 +163,7 @@
             <configuration>
               <outputDirectory>${project.build.directory}/lib</outputDirectory>
               <includeScope>test</includeScope>
-              <excludeArtifactIds>raftkms-consensus,raftkms-signing,raftkms-config,raftkms-service</excludeArtifactIds>
+              <excludeArtifactIds>raftkms-consensus,raftkms-signing,raftkms-config,raftkms-admin-api,raftkms-marks,raftkms-daemon</excludeArtifactIds>
             </configuration>
           </execution>
         </executions>

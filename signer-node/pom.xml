@@ -21,8 +21,14 @@
     <module>config</module>
     <module>devices</module>
     <module>cloud</module>
-    <module>service</module>
+    <module>admin-api</module>
+    <module>marks</module>
+    <module>home</module>
+    <module>daemon</module>
+    <module>operator</module>
     <module>cli</module>
+    <module>lab</module>
+    <module>program</module>
   </modules>
 
   <dependencies>

@@ -78,7 +78,7 @@ jobs:
         run: |
           sudo tar --ignore-failed-read --exclude=target/release -czf "$RUNNER_TEMP/findings.tar.gz" target \
             chaos-tests/target/{lifecycle,chaos,chaos-bundles} consensus/target/mutation \
-            signer-node/cli/target/fuzz-*.log signer-node/cli/src/test/resources/io/raftkms/signer/fuzz
+            signer-node/program/target/fuzz-*.log signer-node/program/src/test/resources/io/raftkms/signer/fuzz
       - uses: actions/upload-artifact@v4
         if: failure()
         with:

@@ -1,4 +1,4 @@
-import io.raftkms.signer.cli.demo.FsyncProbe;
+import io.raftkms.signer.operator.host.FsyncProbe;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Locale;

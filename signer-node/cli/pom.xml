@@ -11,312 +11,37 @@
 
   <artifactId>raftkms-cli</artifactId>
   <name>raftkms cli</name>
-  <description>The program: its command line, and the homes that it makes</description>
-
-  <properties>
-    <!-- Where the program is put together: its jar, lib/, native/ and dist/. -->
-    <raftkms.program>${project.basedir}/../target</raftkms.program>
-  </properties>
+  <description>The commands: options, questions, printing and sudo</description>
 
   <dependencies>
-    <!-- Members and relays. -->
+    <!-- The procedures that the commands call. -->
     <dependency>
       <groupId>io.raftkms</groupId>
-      <artifactId>raftkms-service</artifactId>
-    </dependency>
-    <!-- The validator node of demo, bench, drills and conformance. -->
-    <dependency>
-      <groupId>io.raftkms</groupId>
-      <artifactId>raftkms-simulator</artifactId>
+      <artifactId>raftkms-operator</artifactId>
     </dependency>
     <!-- Command line: help, completion, exit codes. -->
     <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>
-    <!-- The config.yaml of Horcrux. It uses no reflection, and has no dependencies. -->
-    <dependency>
-      <groupId>org.snakeyaml</groupId>
-      <artifactId>snakeyaml-engine</artifactId>
-    </dependency>
-    <!-- Certificate authority and member certificates of cluster init. -->
-    <dependency>
-      <groupId>org.bouncycastle</groupId>
-      <artifactId>bcpkix-jdk18on</artifactId>
-    </dependency>
-    <!-- Logging: text by default, JSON by a setting. -->
-    <dependency>
-      <groupId>ch.qos.logback</groupId>
-      <artifactId>logback-classic</artifactId>
-      <scope>compile</scope>
-    </dependency>
-    <!-- Holds the arrows between modules and packages. -->
-    <dependency>
-      <groupId>com.tngtech.archunit</groupId>
-      <artifactId>archunit-junit5</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <!-- Runs the committed inputs of the decoders, and looks for more of them guided by coverage (chaos-tests/suites/fuzz). -->
-    <dependency>
-      <groupId>com.code-intelligence</groupId>
-      <artifactId>jazzer-junit</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <!-- Fixtures of the tests of signing. -->
+    <!-- Fixtures of the tests of lower modules. -->
     <dependency>
       <groupId>io.raftkms</groupId>
       <artifactId>raftkms-signing</artifactId>
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
-    <!-- Fixtures of the tests of devices. -->
     <dependency>
       <groupId>io.raftkms</groupId>
-      <artifactId>raftkms-devices</artifactId>
+      <artifactId>raftkms-admin-api</artifactId>
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
-    <!-- Fixtures of the tests of service. -->
     <dependency>
       <groupId>io.raftkms</groupId>
-      <artifactId>raftkms-service</artifactId>
+      <artifactId>raftkms-operator</artifactId>
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
   </dependencies>
-
-  <build>
-    <finalName>raftkms-signer-node-${project.version}</finalName>
-    <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <!-- The long classes with real members come first, so that both processes are busy to the end. -->
-          <runOrder>reversealphabetical</runOrder>
-        </configuration>
-      </plugin>
-      <plugin>
-        <groupId>org.cyclonedx</groupId>
-        <artifactId>cyclonedx-maven-plugin</artifactId>
-        <configuration>
-          <outputDirectory>${raftkms.program}</outputDirectory>
-        </configuration>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-jar-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>default-jar</id>
-            <configuration>
-              <outputDirectory>${raftkms.program}</outputDirectory>
-            </configuration>
-          </execution>
-          <execution>
-            <id>fixtures</id>
-            <phase>none</phase>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <!-- target/lib beside the jar: what the launcher and the process tests run. -->
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-dependency-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>lib</id>
-            <phase>package</phase>
-            <goals>
-              <goal>copy-dependencies</goal>
-            </goals>
-            <configuration>
-              <outputDirectory>${raftkms.program}/lib</outputDirectory>
-              <includeScope>runtime</includeScope>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <!-- Signed jars cost every start of a JVM; the file says why. -->
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>exec-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>unsigned</id>
-            <phase>package</phase>
-            <goals>
-              <goal>exec</goal>
-            </goals>
-            <configuration>
-              <executable>${java.home}/bin/java</executable>
-              <arguments>
-                <argument>${project.basedir}/../../deploy/build/jvm/UnsignedJars.java</argument>
-                <argument>${raftkms.program}/lib</argument>
-              </arguments>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-    </plugins>
-  </build>
-
-  <profiles>
-    <profile>
-      <id>cloud</id>
-      <activation>
-        <property>
-          <name>!withoutCloud</name>
-        </property>
-      </activation>
-      <dependencies>
-        <!-- Found by ServiceLoader; no class of the program names it. -->
-        <dependency>
-          <groupId>io.raftkms</groupId>
-          <artifactId>raftkms-cloud</artifactId>
-          <scope>runtime</scope>
-        </dependency>
-      </dependencies>
-    </profile>
-    <profile>
-      <!-- mvn -DwithoutCloud -DskipTests -pl signer-node/cli -am package: the program without the libraries of AWS and Google. -->
-      <id>without-cloud</id>
-      <activation>
-        <property>
-          <name>withoutCloud</name>
-        </property>
-      </activation>
-      <build>
-        <plugins>
-          <plugin>
-            <!-- An earlier build may have left them there. -->
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-clean-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>lib</id>
-                <phase>prepare-package</phase>
-                <goals>
-                  <goal>clean</goal>
-                </goals>
-                <configuration>
-                  <excludeDefaultDirectories>true</excludeDefaultDirectories>
-                  <filesets>
-                    <fileset>
-                      <directory>${raftkms.program}/lib</directory>
-                    </fileset>
-                  </filesets>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <profile>
-      <!-- The other half is in the parent. -->
-      <id>lint</id>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-enforcer-plugin</artifactId>
-            <executions>
-              <execution>
-                <!-- Of all that a member loads; reads the jars of the other modules, so it waits for them. -->
-                <id>duplicate-classes</id>
-                <phase>verify</phase>
-                <goals>
-                  <goal>enforce</goal>
-                </goals>
-                <configuration>
-                  <rules>
-                    <banDuplicateClasses>
-                      <ignoreClasses>
-                        <ignoreClass>META-INF/*</ignoreClass>
-                        <ignoreClass>module-info</ignoreClass>
-                      </ignoreClasses>
-                      <findAllDuplicates>true</findAllDuplicates>
-                    </banDuplicateClasses>
-                  </rules>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <profile>
-      <!-- mvn -Pnative package: the program compiled ahead of time, target/native/raftkms. deploy/build/native/build says with what. -->
-      <id>native</id>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.codehaus.mojo</groupId>
-            <artifactId>exec-maven-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>native</id>
-                <phase>package</phase>
-                <goals>
-                  <goal>exec</goal>
-                </goals>
-                <configuration>
-                  <executable>${project.basedir}/../../deploy/build/native/build</executable>
-                  <arguments>
-                    <argument>${raftkms.program}</argument>
-                    <argument>${project.version}</argument>
-                  </arguments>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <profile>
-      <!-- mvn -Pdist package: a tarball with the native program, and an image from it. docs/containers.md -->
-      <id>dist</id>
-      <build>
-        <plugins>
-          <plugin>
-            <!-- Runs the two scripts: the image builder, tar and docker are programs. -->
-            <groupId>org.codehaus.mojo</groupId>
-            <artifactId>exec-maven-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>tarball</id>
-                <phase>package</phase>
-                <goals>
-                  <goal>exec</goal>
-                </goals>
-                <configuration>
-                  <executable>${project.basedir}/../../deploy/build/dist/package</executable>
-                  <arguments>
-                    <argument>${raftkms.program}</argument>
-                    <argument>${project.version}</argument>
-                  </arguments>
-                </configuration>
-              </execution>
-              <execution>
-                <id>image</id>
-                <phase>package</phase>
-                <goals>
-                  <goal>exec</goal>
-                </goals>
-                <configuration>
-                  <skip>${raftkms.image.skip}</skip>
-                  <executable>${project.basedir}/../../deploy/build/image/build</executable>
-                  <arguments>
-                    <argument>${raftkms.program}/dist/raftkms-${project.version}</argument>
-                    <argument>${project.version}</argument>
-                  </arguments>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-  </profiles>
 </project>

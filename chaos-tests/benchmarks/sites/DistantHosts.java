@@ -1,4 +1,4 @@
-import io.raftkms.signer.cli.demo.SiteNetwork;
+import io.raftkms.signer.lab.demo.SiteNetwork;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

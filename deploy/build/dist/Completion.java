@@ -1,5 +1,5 @@
-import io.raftkms.signer.cli.console.Environment;
-import io.raftkms.signer.cli.Program;
+import io.raftkms.signer.operator.host.Environment;
+import io.raftkms.signer.program.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

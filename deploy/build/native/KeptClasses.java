@@ -126,7 +126,7 @@ final class KeptClasses {
 
     /** What picocli reads or creates by reflection, and the enums that are values of options or of JSON results. */
     private static boolean isOfTheCommandLine(Class<?> type) {
-        if (type == null || !type.getName().startsWith("io.raftkms.signer.cli.")) {
+        if (type == null || !type.getName().matches("io\\.raftkms\\.signer\\.(operator|cli|lab|program)\\..*")) {
             return false;
         }
         Stream<Class<?>> annotations = Stream.<AnnotatedElement[]>of(

@@ -5,7 +5,7 @@ import java.lang.reflect.*; import java.nio.file.*; import java.util.*; import j
 /**
  * A Java agent (JDK 25) that writes down which classes, members and resources a program looks up by name. Make it a jar with
  * {@code Premain-Class: trace.Trace}, run tests or members with {@code -javaagent:trace.jar=DIRECTORY}, then
- * {@code java Metadata.java signer-node/cli/src/main/resources/META-INF/native-image/io.raftkms/raftkms-signer-node/reachability-metadata.json DIRECTORY}.
+ * {@code java Metadata.java signer-node/program/src/main/resources/META-INF/native-image/io.raftkms/raftkms-signer-node/reachability-metadata.json DIRECTORY}.
  */
 public class Trace {
   static final Set<String> lines = ConcurrentHashMap.newKeySet();

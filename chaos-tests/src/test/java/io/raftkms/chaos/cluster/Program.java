@@ -43,7 +43,7 @@ public record Program(
     private static final Duration INSPECTION = Duration.ofSeconds(30);
     private static final Duration TRAINED = Duration.ofSeconds(120);
     private static final String MAIN = "io.raftkms.signer.Main";
-    private static final String TRAINING = "io.raftkms.signer.cli.TrainingRun";
+    private static final String TRAINING = "io.raftkms.signer.program.TrainingRun";
     private static final Pattern JAVA_VERSION = Pattern.compile("JAVA_VERSION=\"(\\d+)");
 
     /**

@@ -25,7 +25,7 @@ class ProgramTest {
 
     @BeforeEach
     void project() throws IOException {
-        for (String module : List.of("protocol", "consensus", "signer-node/signing", "signer-node/cli")) {
+        for (String module : List.of("protocol", "consensus", "signer-node/signing", "signer-node/program")) {
             Path sources = Files.createDirectories(home.resolve(module).resolve("src/main"));
             source = Files.createFile(sources.resolve("A.java"));
             at(BUILT.minusSeconds(1), source, sources);

@@ -8,8 +8,9 @@ import io.raftkms.chaos.judge.Canonical.Block;
 import io.raftkms.chaos.judge.Canonical.Position;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.ConsensusPublicKey;
-import io.raftkms.signer.service.origin.FirstMarks;
-import io.raftkms.signer.service.origin.HomeOrigin;
+import io.raftkms.signer.admin.api.ChainKey;
+import io.raftkms.signer.marks.origin.FirstMarks;
+import io.raftkms.signer.marks.origin.HomeOrigin;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -90,8 +91,7 @@ final class Fixtures implements AutoCloseable {
 
     private FirstMarks home(String madeBy, String cluster) throws IOException {
         Path home = Files.createDirectories(directory.resolve(cluster));
-        List<HomeOrigin.Key> keys =
-                List.of(new HomeOrigin.Key(CHAIN, key.publicKey().hex()));
+        List<ChainKey> keys = List.of(new ChainKey(CHAIN, key.publicKey().hex()));
         Files.writeString(
                 home.resolve(HomeOrigin.FILE),
                 HomeOrigin.of(madeBy, cluster, keys).text());

@@ -6,8 +6,8 @@ import io.raftkms.consensus.message.CommandException.Failure;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
-import io.raftkms.signer.service.plan.Plan;
-import io.raftkms.signer.service.plan.Statement;
+import io.raftkms.signer.admin.api.Statement;
+import io.raftkms.signer.marks.plan.Plan;
 import java.util.List;
 import java.util.Optional;
 

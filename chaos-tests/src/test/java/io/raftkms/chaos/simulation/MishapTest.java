@@ -8,7 +8,7 @@ import io.raftkms.consensus.message.CommandException.Failure;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
-import io.raftkms.signer.service.plan.Plan;
+import io.raftkms.signer.marks.plan.Plan;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Random;

@@ -9,18 +9,18 @@ import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.consensus.rule.KnownVersions;
 import io.raftkms.consensus.rule.Pause;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
-import io.raftkms.signer.service.origin.FirstMarks;
-import io.raftkms.signer.service.plan.ChainProbe;
-import io.raftkms.signer.service.plan.Claim;
-import io.raftkms.signer.service.plan.Facts;
-import io.raftkms.signer.service.plan.Holders;
-import io.raftkms.signer.service.plan.Intent;
-import io.raftkms.signer.service.plan.Plan;
-import io.raftkms.signer.service.plan.Planner;
-import io.raftkms.signer.service.plan.RecoveryRule;
-import io.raftkms.signer.service.plan.SignerFile;
-import io.raftkms.signer.service.plan.Stage;
-import io.raftkms.signer.service.plan.Statement;
+import io.raftkms.signer.admin.api.SignerFile;
+import io.raftkms.signer.admin.api.Stage;
+import io.raftkms.signer.admin.api.Statement;
+import io.raftkms.signer.admin.report.HandedOverMarks;
+import io.raftkms.signer.admin.report.Holders;
+import io.raftkms.signer.marks.plan.ChainProbe;
+import io.raftkms.signer.marks.plan.Claim;
+import io.raftkms.signer.marks.plan.Facts;
+import io.raftkms.signer.marks.plan.Intent;
+import io.raftkms.signer.marks.plan.Plan;
+import io.raftkms.signer.marks.plan.Planner;
+import io.raftkms.signer.marks.plan.RecoveryRule;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
@@ -116,7 +116,7 @@ final class Operator {
         Plan end = importAll(grown);
         boolean advised = Submissions.failure(end).stream()
                 .flatMap(failure -> failure.advice().remedies().stream())
-                .anyMatch(remedy -> remedy.arguments().contains(FirstMarks.handedOverFile(key)));
+                .anyMatch(remedy -> remedy.arguments().contains(HandedOverMarks.handedOverFile(key)));
         return advised ? importAll(grown, new SignerFile("state.json", world.file(), null)) : end;
     }
 

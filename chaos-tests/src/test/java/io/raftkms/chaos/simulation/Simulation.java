@@ -3,7 +3,7 @@ package io.raftkms.chaos.simulation;
 import io.raftkms.consensus.ledger.LedgerState;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
-import io.raftkms.signer.service.plan.Plan;
+import io.raftkms.signer.marks.plan.Plan;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.EnumSet;

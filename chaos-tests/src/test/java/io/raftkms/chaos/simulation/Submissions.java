@@ -5,7 +5,7 @@ import io.raftkms.consensus.ledger.LedgerState;
 import io.raftkms.consensus.message.CommandException.Failure;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.rule.KeyState;
-import io.raftkms.signer.service.plan.Plan;
+import io.raftkms.signer.marks.plan.Plan;
 import java.util.List;
 import java.util.Optional;
 

@@ -23,7 +23,7 @@ public final class GeneratedPage {
         String committed = Files.exists(page) ? Files.readString(page) : "";
         assertThat(committed)
                 .as(
-                        "docs/%s is out of date; regenerate it with%n    mvn -q -o -pl signer-node/cli -am test"
+                        "docs/%s is out of date; regenerate it with%n    mvn -q -o -pl signer-node/program -am test"
                                 + " -Dtest=%s -Dsurefire.failIfNoSpecifiedTests=false -Draftkms.docs.write=true",
                         name, test.getSimpleName())
                 .isEqualTo(text);

@@ -18,8 +18,14 @@ public final class Project {
             "signer-node/devices",
             "signer-node/cloud",
             "signer-node/simulator",
-            "signer-node/service",
-            "signer-node/cli");
+            "signer-node/admin-api",
+            "signer-node/marks",
+            "signer-node/home",
+            "signer-node/daemon",
+            "signer-node/operator",
+            "signer-node/cli",
+            "signer-node/lab",
+            "signer-node/program");
 
     private Project() {}
 

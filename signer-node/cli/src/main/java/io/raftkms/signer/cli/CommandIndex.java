@@ -8,18 +8,18 @@ import picocli.CommandLine.IHelpSectionRenderer;
 import picocli.CommandLine.Model.UsageMessageSpec;
 
 /** Groups long lists of commands by task, with one line for each command, for {@code --help} and the reference. */
-final class CommandIndex {
+public final class CommandIndex {
     /** The last group. Its commands keep working, but a new set-up does not need them. */
     static final String OLDER = "Older ways";
 
-    record Task(String title, List<Entry> entries) {}
+    public record Task(String title, List<Entry> entries) {}
 
-    record Entry(String name, String summary) {}
+    public record Entry(String name, String summary) {}
 
     private CommandIndex() {}
 
     /** Returns the subcommands by task, or an empty list if the command keeps picocli's plain list. */
-    static List<Task> tasks(CommandLine command) {
+    public static List<Task> tasks(CommandLine command) {
         return switch (command.getCommandSpec().qualifiedName()) {
             case "raftkms" -> rootTasks();
             case "raftkms cluster" -> clusterTasks();
@@ -31,7 +31,7 @@ final class CommandIndex {
     }
 
     /** Replaces the list of commands in the help of this command and its subcommands. */
-    static void addTo(CommandLine command) {
+    public static void addTo(CommandLine command) {
         List<Task> tasks = tasks(command);
         if (tasks.isEmpty()) {
             return;

@@ -1,2 +1,4 @@
-/** The list of commands. Each group of commands has a package below this one, and none of them uses this package. */
+/**
+ * The command groups that span several packages, and the index of all commands. No package below uses this package.
+ */
 package io.raftkms.signer.cli;

@@ -4,10 +4,10 @@ import java.util.stream.Collectors;
 import picocli.CommandLine;
 
 /** Generates docs/reference/commands.md from the picocli model, with one line for each command. */
-final class CommandsPage {
+public final class CommandsPage {
     private CommandsPage() {}
 
-    static String of(CommandLine root) {
+    public static String of(CommandLine root) {
         StringBuilder page = new StringBuilder("""
                 # Commands
 

@@ -1,22 +1,14 @@
 package io.raftkms.signer.cli.certificate;
 
-import io.raftkms.consensus.MemberFaultException;
-import io.raftkms.consensus.message.CommandException;
-import io.raftkms.consensus.message.MessageCode;
-import io.raftkms.consensus.storage.DataDirectory;
-import io.raftkms.consensus.storage.Identity;
-import io.raftkms.consensus.tls.PemFiles;
 import io.raftkms.signer.cli.console.BaseCommand;
 import io.raftkms.signer.cli.console.CommandGroup;
-import io.raftkms.signer.cli.console.Environment;
-import io.raftkms.signer.cli.home.AuthorityDirectory;
-import io.raftkms.signer.cli.home.CertificateAuthority;
-import io.raftkms.signer.cli.home.CertificateRenewal;
-import io.raftkms.signer.cli.home.PemText;
-import io.raftkms.signer.cli.home.UnusableMaterialException;
-import io.raftkms.signer.config.Configuration;
-import java.nio.file.Path;
-import java.security.cert.X509Certificate;
+import io.raftkms.signer.cli.options.ConfigurationOption;
+import io.raftkms.signer.operator.certificate.TlsHome;
+import io.raftkms.signer.operator.config.RelayFiles;
+import io.raftkms.signer.operator.homes.CertificateAuthority;
+import io.raftkms.signer.operator.homes.PemText;
+import io.raftkms.signer.operator.homes.UnusableMaterialException;
+import io.raftkms.signer.operator.host.Environment;
 import java.time.Duration;
 import picocli.CommandLine.Command;
 
@@ -54,30 +46,10 @@ public final class CertificateCommand extends CommandGroup {
         return PemText.ofPipe(System.in);
     }
 
-    static Identity identity(Configuration configuration) throws MemberFaultException {
-        return Identity.read(new DataDirectory(configuration.dataDirectory()));
-    }
-
-    static CertificateRenewal renewal(Configuration configuration) throws MemberFaultException {
-        Identity identity = identity(configuration);
-        return new CertificateRenewal(configuration.memberSettings(identity.clusterId(), identity.member()));
-    }
-
-    /** The CA directory that the option {@code --ca} names. */
-    public static AuthorityDirectory openAuthority(Environment environment, Path directory) {
-        try {
-            return AuthorityDirectory.open(environment.path(directory), environment.clock(), environment.random());
-        } catch (UnusableMaterialException e) {
-            throw new CommandException(MessageCode.CA_UNUSABLE, e.getMessage(), e);
-        }
-    }
-
-    /** The CA certificate in a file. */
-    public static X509Certificate authority(Path file) {
-        try {
-            return PemFiles.certificates(file).get(0);
-        } catch (MemberFaultException e) {
-            throw new CommandException(e.fault(), e.getMessage(), e);
-        }
+    /** The home that {@code -c} names. */
+    static TlsHome home(ConfigurationOption config, Environment environment) {
+        return RelayFiles.meantBy(config.given(), environment)
+                .<TlsHome>map(TlsHome.OfRelay::new)
+                .orElseGet(() -> new TlsHome.OfMember(config.configuration()));
     }
 }

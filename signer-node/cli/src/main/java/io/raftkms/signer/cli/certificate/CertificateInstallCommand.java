@@ -6,14 +6,16 @@ import io.raftkms.consensus.message.ExitCode;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.tls.PemFiles;
-import io.raftkms.signer.cli.connection.ConfigurationOption;
+import io.raftkms.signer.admin.api.ReloadReport;
 import io.raftkms.signer.cli.console.BaseCommand;
-import io.raftkms.signer.cli.console.Environment;
 import io.raftkms.signer.cli.console.ExitHelp;
 import io.raftkms.signer.cli.console.ResultOption;
-import io.raftkms.signer.cli.console.Text;
-import io.raftkms.signer.cli.home.UnusableMaterialException;
-import io.raftkms.signer.service.api.ReloadReport;
+import io.raftkms.signer.cli.options.ConfigurationOption;
+import io.raftkms.signer.operator.certificate.ChangeGuard;
+import io.raftkms.signer.operator.certificate.TlsHome;
+import io.raftkms.signer.operator.homes.UnusableMaterialException;
+import io.raftkms.signer.operator.host.Environment;
+import io.raftkms.signer.operator.text.Text;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -72,7 +74,7 @@ final class CertificateInstallCommand extends BaseCommand {
 
     @Override
     public Integer call() throws MemberFaultException {
-        TlsHome home = TlsHome.of(config, environment);
+        TlsHome home = CertificateCommand.home(config, environment);
         // All commands of a pipe start together. The pending key exists only when the input has ended.
         List<X509Certificate> chain = certificate == null ? piped() : read(environment.path(certificate));
         ChangeGuard guard = new ChangeGuard(allowAbsent || certificate != null, err());

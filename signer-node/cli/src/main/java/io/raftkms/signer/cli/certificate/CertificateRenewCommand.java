@@ -6,17 +6,18 @@ import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.tls.CertificateSubject;
 import io.raftkms.consensus.tls.MemberCertificates.CertificateFacts;
 import io.raftkms.signer.cli.console.BaseCommand;
-import io.raftkms.signer.cli.console.Environment;
 import io.raftkms.signer.cli.console.ExitHelp;
 import io.raftkms.signer.cli.console.ResultOption;
-import io.raftkms.signer.cli.console.Text;
-import io.raftkms.signer.cli.home.CertificateAuthority;
-import io.raftkms.signer.cli.home.CertificateRequest;
-import io.raftkms.signer.cli.home.NewFiles;
-import io.raftkms.signer.cli.home.PemText;
-import io.raftkms.signer.cli.home.RelayRequest;
-import io.raftkms.signer.cli.home.UnusableMaterialException;
-import io.raftkms.signer.service.authority.AuthorityFile;
+import io.raftkms.signer.home.authority.AuthorityFile;
+import io.raftkms.signer.operator.homes.AuthorityDirectory;
+import io.raftkms.signer.operator.homes.CertificateAuthority;
+import io.raftkms.signer.operator.homes.CertificateRequest;
+import io.raftkms.signer.operator.homes.NewFiles;
+import io.raftkms.signer.operator.homes.PemText;
+import io.raftkms.signer.operator.homes.RelayRequest;
+import io.raftkms.signer.operator.homes.UnusableMaterialException;
+import io.raftkms.signer.operator.host.Environment;
+import io.raftkms.signer.operator.text.Text;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Path;
@@ -112,7 +113,7 @@ final class CertificateRenewCommand extends BaseCommand {
         require(out != null || !result.asJson(), "--json needs --out");
         Duration term = CertificateCommand.term(this, days);
         CertificateAuthority authority =
-                CertificateCommand.openAuthority(environment, ca).authority();
+                AuthorityDirectory.openNamed(environment, ca).authority();
         Issued issued;
         try {
             PemText text = request == null

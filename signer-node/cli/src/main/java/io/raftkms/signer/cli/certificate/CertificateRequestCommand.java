@@ -5,17 +5,17 @@ import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.ExitCode;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.message.Remedy;
-import io.raftkms.signer.cli.config.RelayFiles;
-import io.raftkms.signer.cli.connection.ConfigurationOption;
 import io.raftkms.signer.cli.console.BaseCommand;
-import io.raftkms.signer.cli.console.Environment;
 import io.raftkms.signer.cli.console.ExitHelp;
 import io.raftkms.signer.cli.console.ResultOption;
-import io.raftkms.signer.cli.console.Text;
-import io.raftkms.signer.cli.home.CertificateRenewal;
-import io.raftkms.signer.cli.home.RelayRenewal;
+import io.raftkms.signer.cli.options.ConfigurationOption;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.config.RelayConfiguration;
+import io.raftkms.signer.operator.config.RelayFiles;
+import io.raftkms.signer.operator.homes.CertificateRenewal;
+import io.raftkms.signer.operator.homes.RelayRenewal;
+import io.raftkms.signer.operator.host.Environment;
+import io.raftkms.signer.operator.text.Text;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.util.Optional;
@@ -62,13 +62,13 @@ final class CertificateRequestCommand extends BaseCommand {
     @Override
     public Integer call() throws MemberFaultException {
         require(!print || !result.asJson(), "give either --print or --json");
-        Optional<RelayConfiguration> relay = RelayFiles.meantBy(config, environment);
+        Optional<RelayConfiguration> relay = RelayFiles.meantBy(config.given(), environment);
         if (relay.isPresent()) {
             require(print, "a relay's request is not stored; add --print");
             return printed(new RelayRenewal(relay.get()).request(environment.random()));
         }
         Configuration configuration = config.configuration();
-        CertificateRenewal renewal = CertificateCommand.renewal(configuration);
+        CertificateRenewal renewal = CertificateRenewal.of(configuration);
         try {
             if (print) {
                 return printed(renewal.requestAgain(environment.random()));

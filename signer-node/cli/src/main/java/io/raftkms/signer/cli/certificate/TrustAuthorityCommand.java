@@ -7,16 +7,17 @@ import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.tls.CertificateSubject;
 import io.raftkms.consensus.tls.MemberCertificates.CertificateFacts;
-import io.raftkms.signer.cli.connection.ConfigurationOption;
+import io.raftkms.signer.admin.api.ReloadReport;
 import io.raftkms.signer.cli.console.BaseCommand;
-import io.raftkms.signer.cli.console.Environment;
 import io.raftkms.signer.cli.console.ExitHelp;
 import io.raftkms.signer.cli.console.ResultOption;
-import io.raftkms.signer.cli.console.Text;
-import io.raftkms.signer.cli.home.UnusableMaterialException;
-import io.raftkms.signer.service.api.ReloadReport;
-import io.raftkms.signer.service.authority.AuthorityChange;
-import io.raftkms.signer.service.authority.AuthorityFile;
+import io.raftkms.signer.cli.options.ConfigurationOption;
+import io.raftkms.signer.home.authority.AuthorityChange;
+import io.raftkms.signer.home.authority.AuthorityFile;
+import io.raftkms.signer.operator.certificate.TlsHome;
+import io.raftkms.signer.operator.homes.UnusableMaterialException;
+import io.raftkms.signer.operator.host.Environment;
+import io.raftkms.signer.operator.text.Text;
 import java.io.IOException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
@@ -62,7 +63,7 @@ final class TrustAuthorityCommand extends BaseCommand {
 
     @Override
     public Integer call() throws MemberFaultException {
-        TlsHome home = TlsHome.of(config, environment);
+        TlsHome home = CertificateCommand.home(config, environment);
         AuthorityFile file = home.authorities();
         X509Certificate next;
         try {

@@ -1,2 +1,2 @@
-/** {@code raftkms cluster certificate}, and how commands open the certificate authority. */
+/** {@code raftkms cluster cert}. */
 package io.raftkms.signer.cli.certificate;

@@ -1,15 +1,16 @@
 package io.raftkms.signer.cli.chain;
 
 import io.raftkms.consensus.message.Remedy;
-import io.raftkms.signer.cli.connection.MemberCommand;
-import io.raftkms.signer.cli.connection.MemberConnection;
-import io.raftkms.signer.cli.console.Environment;
+import io.raftkms.signer.admin.api.ChainDefinition;
+import io.raftkms.signer.admin.api.DefinitionsReport;
+import io.raftkms.signer.admin.calls.AdminRoute;
+import io.raftkms.signer.admin.report.HeldShares;
 import io.raftkms.signer.cli.console.ExitHelp;
+import io.raftkms.signer.cli.options.MemberCommand;
 import io.raftkms.signer.config.ChainSettings;
-import io.raftkms.signer.service.api.ChainDefinition;
-import io.raftkms.signer.service.api.DefinitionsReport;
-import io.raftkms.signer.service.calls.AdminRoute;
-import io.raftkms.signer.service.report.HeldShares;
+import io.raftkms.signer.operator.chain.ChainText;
+import io.raftkms.signer.operator.connection.MemberConnection;
+import io.raftkms.signer.operator.host.Environment;
 import java.io.PrintWriter;
 import java.util.List;
 import picocli.CommandLine.Command;

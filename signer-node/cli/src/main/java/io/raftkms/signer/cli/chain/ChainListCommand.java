@@ -1,13 +1,16 @@
 package io.raftkms.signer.cli.chain;
 
 import io.raftkms.consensus.message.Remedy;
-import io.raftkms.signer.cli.connection.MemberCommand;
-import io.raftkms.signer.cli.connection.MemberConnection;
-import io.raftkms.signer.cli.console.Environment;
+import io.raftkms.signer.admin.report.ChainStatus;
+import io.raftkms.signer.admin.report.ClusterReport;
 import io.raftkms.signer.cli.console.ExitHelp;
-import io.raftkms.signer.cli.console.Table;
-import io.raftkms.signer.service.report.ChainStatus;
-import io.raftkms.signer.service.report.ClusterReport;
+import io.raftkms.signer.cli.options.MemberCommand;
+import io.raftkms.signer.operator.chain.ChainClient;
+import io.raftkms.signer.operator.chain.ChainText;
+import io.raftkms.signer.operator.chain.KnownChains;
+import io.raftkms.signer.operator.connection.MemberConnection;
+import io.raftkms.signer.operator.host.Environment;
+import io.raftkms.signer.operator.text.Table;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.stream.Stream;

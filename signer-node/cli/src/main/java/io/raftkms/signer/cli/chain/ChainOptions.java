@@ -1,13 +1,15 @@
 package io.raftkms.signer.cli.chain;
 
 import io.raftkms.protocol.network.Network;
+import io.raftkms.signer.admin.api.ChainDefinition;
+import io.raftkms.signer.admin.api.ChainDefinition.RelayNode;
+import io.raftkms.signer.admin.api.ChainDraft;
 import io.raftkms.signer.cli.console.BaseCommand;
-import io.raftkms.signer.cli.home.NetworkChoice;
-import io.raftkms.signer.cli.rpc.RpcCaOption;
+import io.raftkms.signer.cli.options.RpcCaOption;
 import io.raftkms.signer.config.NetworkSetting;
-import io.raftkms.signer.service.api.ChainDefinition;
-import io.raftkms.signer.service.api.ChainDefinition.RelayNode;
-import io.raftkms.signer.service.api.ChainDraft;
+import io.raftkms.signer.operator.chain.ChainText;
+import io.raftkms.signer.operator.chain.RelayPorts;
+import io.raftkms.signer.operator.homes.NetworkChoice;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;

@@ -1,7 +1,11 @@
 package io.raftkms.signer.cli.chain;
 
-import io.raftkms.signer.cli.console.Environment;
 import io.raftkms.signer.cli.console.ExitHelp;
+import io.raftkms.signer.cli.options.ChangingCommand;
+import io.raftkms.signer.cli.options.ConfirmedReceivers;
+import io.raftkms.signer.operator.chain.ChainClient;
+import io.raftkms.signer.operator.chain.KeyPush;
+import io.raftkms.signer.operator.host.Environment;
 import java.io.PrintWriter;
 import java.util.List;
 import picocli.CommandLine.Command;

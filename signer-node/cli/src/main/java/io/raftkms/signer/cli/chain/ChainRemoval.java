@@ -2,18 +2,19 @@ package io.raftkms.signer.cli.chain;
 
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.message.Remedy;
+import io.raftkms.signer.admin.api.ChainDefinition;
+import io.raftkms.signer.admin.api.ExitReport;
+import io.raftkms.signer.admin.api.ExitRequest;
+import io.raftkms.signer.admin.api.LedgerReport;
+import io.raftkms.signer.admin.calls.AdminRoute;
+import io.raftkms.signer.admin.report.HandedOverMarks;
 import io.raftkms.signer.cli.console.BaseCommand;
-import io.raftkms.signer.cli.console.Environment;
-import io.raftkms.signer.cli.console.TerminalQuestion;
-import io.raftkms.signer.cli.console.Text;
-import io.raftkms.signer.cli.state.ExportFile;
-import io.raftkms.signer.service.api.ChainDefinition;
-import io.raftkms.signer.service.api.ExitReport;
-import io.raftkms.signer.service.api.ExitRequest;
-import io.raftkms.signer.service.api.LedgerReport;
-import io.raftkms.signer.service.calls.AdminRoute;
-import io.raftkms.signer.service.export.ExportFormat;
-import io.raftkms.signer.service.origin.FirstMarks;
+import io.raftkms.signer.marks.export.ExportFormat;
+import io.raftkms.signer.operator.chain.ChainClient;
+import io.raftkms.signer.operator.host.Environment;
+import io.raftkms.signer.operator.host.TerminalQuestion;
+import io.raftkms.signer.operator.state.ExportFile;
+import io.raftkms.signer.operator.text.Text;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -164,7 +165,7 @@ final class ChainRemoval {
     private ExportFile file(Environment environment, String chainId, ExitReport exit) {
         Path file = namesFile()
                 ? out
-                : Path.of(FirstMarks.stateFile(chainId, exit.publicKey().substring(0, 8)) + "-height-"
+                : Path.of(HandedOverMarks.stateFile(chainId, exit.publicKey().substring(0, 8)) + "-height-"
                         + exit.state().height() + "-final-" + format + ".json");
         return new ExportFile(environment.path(file), ExportFormat.named(format).orElseThrow());
     }

@@ -6,22 +6,25 @@ import io.raftkms.consensus.message.ExitCode;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
-import io.raftkms.signer.cli.connection.MemberConnection;
-import io.raftkms.signer.cli.console.Environment;
+import io.raftkms.signer.admin.api.ChainDefinition;
+import io.raftkms.signer.admin.api.ExitReport;
+import io.raftkms.signer.admin.api.ExitRequest;
+import io.raftkms.signer.admin.api.KeyReport;
+import io.raftkms.signer.admin.api.LedgerReport;
+import io.raftkms.signer.admin.api.RaiseRequest;
+import io.raftkms.signer.admin.api.RenameReport;
+import io.raftkms.signer.admin.api.RenameRequest;
+import io.raftkms.signer.admin.calls.AdminRoute;
+import io.raftkms.signer.admin.report.HandedOverMarks;
 import io.raftkms.signer.cli.console.ExitHelp;
-import io.raftkms.signer.cli.console.TerminalQuestion;
-import io.raftkms.signer.cli.console.Text;
+import io.raftkms.signer.cli.options.ChangingCommand;
 import io.raftkms.signer.config.Configuration;
-import io.raftkms.signer.service.api.ChainDefinition;
-import io.raftkms.signer.service.api.ExitReport;
-import io.raftkms.signer.service.api.ExitRequest;
-import io.raftkms.signer.service.api.KeyReport;
-import io.raftkms.signer.service.api.LedgerReport;
-import io.raftkms.signer.service.api.RaiseRequest;
-import io.raftkms.signer.service.api.RenameReport;
-import io.raftkms.signer.service.api.RenameRequest;
-import io.raftkms.signer.service.calls.AdminRoute;
-import io.raftkms.signer.service.origin.FirstMarks;
+import io.raftkms.signer.operator.chain.ChainClient;
+import io.raftkms.signer.operator.chain.KeyHolders;
+import io.raftkms.signer.operator.connection.MemberConnection;
+import io.raftkms.signer.operator.host.Environment;
+import io.raftkms.signer.operator.host.TerminalQuestion;
+import io.raftkms.signer.operator.text.Text;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Optional;
@@ -146,7 +149,7 @@ final class ChainRenameCommand extends ChangingCommand<ChainRenameCommand.Result
 
     /** A takeover needs new blocks or a file above the seal, and a chain that waits for this validator gives neither. */
     private Advice wayBack(KeyReport key) {
-        String file = FirstMarks.stateFile(newId, key.publicKey().substring(0, 8)) + "-height-"
+        String file = HandedOverMarks.stateFile(newId, key.publicKey().substring(0, 8)) + "-height-"
                 + key.mark().height() + "-sealed.json";
         return Advice.of(
                 "If no other signer has used the key on " + newId

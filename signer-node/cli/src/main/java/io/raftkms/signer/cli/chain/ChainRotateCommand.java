@@ -8,19 +8,29 @@ import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.KeyType;
 import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.protocol.files.PublicKeyText;
-import io.raftkms.signer.cli.connection.MemberConnection;
-import io.raftkms.signer.cli.console.Environment;
+import io.raftkms.signer.admin.api.Arguments;
+import io.raftkms.signer.admin.api.ChainDefinition;
+import io.raftkms.signer.admin.api.ChainDefinition.NextKey;
+import io.raftkms.signer.admin.api.ChainDraft;
+import io.raftkms.signer.admin.api.KeyHoldersRequest;
+import io.raftkms.signer.admin.api.KeyReport;
+import io.raftkms.signer.admin.calls.AdminRoute;
+import io.raftkms.signer.admin.report.HeldShares;
 import io.raftkms.signer.cli.console.ExitHelp;
-import io.raftkms.signer.cli.console.TerminalQuestion;
+import io.raftkms.signer.cli.options.ChangingCommand;
 import io.raftkms.signer.config.Configuration;
-import io.raftkms.signer.service.admin.LedgerCommands;
-import io.raftkms.signer.service.api.ChainDefinition;
-import io.raftkms.signer.service.api.ChainDefinition.NextKey;
-import io.raftkms.signer.service.api.ChainDraft;
-import io.raftkms.signer.service.api.KeyHoldersRequest;
-import io.raftkms.signer.service.api.KeyReport;
-import io.raftkms.signer.service.calls.AdminRoute;
-import io.raftkms.signer.service.report.HeldShares;
+import io.raftkms.signer.operator.chain.BackupLock;
+import io.raftkms.signer.operator.chain.ChainClient;
+import io.raftkms.signer.operator.chain.ChainText;
+import io.raftkms.signer.operator.chain.GivenKey;
+import io.raftkms.signer.operator.chain.InheritedMark;
+import io.raftkms.signer.operator.chain.KeyHolders;
+import io.raftkms.signer.operator.chain.KeyPush;
+import io.raftkms.signer.operator.chain.KnownChains;
+import io.raftkms.signer.operator.chain.RotationChecks;
+import io.raftkms.signer.operator.connection.MemberConnection;
+import io.raftkms.signer.operator.host.Environment;
+import io.raftkms.signer.operator.host.TerminalQuestion;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
@@ -372,7 +382,7 @@ final class ChainRotateCommand extends ChangingCommand<ChainRotateCommand.Result
     }
 
     private ChainDefinition withNext(ChainDefinition chain, ConsensusPublicKey next, Integer threshold) {
-        return LedgerCommands.usage(() ->
+        return Arguments.usage(() ->
                 new ChainDraft(chain).next(new NextKey(next.hex(), threshold)).definition());
     }
 

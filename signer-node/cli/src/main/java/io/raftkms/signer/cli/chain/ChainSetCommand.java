@@ -1,11 +1,20 @@
 package io.raftkms.signer.cli.chain;
 
-import io.raftkms.signer.cli.console.Environment;
+import io.raftkms.signer.admin.api.ChainDefinition;
+import io.raftkms.signer.admin.api.ChainDraft;
+import io.raftkms.signer.admin.api.DefineChainsRequest.Change;
 import io.raftkms.signer.cli.console.ExitHelp;
+import io.raftkms.signer.cli.options.ChangingCommand;
 import io.raftkms.signer.config.Configuration;
-import io.raftkms.signer.service.api.ChainDefinition;
-import io.raftkms.signer.service.api.ChainDraft;
-import io.raftkms.signer.service.api.DefineChainsRequest.Change;
+import io.raftkms.signer.operator.chain.ChainClient;
+import io.raftkms.signer.operator.chain.ChainText;
+import io.raftkms.signer.operator.chain.GivenKey;
+import io.raftkms.signer.operator.chain.KeyConversion;
+import io.raftkms.signer.operator.chain.KeyPush;
+import io.raftkms.signer.operator.chain.KnownChains;
+import io.raftkms.signer.operator.chain.NodeSteps;
+import io.raftkms.signer.operator.chain.NodeSuccession;
+import io.raftkms.signer.operator.host.Environment;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;

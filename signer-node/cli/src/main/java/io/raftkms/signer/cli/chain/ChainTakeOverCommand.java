@@ -3,25 +3,29 @@ package io.raftkms.signer.cli.chain;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.ConsensusPublicKey;
-import io.raftkms.signer.cli.connection.ConfigurationOption;
-import io.raftkms.signer.cli.connection.MemberConnection;
-import io.raftkms.signer.cli.console.Environment;
+import io.raftkms.signer.admin.api.ChainDefinition;
+import io.raftkms.signer.admin.api.EnrolmentReport;
+import io.raftkms.signer.admin.api.LedgerReport;
+import io.raftkms.signer.admin.api.PlanRequest;
+import io.raftkms.signer.admin.api.Statement;
 import io.raftkms.signer.cli.console.ExitHelp;
 import io.raftkms.signer.cli.console.PublicKeyArgument;
-import io.raftkms.signer.cli.console.Text;
-import io.raftkms.signer.cli.rpc.ChainReading;
-import io.raftkms.signer.cli.rpc.WatchOption;
-import io.raftkms.signer.cli.state.ChainWaitsOptions;
-import io.raftkms.signer.cli.state.MarkChange;
-import io.raftkms.signer.cli.state.StateImport;
+import io.raftkms.signer.cli.options.ChainWaitsOptions;
+import io.raftkms.signer.cli.options.ChangingCommand;
+import io.raftkms.signer.cli.options.ConfigurationOption;
+import io.raftkms.signer.cli.options.WatchOption;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.config.ConfigurationFile;
-import io.raftkms.signer.service.api.ChainDefinition;
-import io.raftkms.signer.service.api.EnrolmentReport;
-import io.raftkms.signer.service.api.LedgerReport;
-import io.raftkms.signer.service.definitions.ResolvedChain;
-import io.raftkms.signer.service.plan.PlanRequest;
-import io.raftkms.signer.service.plan.Statement;
+import io.raftkms.signer.home.definitions.ResolvedChain;
+import io.raftkms.signer.operator.chain.ChainClient;
+import io.raftkms.signer.operator.chain.NodeSteps;
+import io.raftkms.signer.operator.chain.TakeOverProgress;
+import io.raftkms.signer.operator.connection.MemberConnection;
+import io.raftkms.signer.operator.host.Environment;
+import io.raftkms.signer.operator.rpc.ChainReading;
+import io.raftkms.signer.operator.state.MarkChange;
+import io.raftkms.signer.operator.state.StateImport;
+import io.raftkms.signer.operator.text.Text;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -190,7 +194,11 @@ final class ChainTakeOverCommand extends ChangingCommand<ChainTakeOverCommand.Re
         Optional<StateImport> files = paths.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new StateImport(
-                        environment, ConfigurationOption.valid(own, ConfigurationFile.read(own)), id, paths, watch));
+                        environment,
+                        ConfigurationOption.valid(own, ConfigurationFile.read(own)),
+                        id,
+                        paths,
+                        watch::watch));
         PlanRequest.Wanted wanted = files.map(given -> given.wanted(true))
                 .orElseGet(() -> newChain.given()
                         ? PlanRequest.Wanted.newChain(newChain.first())

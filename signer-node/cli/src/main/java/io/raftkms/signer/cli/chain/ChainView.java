@@ -1,9 +1,10 @@
 package io.raftkms.signer.cli.chain;
 
-import io.raftkms.signer.service.api.ChainDefinition;
-import io.raftkms.signer.service.report.ChainStatus;
-import io.raftkms.signer.service.report.ClusterReport;
-import io.raftkms.signer.service.report.MemberFacts;
+import io.raftkms.signer.admin.api.ChainDefinition;
+import io.raftkms.signer.admin.report.ChainStatus;
+import io.raftkms.signer.admin.report.ClusterReport;
+import io.raftkms.signer.admin.report.MemberFacts;
+import io.raftkms.signer.operator.chain.KnownChains;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

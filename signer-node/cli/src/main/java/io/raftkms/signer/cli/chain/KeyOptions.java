@@ -2,8 +2,10 @@ package io.raftkms.signer.cli.chain;
 
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.protocol.threshold.KeyShare;
-import io.raftkms.signer.cli.console.Environment;
 import io.raftkms.signer.cli.console.PublicKeyArgument;
+import io.raftkms.signer.cli.options.ConfirmedReceivers;
+import io.raftkms.signer.operator.chain.GivenKey;
+import io.raftkms.signer.operator.host.Environment;
 import java.nio.file.Path;
 import java.util.List;
 import picocli.CommandLine.Mixin;

@@ -1,12 +1,15 @@
 package io.raftkms.signer.cli.cluster;
 
-import io.raftkms.signer.cli.chain.ConfirmedReceivers;
-import io.raftkms.signer.cli.chain.KeyPush;
-import io.raftkms.signer.cli.connection.MemberConnection;
+import io.raftkms.signer.admin.api.GroupReport;
 import io.raftkms.signer.cli.console.BaseCommand;
-import io.raftkms.signer.cli.console.Environment;
+import io.raftkms.signer.cli.options.ConfirmedReceivers;
 import io.raftkms.signer.config.MemberHost;
-import io.raftkms.signer.service.api.GroupReport;
+import io.raftkms.signer.operator.chain.KeyPush;
+import io.raftkms.signer.operator.cluster.JoinCalls;
+import io.raftkms.signer.operator.cluster.JoinGoal;
+import io.raftkms.signer.operator.cluster.JoinRun;
+import io.raftkms.signer.operator.connection.MemberConnection;
+import io.raftkms.signer.operator.host.Environment;
 import java.io.PrintWriter;
 import java.time.Duration;
 import picocli.CommandLine.Mixin;

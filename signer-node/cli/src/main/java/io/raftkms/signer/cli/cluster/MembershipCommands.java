@@ -8,36 +8,37 @@ import io.raftkms.consensus.message.Placeholder;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.names.SocketAddressText;
 import io.raftkms.consensus.storage.DataDirectory;
-import io.raftkms.signer.cli.connection.ConfigurationOption;
-import io.raftkms.signer.cli.connection.MemberConnection;
+import io.raftkms.signer.admin.api.GroupReport;
+import io.raftkms.signer.admin.calls.AdminRoute;
+import io.raftkms.signer.admin.report.ClusterReport;
+import io.raftkms.signer.admin.report.SpareShares;
 import io.raftkms.signer.cli.console.BaseCommand;
-import io.raftkms.signer.cli.console.Environment;
 import io.raftkms.signer.cli.console.ExitHelp;
 import io.raftkms.signer.cli.console.ResultOption;
-import io.raftkms.signer.cli.console.Text;
-import io.raftkms.signer.cli.home.AuthorityDirectory;
-import io.raftkms.signer.cli.home.CertificateAuthority;
-import io.raftkms.signer.cli.home.ClusterHomes.MemberPlan;
-import io.raftkms.signer.cli.home.HomeLayout;
-import io.raftkms.signer.cli.home.JoiningHome;
-import io.raftkms.signer.cli.home.JoiningHome.Missing;
-import io.raftkms.signer.cli.home.JoiningHome.MissingShareFile;
-import io.raftkms.signer.cli.home.NoiseIdentities;
-import io.raftkms.signer.cli.home.UnusableMaterialException;
-import io.raftkms.signer.cli.init.ExistingMembers;
-import io.raftkms.signer.cli.init.JoiningMember;
-import io.raftkms.signer.cli.init.MemberArgument;
-import io.raftkms.signer.cli.init.MemberPlans;
-import io.raftkms.signer.cli.init.NewClusterCommand;
+import io.raftkms.signer.cli.options.ConfigurationOption;
+import io.raftkms.signer.cli.options.MemberPlans;
 import io.raftkms.signer.config.ClusterSettings;
 import io.raftkms.signer.config.Configuration;
-import io.raftkms.signer.service.admin.GroupCommands;
-import io.raftkms.signer.service.admin.SpareShares;
-import io.raftkms.signer.service.api.GroupReport;
-import io.raftkms.signer.service.calls.AdminRoute;
-import io.raftkms.signer.service.definitions.AcceptedDefinitions;
-import io.raftkms.signer.service.keys.KeyInventory;
-import io.raftkms.signer.service.report.ClusterReport;
+import io.raftkms.signer.home.definitions.AcceptedDefinitions;
+import io.raftkms.signer.home.keys.KeyInventory;
+import io.raftkms.signer.operator.cluster.JoinGoal;
+import io.raftkms.signer.operator.cluster.ShareFollowUp;
+import io.raftkms.signer.operator.connection.MemberConnection;
+import io.raftkms.signer.operator.homes.AuthorityDirectory;
+import io.raftkms.signer.operator.homes.CertificateAuthority;
+import io.raftkms.signer.operator.homes.ClusterHomes.MemberPlan;
+import io.raftkms.signer.operator.homes.HomeLayout;
+import io.raftkms.signer.operator.homes.JoiningHome;
+import io.raftkms.signer.operator.homes.JoiningHome.Missing;
+import io.raftkms.signer.operator.homes.JoiningHome.MissingShareFile;
+import io.raftkms.signer.operator.homes.NoiseIdentities;
+import io.raftkms.signer.operator.homes.UnusableMaterialException;
+import io.raftkms.signer.operator.host.Environment;
+import io.raftkms.signer.operator.init.ExistingMembers;
+import io.raftkms.signer.operator.init.JoiningMember;
+import io.raftkms.signer.operator.init.MemberArgument;
+import io.raftkms.signer.operator.init.NewClusterReport;
+import io.raftkms.signer.operator.text.Text;
 import io.raftkms.signer.signing.keys.SecretFile;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -53,7 +54,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code raftkms cluster add}, {@code replace} and {@code remove}: who belongs to a running cluster. */
-final class MembershipCommands {
+public final class MembershipCommands {
 
     private static final String NEW_MEMBER =
             "The new member, as in its invitation: NAME=HOST, or NAME=HOST:RAFT,PEER for other ports.";
@@ -169,7 +170,7 @@ final class MembershipCommands {
 
         /** Changes the membership, on the leader. */
         final <Q> GroupReport change(MemberConnection connection, AdminRoute<Q, GroupReport> route, Q request) {
-            return connection.onLeader(route, request, GroupCommands.LIMIT, secondStep(member()));
+            return connection.onLeader(route, request, AdminRoute.GROUP_CHANGE_LIMIT, secondStep(member()));
         }
 
         /** The command that gives a new member the keys that raftkms.toml does not name; empty if it needs none. */
@@ -403,7 +404,7 @@ final class MembershipCommands {
                         + "there was no answer, another change is in progress, or the outcome is unknown:"
                         + " run the command again"
             })
-    static final class ClusterAddCommand extends JoinCommand {
+    public static final class ClusterAddCommand extends JoinCommand {
         @Parameters(paramLabel = "MEMBER", description = NEW_MEMBER)
         private String member;
 
@@ -464,7 +465,7 @@ final class MembershipCommands {
                         + "there was no answer, another change is in progress, or the outcome is unknown:"
                         + " run the command again"
             })
-    static final class ClusterReplaceCommand extends JoinCommand {
+    public static final class ClusterReplaceCommand extends JoinCommand {
         @Parameters(index = "0", paramLabel = "OLD", description = "The name of the member to replace.")
         private String old;
 
@@ -580,7 +581,7 @@ final class MembershipCommands {
                         + "there was no answer, another change is in progress, or the outcome is unknown:"
                         + " run the command again"
             })
-    static final class ClusterRemoveCommand extends BaseCommand {
+    public static final class ClusterRemoveCommand extends BaseCommand {
         @Parameters(paramLabel = "NAME", description = "The name of the member to remove.")
         private String name;
 
@@ -605,7 +606,7 @@ final class MembershipCommands {
                 GroupReport report = connection.onLeader(
                         AdminRoute.REMOVE_MEMBER,
                         noSpare.request(name, null),
-                        GroupCommands.LIMIT,
+                        AdminRoute.GROUP_CHANGE_LIMIT,
                         Remedy.run("cluster remove").with(name, noSpare.arguments()));
                 result.print(
                         report,
@@ -636,10 +637,10 @@ final class MembershipCommands {
             return;
         }
         if (!witnesses.isEmpty() && report.voters().size() - witnesses.size() == 1) {
-            out.println(NewClusterCommand.ONE_WITH_KEY);
+            out.println(NewClusterReport.ONE_WITH_KEY);
         }
         if (report.voters().size() % 2 == 0) {
-            out.println(NewClusterCommand.evenNumber(report.voters().size())
+            out.println(NewClusterReport.evenNumber(report.voters().size())
                     + " Add or remove a member to reach an odd number.");
         }
         out.println("The members save the new membership, so you do not need to edit raftkms.toml. `cluster"

@@ -1,6 +1,6 @@
 package io.raftkms.signer.cli.cluster;
 
-import io.raftkms.signer.service.api.RemoveMemberRequest;
+import io.raftkms.signer.admin.api.RemoveMemberRequest;
 import java.util.List;
 import picocli.CommandLine.Option;
 

@@ -1,2 +1,2 @@
-/** {@code raftkms cluster}: the group itself, and its commands for membership, leadership, upgrades and shares. */
+/** The commands of {@code raftkms cluster} for membership, leadership, upgrades and shares. */
 package io.raftkms.signer.cli.cluster;

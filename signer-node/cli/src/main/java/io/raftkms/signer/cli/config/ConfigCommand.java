@@ -6,15 +6,11 @@ import io.raftkms.consensus.message.ExitCode;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.signer.cli.config.ConfigCommand.ConfigCheckCommand;
 import io.raftkms.signer.cli.config.ConfigCommand.ConfigShowCommand;
-import io.raftkms.signer.cli.connection.ConfigurationOption;
 import io.raftkms.signer.cli.console.BaseCommand;
 import io.raftkms.signer.cli.console.CommandGroup;
-import io.raftkms.signer.cli.console.Environment;
 import io.raftkms.signer.cli.console.ExitHelp;
 import io.raftkms.signer.cli.console.ResultOption;
-import io.raftkms.signer.cli.console.Text;
-import io.raftkms.signer.cli.home.NoiseIdentities;
-import io.raftkms.signer.cli.home.NoiseIdentities.Admission;
+import io.raftkms.signer.cli.options.ConfigurationOption;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.config.ConfigurationFile;
 import io.raftkms.signer.config.ConfigurationListing;
@@ -22,6 +18,12 @@ import io.raftkms.signer.config.ConfigurationReading;
 import io.raftkms.signer.config.ConfigurationReading.Notice;
 import io.raftkms.signer.config.ConfigurationReading.Problem;
 import io.raftkms.signer.config.ConfigurationReading.Spot;
+import io.raftkms.signer.operator.config.ConfiguredFiles;
+import io.raftkms.signer.operator.config.RelayFiles;
+import io.raftkms.signer.operator.homes.NoiseIdentities;
+import io.raftkms.signer.operator.homes.NoiseIdentities.Admission;
+import io.raftkms.signer.operator.host.Environment;
+import io.raftkms.signer.operator.text.Text;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -98,7 +100,7 @@ public final class ConfigCommand extends CommandGroup {
                     operand.isEmpty() || config.given().isEmpty() || operand.equals(config.given()),
                     "the argument and -c name different files: give only one of them");
             Path file = operand.or(config::given)
-                    .or(() -> RelayFiles.fileMeantBy(config, environment))
+                    .or(() -> RelayFiles.fileMeantBy(config.given(), environment))
                     .orElseGet(config::file);
             ConfigurationReading reading = ConfigurationFile.readEither(file);
             if (reading instanceof ConfigurationReading.OfRelay relay) {

@@ -1,2 +1,2 @@
-/** {@code raftkms config}, and the check of the files that a configuration names. */
+/** {@code raftkms config} and {@code reload}. */
 package io.raftkms.signer.cli.config;

@@ -1,5 +1,6 @@
 package io.raftkms.signer.cli.console;
 
+import io.raftkms.signer.operator.host.Environment;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;

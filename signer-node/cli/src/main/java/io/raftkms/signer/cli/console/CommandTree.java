@@ -3,6 +3,7 @@ package io.raftkms.signer.cli.console;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.ExitCode;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.signer.operator.host.Environment;
 import java.io.PrintWriter;
 import java.lang.reflect.Constructor;
 import java.util.List;

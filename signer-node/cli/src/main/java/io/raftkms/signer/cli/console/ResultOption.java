@@ -1,7 +1,7 @@
 package io.raftkms.signer.cli.console;
 
-import io.raftkms.signer.service.api.AdminJson;
-import io.raftkms.signer.service.api.FailureReport;
+import io.raftkms.signer.admin.api.AdminJson;
+import io.raftkms.signer.admin.api.FailureReport;
 import java.io.PrintWriter;
 import java.util.function.Consumer;
 import picocli.CommandLine.Model.CommandSpec;

@@ -4,6 +4,7 @@ import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.signer.config.ConfigurationLocation;
 import io.raftkms.signer.config.PastedCharacter;
 import io.raftkms.signer.config.Suggestion;
+import io.raftkms.signer.operator.text.Text;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.raftkms.signer.cli.console;
 
 import io.raftkms.consensus.message.ExitCode;
-import io.raftkms.signer.service.OwnProgram;
+import io.raftkms.signer.home.OwnProgram;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

@@ -1,34 +1,41 @@
 package io.raftkms.signer.cli.doctor;
 
 import io.raftkms.consensus.message.CommandException;
-import io.raftkms.consensus.message.CommandException.Failure;
 import io.raftkms.consensus.message.ExitCode;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.storage.DataDirectory;
-import io.raftkms.signer.cli.config.RelayFiles;
-import io.raftkms.signer.cli.connection.ConfigurationOption;
-import io.raftkms.signer.cli.connection.MemberConnection;
+import io.raftkms.signer.admin.api.ChainDefinition;
+import io.raftkms.signer.admin.calls.AdminRoute;
+import io.raftkms.signer.admin.report.ClusterReport;
 import io.raftkms.signer.cli.console.BaseCommand;
-import io.raftkms.signer.cli.console.Environment;
 import io.raftkms.signer.cli.console.ExitHelp;
 import io.raftkms.signer.cli.console.ResultOption;
-import io.raftkms.signer.cli.console.Table;
-import io.raftkms.signer.cli.doctor.FileChecks.DataDirectoryCheck;
-import io.raftkms.signer.cli.doctor.FileChecks.DiskChecks;
-import io.raftkms.signer.cli.doctor.FileChecks.EnrolmentChecks;
-import io.raftkms.signer.cli.doctor.MachineChecks.ClockCheck;
-import io.raftkms.signer.cli.doctor.MachineChecks.ProcessLimits;
-import io.raftkms.signer.cli.doctor.MachineChecks.SystemProgram;
-import io.raftkms.signer.cli.doctor.PeerChecks.Profile;
-import io.raftkms.signer.cli.doctor.PeerChecks.WrongHostCheck;
+import io.raftkms.signer.cli.options.ConfigurationOption;
 import io.raftkms.signer.config.ClusterSettings;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.config.RelayConfiguration;
-import io.raftkms.signer.service.api.ChainDefinition;
-import io.raftkms.signer.service.calls.AdminRoute;
-import io.raftkms.signer.service.definitions.AcceptedDefinitions;
-import io.raftkms.signer.service.definitions.DefinedChains;
-import io.raftkms.signer.service.report.ClusterReport;
+import io.raftkms.signer.home.definitions.AcceptedDefinitions;
+import io.raftkms.signer.home.definitions.DefinedChains;
+import io.raftkms.signer.operator.config.RelayFiles;
+import io.raftkms.signer.operator.connection.MemberConnection;
+import io.raftkms.signer.operator.doctor.FileChecks;
+import io.raftkms.signer.operator.doctor.FileChecks.DataDirectoryCheck;
+import io.raftkms.signer.operator.doctor.FileChecks.DiskChecks;
+import io.raftkms.signer.operator.doctor.FileChecks.EnrolmentChecks;
+import io.raftkms.signer.operator.doctor.Finding;
+import io.raftkms.signer.operator.doctor.FindingLevel;
+import io.raftkms.signer.operator.doctor.MachineChecks;
+import io.raftkms.signer.operator.doctor.MachineChecks.ClockCheck;
+import io.raftkms.signer.operator.doctor.MachineChecks.ProcessLimits;
+import io.raftkms.signer.operator.doctor.MachineChecks.SystemProgram;
+import io.raftkms.signer.operator.doctor.NodeNameCheck;
+import io.raftkms.signer.operator.doctor.PeerChecks;
+import io.raftkms.signer.operator.doctor.PeerChecks.Profile;
+import io.raftkms.signer.operator.doctor.PeerChecks.WrongHostCheck;
+import io.raftkms.signer.operator.doctor.RelayChecks;
+import io.raftkms.signer.operator.doctor.SecondSignerCheck;
+import io.raftkms.signer.operator.host.Environment;
+import io.raftkms.signer.operator.text.Table;
 import java.io.PrintWriter;
 import java.net.InetAddress;
 import java.nio.file.Files;
@@ -85,7 +92,7 @@ public final class DoctorCommand extends BaseCommand {
         List<Finding> findings = new ArrayList<>();
         Configuration configuration;
         try {
-            Optional<RelayConfiguration> relay = RelayFiles.meantBy(config, environment);
+            Optional<RelayConfiguration> relay = RelayFiles.meantBy(config.given(), environment);
             if (relay.isPresent()) {
                 findings.addAll(RelayChecks.of(relay.get(), environment.clock()));
                 findings.add(new ClockCheck(SystemProgram::output).finding());
@@ -180,7 +187,7 @@ public final class DoctorCommand extends BaseCommand {
         /** The exit code of the first FAIL; 0 without one. */
         ExitCode worst() {
             return findings.stream()
-                    .filter(finding -> finding.level() == Finding.Level.FAIL)
+                    .filter(finding -> finding.level() == FindingLevel.FAIL)
                     .findFirst()
                     .flatMap(finding -> ExitCode.of(finding.exitCode()))
                     .orElse(ExitCode.OK);
@@ -197,54 +204,11 @@ public final class DoctorCommand extends BaseCommand {
                 }
             }
             table.print(out);
-            out.println(
-                    count(Finding.Level.PASS) + ", " + count(Finding.Level.WARN) + ", " + count(Finding.Level.FAIL));
+            out.println(count(FindingLevel.PASS) + ", " + count(FindingLevel.WARN) + ", " + count(FindingLevel.FAIL));
         }
 
-        private String count(Finding.Level level) {
+        private String count(FindingLevel level) {
             return findings.stream().filter(finding -> finding.level() == level).count() + " " + level;
-        }
-    }
-
-    /**
-     * One line of the report.
-     *
-     * @param check what was looked at, in one or two words
-     * @param text what was found, with its measured values
-     * @param fix what to do; null if nothing is to be done
-     * @param exitCode of a FAIL: the code with which a start or another command would end, 25 if none would; else 0
-     */
-    record Finding(String check, Level level, String text, String fix, int exitCode) {
-        /** How much a finding matters. */
-        enum Level {
-            /** As it should be. */
-            PASS,
-            /** The member works, but worse, or something could not be determined. */
-            WARN,
-            /** The member does not start, does not sign, or could lose what it must keep. */
-            FAIL
-        }
-
-        static Finding pass(String check, String text) {
-            return new Finding(check, Level.PASS, text, null, ExitCode.OK.code());
-        }
-
-        static Finding warn(String check, String text, String fix) {
-            return new Finding(check, Level.WARN, text, fix, ExitCode.OK.code());
-        }
-
-        static Finding fail(String check, String text, String fix) {
-            return new Finding(check, Level.FAIL, text, fix, ExitCode.FOUND.code());
-        }
-
-        /** A failure with which a start or another command would end. */
-        static Finding fail(String check, Failure failure) {
-            return new Finding(
-                    check,
-                    Level.FAIL,
-                    failure.code() + " " + failure.detail(),
-                    failure.toDo().orElse(failure.code().toDo()),
-                    failure.code().exitCode().code());
         }
     }
 }

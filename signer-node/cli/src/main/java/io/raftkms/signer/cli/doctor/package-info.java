@@ -1,2 +1,2 @@
-/** {@code raftkms doctor}, with its checks of files, machine and peers. */
+/** {@code raftkms doctor}. */
 package io.raftkms.signer.cli.doctor;

@@ -1,5 +1,2 @@
-/**
- * {@code raftkms cluster grow}: from one member to three, with the records that are kept until the new cluster has the
- * keys of the old one.
- */
+/** {@code raftkms cluster grow}. */
 package io.raftkms.signer.cli.growth;

@@ -1,8 +1,10 @@
 package io.raftkms.signer.cli.init;
 
 import io.raftkms.consensus.message.ExitCode;
-import io.raftkms.signer.cli.console.Environment;
 import io.raftkms.signer.cli.console.ExitHelp;
+import io.raftkms.signer.cli.options.NewClusterCommand;
+import io.raftkms.signer.operator.host.Environment;
+import io.raftkms.signer.operator.init.NewClusterReport;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 

@@ -1,2 +1,2 @@
-/** {@code raftkms init} and {@code cluster init}, and the options of all commands that make homes. */
+/** {@code raftkms init} and {@code cluster init}. */
 package io.raftkms.signer.cli.init;

@@ -2,13 +2,13 @@ package io.raftkms.signer.cli.keys;
 
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
-import io.raftkms.signer.cli.connection.ConfigurationOption;
 import io.raftkms.signer.cli.console.BaseCommand;
 import io.raftkms.signer.cli.console.CommandGroup;
-import io.raftkms.signer.cli.console.Environment;
 import io.raftkms.signer.cli.console.ResultOption;
+import io.raftkms.signer.cli.options.ConfigurationOption;
 import io.raftkms.signer.config.KeySettings.LedgerSettings;
 import io.raftkms.signer.devices.ledger.LedgerDevice;
+import io.raftkms.signer.operator.host.Environment;
 import io.raftkms.signer.signing.keys.KeyFaultException;
 import io.raftkms.signer.signing.keys.KeyUnusableException;
 import java.time.Duration;

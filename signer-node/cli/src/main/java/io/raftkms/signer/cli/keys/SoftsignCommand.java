@@ -19,8 +19,11 @@ import io.raftkms.protocol.files.SoftsignKey;
 import io.raftkms.protocol.threshold.KeyShare;
 import io.raftkms.signer.cli.console.BaseCommand;
 import io.raftkms.signer.cli.console.CommandGroup;
-import io.raftkms.signer.cli.console.Environment;
 import io.raftkms.signer.cli.keys.ShareCommands.Content;
+import io.raftkms.signer.cli.options.NewShares;
+import io.raftkms.signer.operator.host.Environment;
+import io.raftkms.signer.operator.keys.HorcruxConfiguration;
+import io.raftkms.signer.operator.keys.NewPassphrase;
 import io.raftkms.signer.signing.keys.KeyFaultException;
 import io.raftkms.signer.signing.keys.PassphrasePrompt;
 import io.raftkms.signer.signing.keys.Passphrases;
@@ -66,34 +69,6 @@ public final class SoftsignCommand extends CommandGroup {
     static SoftsignKeyFile files() {
         SecretFile secrets = SecretFile.ofThisProcess();
         return new SoftsignKeyFile(secrets, Passphrases.storedOrTyped(secrets));
-    }
-
-    /** A mistyped passphrase would lock the key for ever. */
-    static Passphrase typedTwice(PassphrasePrompt prompt, Object locked) throws KeyFaultException {
-        Passphrase first = typed(prompt, "New passphrase for " + locked);
-        boolean same = false;
-        try (Passphrase second = typed(prompt, "Repeat the passphrase")) {
-            same = first.sameAs(second);
-        } finally {
-            if (!same) {
-                first.destroy();
-            }
-        }
-        if (!same) {
-            throw new KeyFaultException(
-                    MessageCode.KEY_PASSPHRASE_WRONG,
-                    "the passphrases do not match; nothing was written",
-                    "Run the command again.");
-        }
-        return first;
-    }
-
-    private static Passphrase typed(PassphrasePrompt prompt, String question) throws KeyFaultException {
-        return prompt.ask(question)
-                .orElseThrow(() -> new KeyFaultException(
-                        MessageCode.KEY_PASSPHRASE_MISSING,
-                        "no passphrase was entered",
-                        "Run the command in a terminal, or use --passphrase-file."));
     }
 
     /** {@code softsign keygen [-t consensus] PATH}. */
@@ -400,7 +375,7 @@ public final class SoftsignCommand extends CommandGroup {
         }
 
         private Passphrase newPassphrase(Passphrases passphrases) throws KeyFaultException {
-            return passphraseFile == null ? typedTwice(prompt, out) : passphrases.read(passphraseFile);
+            return passphraseFile == null ? NewPassphrase.typedTwice(prompt, out) : passphrases.read(passphraseFile);
         }
     }
 

@@ -9,24 +9,31 @@ import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.tls.PemFiles;
 import io.raftkms.protocol.files.ConsensusAddress;
-import io.raftkms.signer.cli.certificate.CertificateCommand;
-import io.raftkms.signer.cli.console.Environment;
+import io.raftkms.signer.admin.api.ChainDefinition;
+import io.raftkms.signer.admin.api.ChainKey;
+import io.raftkms.signer.admin.api.RecoveryFile;
+import io.raftkms.signer.admin.api.RecoveryRecord;
 import io.raftkms.signer.cli.console.ExitHelp;
-import io.raftkms.signer.cli.home.ClusterPlan;
-import io.raftkms.signer.cli.init.MemberArgument;
-import io.raftkms.signer.cli.init.NewClusterCommand;
-import io.raftkms.signer.cli.init.NewClusterReport;
-import io.raftkms.signer.cli.recovery.Floors.RecoveredKey;
-import io.raftkms.signer.cli.recovery.OldMember.EarlierRecovery;
-import io.raftkms.signer.cli.rpc.ChainReading;
-import io.raftkms.signer.cli.rpc.WatchOption;
-import io.raftkms.signer.service.api.ChainDefinition;
-import io.raftkms.signer.service.api.RecoveryFile;
-import io.raftkms.signer.service.api.RecoveryRecord;
-import io.raftkms.signer.service.definitions.SalvagedDefinitions;
-import io.raftkms.signer.service.definitions.SignedDefinition;
-import io.raftkms.signer.service.origin.HomeOrigin;
-import io.raftkms.signer.service.rpc.HaltedChain;
+import io.raftkms.signer.cli.options.NewClusterCommand;
+import io.raftkms.signer.cli.options.WatchOption;
+import io.raftkms.signer.home.definitions.SalvagedDefinitions;
+import io.raftkms.signer.home.definitions.SignedDefinition;
+import io.raftkms.signer.marks.origin.HomeOrigin;
+import io.raftkms.signer.marks.rpc.HaltedChain;
+import io.raftkms.signer.operator.homes.AuthorityDirectory;
+import io.raftkms.signer.operator.homes.ClusterPlan;
+import io.raftkms.signer.operator.host.Environment;
+import io.raftkms.signer.operator.init.MemberArgument;
+import io.raftkms.signer.operator.init.NewClusterReport;
+import io.raftkms.signer.operator.recovery.Floors;
+import io.raftkms.signer.operator.recovery.Floors.RecoveredKey;
+import io.raftkms.signer.operator.recovery.OfflineGuards;
+import io.raftkms.signer.operator.recovery.OldMember;
+import io.raftkms.signer.operator.recovery.OldMember.EarlierRecovery;
+import io.raftkms.signer.operator.recovery.RecoverySource;
+import io.raftkms.signer.operator.recovery.RecoverySteps;
+import io.raftkms.signer.operator.recovery.Survivor;
+import io.raftkms.signer.operator.rpc.ChainReading;
 import java.io.Console;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
@@ -299,13 +306,13 @@ public final class ClusterRecoverCommand extends NewClusterCommand {
     }
 
     /** The lost cluster may also have signed with the new key of a rotation that its data shows as pending. */
-    private static List<HomeOrigin.Key> usedKeys(RecoveryRecord record) {
+    private static List<ChainKey> usedKeys(RecoveryRecord record) {
         return Stream.concat(
-                        record.keys().stream().map(key -> new HomeOrigin.Key(key.chainId(), key.publicKey())),
+                        record.keys().stream().map(key -> new ChainKey(key.chainId(), key.publicKey())),
                         record.definitions().stream()
                                 .filter(chain -> chain.next() != null)
-                                .map(chain -> new HomeOrigin.Key(
-                                        chain.id(), chain.next().publicKey())))
+                                .map(chain ->
+                                        new ChainKey(chain.id(), chain.next().publicKey())))
                 .distinct()
                 .toList();
     }
@@ -350,7 +357,7 @@ public final class ClusterRecoverCommand extends NewClusterCommand {
         List<Failure> failures = new ArrayList<>();
         readEach(data, RecoverySource::ofDirectory, sources, failures);
         if (!bundles.isEmpty()) {
-            X509Certificate ca = CertificateCommand.authority(environment.path(authority));
+            X509Certificate ca = AuthorityDirectory.readCertificate(environment.path(authority));
             readEach(bundles, bundle -> RecoverySource.ofBundle(bundle, ca), sources, failures);
         }
         for (RecoverySource source : sources) {

@@ -1,5 +1,2 @@
-/**
- * {@code raftkms cluster recover}: after the loss of a majority, reads the sources, computes floors above everything in
- * them, and writes the record that the new cluster commits.
- */
+/** {@code raftkms cluster recover}. */
 package io.raftkms.signer.cli.recovery;

@@ -4,27 +4,27 @@ import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.ExitCode;
 import io.raftkms.consensus.names.SocketAddressText;
 import io.raftkms.consensus.tls.RelayIdentity;
-import io.raftkms.signer.cli.certificate.CertificateCommand;
-import io.raftkms.signer.cli.chain.NodeSuccession;
-import io.raftkms.signer.cli.connection.MemberCommand;
-import io.raftkms.signer.cli.connection.MemberConnection;
+import io.raftkms.signer.admin.api.RevokeReport;
+import io.raftkms.signer.admin.api.RevokeRequest;
+import io.raftkms.signer.admin.calls.AdminRoute;
+import io.raftkms.signer.admin.report.ClusterReport;
+import io.raftkms.signer.admin.report.RelayReport;
 import io.raftkms.signer.cli.console.BaseCommand;
-import io.raftkms.signer.cli.console.Environment;
 import io.raftkms.signer.cli.console.ExitHelp;
 import io.raftkms.signer.cli.console.ResultOption;
-import io.raftkms.signer.cli.console.Text;
-import io.raftkms.signer.cli.home.AuthorityDirectory;
-import io.raftkms.signer.cli.home.CertificateAuthority;
-import io.raftkms.signer.cli.home.HomeLayout;
-import io.raftkms.signer.cli.home.RelayHome;
-import io.raftkms.signer.cli.home.RelayHome.Node;
-import io.raftkms.signer.cli.home.RelayHome.RelayPlan;
-import io.raftkms.signer.cli.init.NewClusterCommand;
-import io.raftkms.signer.service.api.RevokeReport;
-import io.raftkms.signer.service.api.RevokeRequest;
-import io.raftkms.signer.service.calls.AdminRoute;
-import io.raftkms.signer.service.report.ClusterReport;
-import io.raftkms.signer.service.report.RelayReport;
+import io.raftkms.signer.cli.options.MemberCommand;
+import io.raftkms.signer.cli.options.NewClusterCommand;
+import io.raftkms.signer.operator.chain.NodeSuccession;
+import io.raftkms.signer.operator.connection.MemberConnection;
+import io.raftkms.signer.operator.homes.AuthorityDirectory;
+import io.raftkms.signer.operator.homes.CertificateAuthority;
+import io.raftkms.signer.operator.homes.HomeLayout;
+import io.raftkms.signer.operator.homes.RelayHome;
+import io.raftkms.signer.operator.homes.RelayHome.Node;
+import io.raftkms.signer.operator.homes.RelayHome.RelayPlan;
+import io.raftkms.signer.operator.host.Environment;
+import io.raftkms.signer.operator.init.NewClusterReport;
+import io.raftkms.signer.operator.text.Text;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -155,13 +155,13 @@ final class RelayCommands {
                     validity());
             Path home = environment.path(out);
             try {
-                RelayHome.write(CertificateCommand.openAuthority(environment, ca), plan, environment.random(), home);
+                RelayHome.write(AuthorityDirectory.openNamed(environment, ca), plan, environment.random(), home);
             } catch (IOException e) {
                 throw Text.notWritten(home, e);
             }
             result.print(
                     new Result(relay, home.toString(), plan.chains()),
-                    text -> NewClusterCommand.printRelayHome(text, plan, home));
+                    text -> NewClusterReport.printRelayHome(text, plan, home));
             return ExitCode.OK.code();
         }
     }
@@ -207,7 +207,7 @@ final class RelayCommands {
             String relay = nameOf(this, name);
             chains.forEach(chain -> NewClusterCommand.requireChainId(this, chain));
             Duration validity = validity();
-            AuthorityDirectory authority = CertificateCommand.openAuthority(environment, ca);
+            AuthorityDirectory authority = AuthorityDirectory.openNamed(environment, ca);
             Path directory = environment.path(out);
             RelayIdentity renewed;
             try {

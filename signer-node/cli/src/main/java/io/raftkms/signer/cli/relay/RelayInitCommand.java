@@ -13,12 +13,13 @@ import io.raftkms.consensus.tls.PemFiles;
 import io.raftkms.consensus.tls.PinnedAuthorities;
 import io.raftkms.consensus.tls.RelayIdentity;
 import io.raftkms.signer.cli.console.BaseCommand;
-import io.raftkms.signer.cli.console.Environment;
 import io.raftkms.signer.cli.console.ExitHelp;
 import io.raftkms.signer.cli.console.ResultOption;
-import io.raftkms.signer.cli.console.Text;
-import io.raftkms.signer.cli.home.RelayHome;
 import io.raftkms.signer.config.RelayConfiguration;
+import io.raftkms.signer.operator.homes.RelayHome;
+import io.raftkms.signer.operator.host.Environment;
+import io.raftkms.signer.operator.relay.RelayMove;
+import io.raftkms.signer.operator.text.Text;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.FileAlreadyExistsException;
@@ -57,7 +58,7 @@ import picocli.CommandLine.Parameters;
             ExitHelp.FILE + "the directory contains other files, or cannot be written",
             ExitHelp.TLS + "no member presented a CA certificate with this fingerprint"
         })
-final class RelayInitCommand extends BaseCommand {
+public final class RelayInitCommand extends BaseCommand {
     /** The package creates it, and raftkms-relay.service expects the home there. */
     private static final Path PACKAGED_HOME = Path.of("/var/lib/raftkms-relay");
 

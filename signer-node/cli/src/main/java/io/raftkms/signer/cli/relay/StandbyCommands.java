@@ -1,11 +1,11 @@
 package io.raftkms.signer.cli.relay;
 
-import io.raftkms.signer.cli.chain.ChainClient;
-import io.raftkms.signer.cli.chain.ChangingCommand;
-import io.raftkms.signer.cli.chain.NodeHosts;
-import io.raftkms.signer.cli.console.Environment;
 import io.raftkms.signer.cli.console.ExitHelp;
+import io.raftkms.signer.cli.options.ChangingCommand;
 import io.raftkms.signer.config.Configuration;
+import io.raftkms.signer.operator.chain.ChainClient;
+import io.raftkms.signer.operator.chain.NodeHosts;
+import io.raftkms.signer.operator.host.Environment;
 import java.io.PrintWriter;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;

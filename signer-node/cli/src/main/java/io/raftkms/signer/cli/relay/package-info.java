@@ -1,2 +1,2 @@
-/** {@code raftkms relay} and {@code cluster relay}. */
+/** {@code raftkms relay init} and {@code cluster relay}. */
 package io.raftkms.signer.cli.relay;

@@ -1,13 +1,13 @@
 package io.raftkms.signer.cli.state;
 
 import io.raftkms.consensus.message.Remedy;
-import io.raftkms.signer.cli.connection.MemberConnection;
-import io.raftkms.signer.cli.console.Environment;
+import io.raftkms.signer.admin.api.PauseReport;
+import io.raftkms.signer.admin.api.PauseRequest;
+import io.raftkms.signer.admin.calls.AdminRoute;
 import io.raftkms.signer.cli.console.ExitHelp;
 import io.raftkms.signer.cli.state.PauseCommands.KeysCommand;
-import io.raftkms.signer.service.api.PauseReport;
-import io.raftkms.signer.service.api.PauseRequest;
-import io.raftkms.signer.service.calls.AdminRoute;
+import io.raftkms.signer.operator.connection.MemberConnection;
+import io.raftkms.signer.operator.host.Environment;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 

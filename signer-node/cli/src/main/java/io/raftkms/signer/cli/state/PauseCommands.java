@@ -1,11 +1,11 @@
 package io.raftkms.signer.cli.state;
 
 import io.raftkms.consensus.message.Remedy;
-import io.raftkms.signer.cli.connection.MemberCommand;
-import io.raftkms.signer.cli.console.Environment;
+import io.raftkms.signer.admin.api.KeyReport;
+import io.raftkms.signer.admin.api.PauseReport;
 import io.raftkms.signer.cli.console.PublicKeyArgument;
-import io.raftkms.signer.service.api.KeyReport;
-import io.raftkms.signer.service.api.PauseReport;
+import io.raftkms.signer.cli.options.MemberCommand;
+import io.raftkms.signer.operator.host.Environment;
 import java.io.PrintWriter;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;

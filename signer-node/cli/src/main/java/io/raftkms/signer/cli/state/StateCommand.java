@@ -6,14 +6,22 @@ import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.files.ConsensusAddress;
-import io.raftkms.signer.cli.connection.MemberCommand;
-import io.raftkms.signer.cli.connection.MemberConnection;
+import io.raftkms.signer.admin.api.Arguments;
+import io.raftkms.signer.admin.api.EnrolRequest;
+import io.raftkms.signer.admin.api.EnrolmentReport;
+import io.raftkms.signer.admin.api.KeyReport;
+import io.raftkms.signer.admin.api.LedgerReport;
+import io.raftkms.signer.admin.api.LowerRequest;
+import io.raftkms.signer.admin.api.MarkReport;
+import io.raftkms.signer.admin.api.PlanReport;
+import io.raftkms.signer.admin.api.PlanRequest;
+import io.raftkms.signer.admin.api.RpcAddresses;
+import io.raftkms.signer.admin.calls.AdminRoute;
 import io.raftkms.signer.cli.console.CommandGroup;
-import io.raftkms.signer.cli.console.Environment;
 import io.raftkms.signer.cli.console.ExitHelp;
 import io.raftkms.signer.cli.console.PublicKeyArgument;
-import io.raftkms.signer.cli.console.TerminalQuestion;
-import io.raftkms.signer.cli.console.Text;
+import io.raftkms.signer.cli.options.MemberCommand;
+import io.raftkms.signer.cli.options.PositionOption;
 import io.raftkms.signer.cli.state.StateCommand.StateInitCommand;
 import io.raftkms.signer.cli.state.StateCommand.StateLowerCommand;
 import io.raftkms.signer.cli.state.StateCommand.StateShowCommand;
@@ -21,18 +29,12 @@ import io.raftkms.signer.cli.state.StateExportCommand.StateVerifyCommand;
 import io.raftkms.signer.config.AddressPrefix;
 import io.raftkms.signer.config.ChainSettings;
 import io.raftkms.signer.config.Configuration;
-import io.raftkms.signer.service.admin.LedgerCommands;
-import io.raftkms.signer.service.api.EnrolRequest;
-import io.raftkms.signer.service.api.EnrolmentReport;
-import io.raftkms.signer.service.api.KeyReport;
-import io.raftkms.signer.service.api.LedgerReport;
-import io.raftkms.signer.service.api.LowerRequest;
-import io.raftkms.signer.service.api.MarkReport;
-import io.raftkms.signer.service.calls.AdminRoute;
-import io.raftkms.signer.service.definitions.DefinedChains;
-import io.raftkms.signer.service.plan.PlanReport;
-import io.raftkms.signer.service.plan.PlanRequest;
-import io.raftkms.signer.service.rpc.RpcAddresses;
+import io.raftkms.signer.home.definitions.DefinedChains;
+import io.raftkms.signer.operator.connection.MemberConnection;
+import io.raftkms.signer.operator.host.Environment;
+import io.raftkms.signer.operator.host.TerminalQuestion;
+import io.raftkms.signer.operator.state.MarkChange;
+import io.raftkms.signer.operator.text.Text;
 import java.io.Console;
 import java.io.PrintWriter;
 import java.util.List;
@@ -183,8 +185,8 @@ public final class StateCommand extends CommandGroup {
             EnrolRequest given = request();
             PlanRequest.Wanted wanted = start.newChain != null
                     ? PlanRequest.Wanted.newChain(given.initialHeight())
-                    : PlanRequest.Wanted.firstMark(LedgerCommands.usage(
-                            () -> LedgerCommands.position(given.height(), given.round(), given.step())));
+                    : PlanRequest.Wanted.firstMark(
+                            Arguments.usage(() -> Arguments.position(given.height(), given.round(), given.step())));
             Remedy same = Remedy.run("state init")
                     .with(key.words())
                     .withIf(start.newChain != null, "--new-chain", "--initial-height", given.initialHeight())

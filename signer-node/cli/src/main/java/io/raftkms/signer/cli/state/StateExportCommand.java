@@ -5,26 +5,28 @@ import io.raftkms.consensus.message.ExitCode;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.protocol.ConsensusPublicKey;
-import io.raftkms.signer.cli.certificate.CertificateCommand;
-import io.raftkms.signer.cli.connection.ConfigurationOption;
-import io.raftkms.signer.cli.connection.MemberConnection;
+import io.raftkms.signer.admin.api.ExitReport;
+import io.raftkms.signer.admin.api.ExitRequest;
+import io.raftkms.signer.admin.api.ExportReport;
+import io.raftkms.signer.admin.api.ExportRequest;
+import io.raftkms.signer.admin.api.LedgerReport;
+import io.raftkms.signer.admin.calls.AdminRoute;
 import io.raftkms.signer.cli.console.BaseCommand;
-import io.raftkms.signer.cli.console.Environment;
 import io.raftkms.signer.cli.console.ExitHelp;
 import io.raftkms.signer.cli.console.ResultOption;
-import io.raftkms.signer.cli.console.TerminalQuestion;
-import io.raftkms.signer.cli.console.Text;
+import io.raftkms.signer.cli.options.ConfigurationOption;
+import io.raftkms.signer.cli.options.ExitOptions;
 import io.raftkms.signer.cli.state.StateCommand.KeyOption;
 import io.raftkms.signer.config.Configuration;
-import io.raftkms.signer.service.api.ExitReport;
-import io.raftkms.signer.service.api.ExitRequest;
-import io.raftkms.signer.service.api.ExportReport;
-import io.raftkms.signer.service.api.ExportRequest;
-import io.raftkms.signer.service.api.LedgerReport;
-import io.raftkms.signer.service.calls.AdminRoute;
-import io.raftkms.signer.service.export.Bundle;
-import io.raftkms.signer.service.export.ExportFormat;
-import io.raftkms.signer.service.export.SignedBundle;
+import io.raftkms.signer.marks.export.Bundle;
+import io.raftkms.signer.marks.export.ExportFormat;
+import io.raftkms.signer.marks.export.SignedBundle;
+import io.raftkms.signer.operator.connection.MemberConnection;
+import io.raftkms.signer.operator.homes.AuthorityDirectory;
+import io.raftkms.signer.operator.host.Environment;
+import io.raftkms.signer.operator.host.TerminalQuestion;
+import io.raftkms.signer.operator.state.ExportFile;
+import io.raftkms.signer.operator.text.Text;
 import java.io.Console;
 import java.io.IOException;
 import java.io.InputStream;
@@ -302,7 +304,7 @@ final class StateExportCommand extends BaseCommand {
         @Override
         public Integer call() {
             byte[] content = read(environment.path(bundle));
-            X509Certificate authority = CertificateCommand.authority(environment.path(ca));
+            X509Certificate authority = AuthorityDirectory.readCertificate(environment.path(ca));
             try {
                 Bundle held = SignedBundle.verify(content, authority);
                 Verified verified = new Verified(

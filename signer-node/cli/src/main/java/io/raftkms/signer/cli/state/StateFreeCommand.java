@@ -1,18 +1,18 @@
 package io.raftkms.signer.cli.state;
 
 import io.raftkms.consensus.message.MessageCode;
-import io.raftkms.signer.cli.connection.MemberCommand;
-import io.raftkms.signer.cli.connection.MemberConnection;
-import io.raftkms.signer.cli.console.Environment;
+import io.raftkms.signer.admin.api.FreeReport;
+import io.raftkms.signer.admin.api.FreeRequest;
+import io.raftkms.signer.admin.api.LedgerReport;
+import io.raftkms.signer.admin.calls.AdminRoute;
 import io.raftkms.signer.cli.console.ExitHelp;
-import io.raftkms.signer.cli.console.TerminalQuestion;
-import io.raftkms.signer.cli.console.Text;
+import io.raftkms.signer.cli.options.MemberCommand;
 import io.raftkms.signer.cli.state.StateCommand.KeyOption;
 import io.raftkms.signer.config.Configuration;
-import io.raftkms.signer.service.api.FreeReport;
-import io.raftkms.signer.service.api.FreeRequest;
-import io.raftkms.signer.service.api.LedgerReport;
-import io.raftkms.signer.service.calls.AdminRoute;
+import io.raftkms.signer.operator.connection.MemberConnection;
+import io.raftkms.signer.operator.host.Environment;
+import io.raftkms.signer.operator.host.TerminalQuestion;
+import io.raftkms.signer.operator.text.Text;
 import java.io.Console;
 import java.io.PrintWriter;
 import picocli.CommandLine.Command;

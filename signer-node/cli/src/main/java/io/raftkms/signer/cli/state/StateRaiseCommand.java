@@ -2,20 +2,22 @@ package io.raftkms.signer.cli.state;
 
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
-import io.raftkms.signer.cli.connection.MemberCommand;
-import io.raftkms.signer.cli.connection.MemberConnection;
-import io.raftkms.signer.cli.console.Environment;
+import io.raftkms.signer.admin.api.Arguments;
+import io.raftkms.signer.admin.api.MarkReport;
+import io.raftkms.signer.admin.api.PlanReport;
+import io.raftkms.signer.admin.api.PlanRequest;
+import io.raftkms.signer.admin.api.RaiseRequest;
+import io.raftkms.signer.admin.api.RpcAddresses;
 import io.raftkms.signer.cli.console.ExitHelp;
-import io.raftkms.signer.cli.console.Text;
-import io.raftkms.signer.cli.rpc.RpcCaOption;
+import io.raftkms.signer.cli.options.ChainWaitsOptions;
+import io.raftkms.signer.cli.options.MemberCommand;
+import io.raftkms.signer.cli.options.RpcCaOption;
 import io.raftkms.signer.cli.state.StateCommand.KeyOption;
 import io.raftkms.signer.config.Configuration;
-import io.raftkms.signer.service.admin.LedgerCommands;
-import io.raftkms.signer.service.api.MarkReport;
-import io.raftkms.signer.service.api.RaiseRequest;
-import io.raftkms.signer.service.plan.PlanReport;
-import io.raftkms.signer.service.plan.PlanRequest;
-import io.raftkms.signer.service.rpc.RpcAddresses;
+import io.raftkms.signer.operator.connection.MemberConnection;
+import io.raftkms.signer.operator.host.Environment;
+import io.raftkms.signer.operator.state.MarkChange;
+import io.raftkms.signer.operator.text.Text;
 import java.io.PrintWriter;
 import java.net.URI;
 import java.util.List;
@@ -116,7 +118,7 @@ final class StateRaiseCommand extends MemberCommand<MarkReport> {
     }
 
     private HeightRoundStep position() {
-        return LedgerCommands.usage(() -> LedgerCommands.position(height, round, step));
+        return Arguments.usage(() -> Arguments.position(height, round, step));
     }
 
     @Override

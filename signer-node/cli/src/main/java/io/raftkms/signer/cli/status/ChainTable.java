@@ -1,8 +1,8 @@
 package io.raftkms.signer.cli.status;
 
-import io.raftkms.signer.cli.console.Table;
-import io.raftkms.signer.service.report.ChainState;
-import io.raftkms.signer.service.report.ChainStatus;
+import io.raftkms.signer.admin.report.ChainState;
+import io.raftkms.signer.admin.report.ChainStatus;
+import io.raftkms.signer.operator.text.Table;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

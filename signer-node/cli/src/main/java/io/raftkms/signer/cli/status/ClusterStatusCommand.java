@@ -1,17 +1,17 @@
 package io.raftkms.signer.cli.status;
 
 import io.raftkms.consensus.message.ExitCode;
-import io.raftkms.signer.cli.connection.ConfigurationOption;
-import io.raftkms.signer.cli.connection.MemberConnection;
+import io.raftkms.signer.admin.report.ChainStatus;
+import io.raftkms.signer.admin.report.ClusterReport;
+import io.raftkms.signer.admin.report.ConfigurationPaths;
 import io.raftkms.signer.cli.console.BaseCommand;
-import io.raftkms.signer.cli.console.Environment;
 import io.raftkms.signer.cli.console.ExitHelp;
 import io.raftkms.signer.cli.console.ResultOption;
-import io.raftkms.signer.cli.console.Text;
+import io.raftkms.signer.cli.options.ConfigurationOption;
 import io.raftkms.signer.config.Configuration;
-import io.raftkms.signer.service.report.ChainStatus;
-import io.raftkms.signer.service.report.ClusterReport;
-import io.raftkms.signer.service.report.ConfigurationPaths;
+import io.raftkms.signer.operator.connection.MemberConnection;
+import io.raftkms.signer.operator.host.Environment;
+import io.raftkms.signer.operator.text.Text;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

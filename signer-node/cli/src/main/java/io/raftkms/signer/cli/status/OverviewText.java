@@ -1,13 +1,13 @@
 package io.raftkms.signer.cli.status;
 
 import io.raftkms.consensus.message.Remedy;
-import io.raftkms.signer.service.api.RemedyReport;
-import io.raftkms.signer.service.report.ChainState;
-import io.raftkms.signer.service.report.ChainStatus;
-import io.raftkms.signer.service.report.ClusterReport;
-import io.raftkms.signer.service.report.Overview;
-import io.raftkms.signer.service.report.Problem;
-import io.raftkms.signer.service.report.RelayReport;
+import io.raftkms.signer.admin.api.RemedyReport;
+import io.raftkms.signer.admin.report.ChainState;
+import io.raftkms.signer.admin.report.ChainStatus;
+import io.raftkms.signer.admin.report.ClusterReport;
+import io.raftkms.signer.admin.report.Overview;
+import io.raftkms.signer.admin.report.Problem;
+import io.raftkms.signer.admin.report.RelayReport;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

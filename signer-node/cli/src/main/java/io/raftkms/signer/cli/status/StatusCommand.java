@@ -1,16 +1,16 @@
 package io.raftkms.signer.cli.status;
 
 import io.raftkms.consensus.message.ExitCode;
-import io.raftkms.signer.cli.connection.ConfigurationOption;
-import io.raftkms.signer.cli.connection.MemberConnection;
+import io.raftkms.signer.admin.report.ClusterReport;
+import io.raftkms.signer.admin.report.ConfigurationPaths;
+import io.raftkms.signer.admin.report.Overview;
 import io.raftkms.signer.cli.console.BaseCommand;
-import io.raftkms.signer.cli.console.Environment;
 import io.raftkms.signer.cli.console.ExitHelp;
 import io.raftkms.signer.cli.console.ResultOption;
+import io.raftkms.signer.cli.options.ConfigurationOption;
 import io.raftkms.signer.config.Configuration;
-import io.raftkms.signer.service.report.ClusterReport;
-import io.raftkms.signer.service.report.ConfigurationPaths;
-import io.raftkms.signer.service.report.Overview;
+import io.raftkms.signer.operator.connection.MemberConnection;
+import io.raftkms.signer.operator.host.Environment;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;

@@ -1,10 +1,10 @@
 package io.raftkms.signer.cli.status;
 
 import io.raftkms.consensus.message.Remedy;
-import io.raftkms.signer.cli.console.Table;
-import io.raftkms.signer.service.api.AnswersReport;
-import io.raftkms.signer.service.report.ChainStatus;
-import io.raftkms.signer.service.report.ClusterReport;
+import io.raftkms.signer.admin.api.AnswersReport;
+import io.raftkms.signer.admin.report.ChainStatus;
+import io.raftkms.signer.admin.report.ClusterReport;
+import io.raftkms.signer.operator.text.Table;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

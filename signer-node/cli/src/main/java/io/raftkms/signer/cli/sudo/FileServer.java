@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
 import io.raftkms.signer.cli.sudo.FileMessage.Verb;
-import io.raftkms.signer.service.OwnProgram;
+import io.raftkms.signer.home.OwnProgram;
 import io.raftkms.signer.signing.keys.ProcessGroups;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;

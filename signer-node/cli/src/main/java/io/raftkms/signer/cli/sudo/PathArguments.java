@@ -1,7 +1,7 @@
 package io.raftkms.signer.cli.sudo;
 
-import io.raftkms.signer.cli.console.Environment;
 import io.raftkms.signer.config.ConfigurationLocation;
+import io.raftkms.signer.operator.host.Environment;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -2,8 +2,8 @@ package io.raftkms.signer.cli.sudo;
 
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
-import io.raftkms.signer.cli.console.Environment;
 import io.raftkms.signer.cli.console.ResultOption;
+import io.raftkms.signer.operator.host.Environment;
 import io.raftkms.signer.signing.keys.ProcessGroups;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -2,19 +2,19 @@ package io.raftkms.signer.cli.cluster;
 
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.files.ConsensusAddress;
-import io.raftkms.signer.service.report.ChainFacts;
-import io.raftkms.signer.service.report.ClusterReport;
-import io.raftkms.signer.service.report.DefinedChain;
-import io.raftkms.signer.service.report.MemberFacts;
-import io.raftkms.signer.service.report.MemberPlace;
-import io.raftkms.signer.service.report.SampleShares;
-import io.raftkms.signer.service.report.StoredKeyFacts;
+import io.raftkms.signer.admin.report.ChainFacts;
+import io.raftkms.signer.admin.report.ClusterReport;
+import io.raftkms.signer.admin.report.DefinedChain;
+import io.raftkms.signer.admin.report.MemberFacts;
+import io.raftkms.signer.admin.report.MemberPlace;
+import io.raftkms.signer.admin.report.SampleShares;
+import io.raftkms.signer.admin.report.StoredKeyFacts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
 /** The status of a cluster during a change of members, as a shows it. Each member's host has the member's name. */
-final class SampleMembers {
+public final class SampleMembers {
     private static final String ADDRESS =
             ConsensusAddress.of(ConsensusPublicKey.ofHex(SampleShares.KEY)).hex();
 
@@ -26,7 +26,7 @@ final class SampleMembers {
      *     (has no key file), {@code locked} (cannot open its key), {@code device}, {@code spare} (stores a key that no chain
      *     uses), {@code at-c} (has the address of c), and {@code in-file} for a chain in raftkms.toml
      */
-    static ClusterReport of(int threshold, String members) {
+    public static ClusterReport of(int threshold, String members) {
         List<String> words = List.of(members.split(" +", -1));
         ClusterReport plain = SampleShares.of(
                 threshold,
@@ -56,7 +56,7 @@ final class SampleMembers {
         return new ClusterReport(true, null, null, "cluster-1", "a", leader, 3, 57, 57, all, plain.keys(), List.of());
     }
 
-    static String nonce(String name) {
+    public static String nonce(String name) {
         return "0".repeat(14) + Integer.toHexString(name.charAt(0));
     }
 

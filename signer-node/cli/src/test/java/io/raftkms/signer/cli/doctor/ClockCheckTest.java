@@ -2,8 +2,9 @@ package io.raftkms.signer.cli.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkms.signer.cli.doctor.DoctorCommand.Finding;
-import io.raftkms.signer.cli.doctor.MachineChecks.ClockCheck;
+import io.raftkms.signer.operator.doctor.Finding;
+import io.raftkms.signer.operator.doctor.FindingLevel;
+import io.raftkms.signer.operator.doctor.MachineChecks.ClockCheck;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -19,23 +20,23 @@ class ClockCheckTest {
         Finding late = told(Map.of("chronyc", CHRONY.formatted("12.5", "Normal")));
         Finding unset = told(Map.of("chronyc", CHRONY.formatted("0.000000000", "Not synchronised")));
 
-        assertThat(right.level()).isEqualTo(Finding.Level.PASS);
+        assertThat(right.level()).isEqualTo(FindingLevel.PASS);
         assertThat(right.text()).contains("0.003 ms", "chrony");
-        assertThat(late.level()).isEqualTo(Finding.Level.WARN);
+        assertThat(late.level()).isEqualTo(FindingLevel.WARN);
         assertThat(late.text()).startsWith("12500.000 ms");
-        assertThat(unset.level()).isEqualTo(Finding.Level.WARN);
+        assertThat(unset.level()).isEqualTo(FindingLevel.WARN);
     }
 
     @Test
     void systemdIsAskedWithoutChrony() {
-        assertThat(told(Map.of("timedatectl", "yes")).level()).isEqualTo(Finding.Level.PASS);
-        assertThat(told(Map.of("timedatectl", "no")).level()).isEqualTo(Finding.Level.WARN);
+        assertThat(told(Map.of("timedatectl", "yes")).level()).isEqualTo(FindingLevel.PASS);
+        assertThat(told(Map.of("timedatectl", "no")).level()).isEqualTo(FindingLevel.WARN);
     }
 
     @Test
     void warnsIfNothingTells() {
         assertThat(told(Map.of()).text()).contains("chronyc", "timedatectl");
-        assertThat(told(Map.of("chronyc", "506 Cannot talk to daemon")).level()).isEqualTo(Finding.Level.WARN);
+        assertThat(told(Map.of("chronyc", "506 Cannot talk to daemon")).level()).isEqualTo(FindingLevel.WARN);
     }
 
     /** What is found if these programs print this. */

@@ -3,9 +3,9 @@ package io.raftkms.signer.cli.recovery;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import io.raftkms.signer.service.api.KeyFloor;
-import io.raftkms.signer.service.api.RecoveryFile;
-import io.raftkms.signer.service.api.RecoveryRecord;
+import io.raftkms.signer.admin.api.KeyFloor;
+import io.raftkms.signer.admin.api.RecoveryFile;
+import io.raftkms.signer.admin.api.RecoveryRecord;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;

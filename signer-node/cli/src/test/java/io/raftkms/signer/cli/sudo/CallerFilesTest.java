@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.raftkms.consensus.storage.DurableFiles;
-import io.raftkms.signer.cli.home.NewFiles;
 import io.raftkms.signer.cli.sudo.FileMessage.Verb;
+import io.raftkms.signer.operator.homes.NewFiles;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.Channels;

@@ -1,0 +1,45 @@
+package io.raftkms.signer.admin.api;
+
+/**
+ * Body of {@code AdminRoute.IMPORT}.
+ *
+ * @param file content of the state file
+ * @param dryRun only report what would be done
+ * @param raise the key is already enrolled: raise its mark to that of the file
+ * @param neverUsedElsewhere the key is sealed, and no other signer ever used it: the file may be exactly at the seal
+ * @param handedOverTo the cluster for which {@code cluster grow} wrote the file; null for any other file, and from
+ *     members of older versions
+ * @param chainHeight instead of a file: the height of the chain, which becomes a floor that only RPC can confirm
+ */
+public record ImportRequest(
+        String chainId,
+        String publicKey,
+        byte[] file,
+        boolean dryRun,
+        boolean raise,
+        boolean neverUsedElsewhere,
+        String handedOverTo,
+        Long chainHeight) {
+
+    /** With a file. */
+    public ImportRequest(
+            String chainId,
+            String publicKey,
+            byte[] file,
+            boolean dryRun,
+            boolean raise,
+            boolean neverUsedElsewhere,
+            String handedOverTo) {
+        this(chainId, publicKey, file, dryRun, raise, neverUsedElsewhere, handedOverTo, null);
+    }
+
+    /** For a take-over without a state file. */
+    public static ImportRequest withoutFile(String chainId, String publicKey, long chainHeight, boolean dryRun) {
+        return new ImportRequest(chainId, publicKey, null, dryRun, false, false, null, chainHeight);
+    }
+    /** With a file that was not handed over by {@code cluster grow}. */
+    public ImportRequest(
+            String chainId, String publicKey, byte[] file, boolean dryRun, boolean raise, boolean neverUsedElsewhere) {
+        this(chainId, publicKey, file, dryRun, raise, neverUsedElsewhere, null);
+    }
+}

@@ -1,0 +1,85 @@
+package io.raftkms.signer.admin.api;
+
+import io.raftkms.protocol.ConsensusPublicKey;
+import io.raftkms.protocol.files.SecretSeed;
+import io.raftkms.protocol.threshold.KeyShare;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+
+/**
+ * A key or a share on its way to one member. Whoever has used it calls {@link #wipe}.
+ *
+ * @param publicKey in hex
+ * @param secret null for a share file without a share, which a repair fills
+ * @param threshold null for a whole key
+ * @param index of the share; 0 without one
+ * @param generation of the share; 0 without one
+ * @param publicShares of the whole split in hex, beginning with index 1; the receiver checks its share with them
+ * @param splitId 32 hexadecimal digits, with which an interrupted split is repeated; null for any other gift
+ */
+@SuppressWarnings("ArrayRecordComponent") // so that it can be wiped
+public record KeyGift(
+        String publicKey,
+        byte[] secret,
+        Integer threshold,
+        int index,
+        long generation,
+        List<String> publicShares,
+        String splitId) {
+    public static final String SPLIT_ID = "[0-9a-f]{32}";
+
+    public KeyGift {
+        publicKey = ConsensusPublicKey.ofHex(String.valueOf(publicKey)).hex();
+        publicShares = publicShares == null ? List.of() : List.copyOf(publicShares);
+        if (splitId != null && !splitId.matches(SPLIT_ID)) {
+            throw new IllegalArgumentException("the id of a split must be 32 hexadecimal digits");
+        }
+        if (secret == null && threshold == null) {
+            throw new IllegalArgumentException("a whole key needs its secret");
+        }
+    }
+
+    public static KeyGift whole(SecretSeed seed) {
+        return new KeyGift(seed.publicKey().hex(), seed.copy(), null, 0, 0, List.of(), null);
+    }
+
+    /** @param split all shares; none if only this one is known, and then only the asked member takes the gift */
+    public static KeyGift share(KeyShare share, List<KeyShare> split, String splitId) {
+        return new KeyGift(
+                share.publicKey().hex(),
+                share.value(),
+                share.threshold(),
+                share.index(),
+                share.generation(),
+                split.stream()
+                        .map(one -> HexFormat.of().formatHex(one.publicShare().toByteArray()))
+                        .toList(),
+                splitId);
+    }
+
+    public static KeyGift emptyShare(ConsensusPublicKey key, int threshold) {
+        return new KeyGift(key.hex(), null, threshold, 0, 0, List.of(), null);
+    }
+
+    public ConsensusPublicKey key() {
+        return ConsensusPublicKey.ofHex(publicKey);
+    }
+
+    /** For people and the audit log. */
+    public String what() {
+        return threshold == null ? "whole key" : secret == null ? "empty share file" : "share " + index;
+    }
+
+    public void wipe() {
+        if (secret != null) {
+            Arrays.fill(secret, (byte) 0);
+        }
+    }
+
+    /** Without the secret. */
+    @Override
+    public String toString() {
+        return "KeyGift[" + what() + "]";
+    }
+}

@@ -1,0 +1,51 @@
+package io.raftkms.signer.admin.api;
+
+import com.fasterxml.jackson.annotation.JsonIgnore;
+import java.util.List;
+
+/**
+ * What {@code GET /api/live} answers: the last minutes of the cluster. All times are ages, so clocks of different hosts
+ * are never compared.
+ *
+ * @param periodMs length of the periods in which each member counts its requests
+ * @param lateMs signatures that take longer count as late
+ * @param leaders changes of leadership that the asked member has seen, the oldest first
+ */
+public record LiveReport(long periodMs, long lateMs, List<Member> members, List<LeaderChange> leaders) {
+    public static LiveReport of(List<Member> members, List<LeaderChange> leaders) {
+        return new LiveReport(AnswerHistory.PERIOD.toMillis(), AnswerHistory.LATE.toMillis(), members, leaders);
+    }
+
+    /**
+     * The requests on the links of one member.
+     *
+     * @param chains since the member's start; null if it did not report
+     * @param requests number of requests in each period, the present period first; without the refused ones
+     * @param slowestMs the slowest answer of each of these periods, 0 if there was none
+     */
+    public record Member(String name, List<Chain> chains, List<Long> requests, List<Double> slowestMs) {
+        public static Member silent(String name) {
+            return new Member(name, null, List.of(), List.of());
+        }
+
+        /** False for the answer of an older program, which is a report of another kind. */
+        @JsonIgnore
+        public boolean isComplete() {
+            return name != null && chains != null && requests != null && slowestMs != null;
+        }
+    }
+
+    /** Numbers of requests on one chain, as {@link AnswerHistory.Counts} defines them. */
+    public record Chain(String chainId, long signed, long late, long unanswered, long refused) {
+        public static Chain of(String chainId, AnswerHistory.Counts counts) {
+            return new Chain(chainId, counts.signed(), counts.late(), counts.unanswered(), counts.refused());
+        }
+    }
+
+    /**
+     * A new leader, or the loss of one.
+     *
+     * @param leader null if there was none from then on
+     */
+    public record LeaderChange(long ageMs, long term, String leader) {}
+}

@@ -1,0 +1,18 @@
+package io.raftkms.signer.admin.api;
+
+import java.util.List;
+
+/**
+ * The total duration of each phase of signatures since the start of a member, in the order of the phases. The JSON
+ * form is final: fields may be added, but never changed or removed.
+ *
+ * @param phases the phases that have occurred
+ */
+public record PhaseTotals(List<Total> phases) {
+    /**
+     * @param phase the name of the phase
+     * @param count how often it occurred
+     * @param seconds total duration
+     */
+    public record Total(String phase, long count, double seconds) {}
+}

@@ -1,0 +1,28 @@
+package io.raftkms.signer.admin.api;
+
+import java.util.List;
+
+/**
+ * Answer of {@code AdminRoute.PLAN}: a plan in JSON. Without a failure, a question or a call, the intent is
+ * fulfilled.
+ *
+ * @param result what the mark would be; may be null if there is a failure
+ * @param file the path of the state file that counts; null if there is none
+ * @param failure why the intent is refused, or has to wait
+ * @param waits whether the failure may go away by itself
+ * @param calls what to submit, in this order
+ */
+public record PlanReport(
+        List<String> notes,
+        EnrolmentReport result,
+        String file,
+        FailureReport failure,
+        boolean waits,
+        Question question,
+        List<Call> calls) {
+    /** A statement that the operator has to make first. */
+    public record Question(String statement, long height) {}
+
+    /** A command, as the body of a route that the leaders of all releases serve. Exactly one field is set. */
+    public record Call(EnrolRequest enrol, ImportRequest importing, RaiseRequest raise) {}
+}

@@ -1,0 +1,33 @@
+package io.raftkms.signer.admin.api;
+
+/** Something that only an operator can know or accept. It comes from an option, or from the answer to a question. */
+public enum Statement {
+    /** The previous signer of the key is permanently stopped. */
+    OLD_SIGNER_STOPPED,
+    /**
+     * The previous signer was stopped before the command began. The reply {@link #STOPPED} counts as {@link
+     * #OLD_SIGNER_STOPPED}, and any other reply as if nothing had been asked.
+     */
+    ALREADY_STOPPED,
+    /** New blocks must be watched first. The reply says that the watch has found no signature of the key. */
+    WATCH_BLOCKS,
+    /** The chain is at the height that RPC shows. */
+    CHAIN_HEIGHT,
+    /** The chain is halted and waits for this validator, and the key has not signed there above the mark. */
+    CHAIN_WAITS,
+    /** The chain is halted at the height that was found. */
+    HALTED_HEIGHT,
+    /** A node is stuck or lost, so RPC cannot tell whether the chain waits, or that the key has no vote there. */
+    IGNORE_RPC,
+    /** The mark may be set even if it keeps the chain halted. */
+    ACCEPT_HALT,
+    /** No other signer has used the key since it was sealed. */
+    NEVER_USED_ELSEWHERE,
+    /** The key may be sealed, which ends its signing in this cluster. */
+    SEAL,
+    /** No member of the lost cluster can sign again. */
+    FENCED;
+
+    /** What an operator types to confirm that the previous signer is stopped. */
+    public static final String STOPPED = "stopped";
+}

@@ -1,0 +1,7 @@
+package io.raftkms.signer.admin.calls;
+
+/** The HTTP method. */
+public enum Method {
+    GET,
+    POST
+}

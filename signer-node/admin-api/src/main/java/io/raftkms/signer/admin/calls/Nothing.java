@@ -1,0 +1,6 @@
+package io.raftkms.signer.admin.calls;
+
+/** A request or a reply without bytes. */
+public enum Nothing {
+    NOTHING
+}

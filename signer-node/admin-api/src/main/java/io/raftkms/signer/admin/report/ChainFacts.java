@@ -1,0 +1,134 @@
+package io.raftkms.signer.admin.report;
+
+import io.raftkms.consensus.ledger.LedgerState;
+import io.raftkms.consensus.message.Advice;
+import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.protocol.ConsensusPublicKey;
+import io.raftkms.protocol.files.ConsensusAddress;
+import io.raftkms.protocol.network.Network;
+import io.raftkms.signer.admin.api.ChainKey;
+import io.raftkms.signer.admin.api.ChainObservation;
+import io.raftkms.signer.admin.api.RemedyReport;
+import io.raftkms.signer.config.ChainSettings;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * What a member knows about its chains beyond the ledger and the links. The JSON form is final: fields may be added, but
+ * never changed or removed.
+ *
+ * @param confirmations whether the version of the log lets RPC confirm a mark
+ * @param observed what RPC shows; empty except on the leader
+ * @param notEnrolled the member's keys that the ledger does not have
+ * @param unacceptedLowerings the chains whose mark was lowered, and on which this member withholds its share until its
+ *     operator accepts that
+ * @param defined the chains that the cluster defines, also removed ones
+ * @param traits of the chains that have any; null from releases without the setting {@code network}
+ * @param recovered the keys of a lost cluster whose marks are missing or still unconfirmed
+ * @param procedures what the member has seen of unfinished procedures
+ */
+public record ChainFacts(
+        boolean confirmations,
+        List<ChainObservation> observed,
+        List<NotEnrolled> notEnrolled,
+        List<String> unacceptedLowerings,
+        List<DefinedChain> defined,
+        List<Traits> traits,
+        List<Recovered> recovered,
+        ProcedureFacts procedures) {
+    /** For members of older releases, which report none of this. */
+    static final ChainFacts NONE = new ChainFacts(false, List.of(), List.of(), List.of(), List.of(), null, List.of());
+
+    public ChainFacts {
+        defined = defined == null ? List.of() : defined;
+        recovered = recovered == null ? List.of() : recovered;
+        procedures = procedures == null ? ProcedureFacts.NONE : procedures;
+    }
+
+    /** As an older release reports them. */
+    public ChainFacts(
+            boolean confirmations,
+            List<ChainObservation> observed,
+            List<NotEnrolled> notEnrolled,
+            List<String> unacceptedLowerings,
+            List<DefinedChain> defined,
+            List<Traits> traits,
+            List<Recovered> recovered) {
+        this(confirmations, observed, notEnrolled, unacceptedLowerings, defined, traits, recovered, null);
+    }
+
+    /** @param address of the key, upper-case hex */
+    public record Recovered(String chainId, String address) {}
+
+    /** @param next the command that this member's home allows for the enrolment */
+    public record NotEnrolled(String chainId, String next, List<RemedyReport> remedies) {
+        static NotEnrolled of(KeyId key, Advice advice) {
+            return new NotEnrolled(key.chainId(), advice.sentence(), RemedyReport.of(advice));
+        }
+
+        Advice advice() {
+            return RemedyReport.advice(next, remedies);
+        }
+    }
+
+    /**
+     * @param network the name in the chain's setting; null if it has none
+     * @param addressPrefix the bech32 prefix of its consensus addresses; null if it is unknown
+     */
+    public record Traits(String chainId, String network, String addressPrefix) {}
+
+    Optional<Traits> traitsOf(String chainId) {
+        return Stream.ofNullable(traits)
+                .flatMap(List::stream)
+                .filter(one -> one.chainId().equals(chainId))
+                .findFirst();
+    }
+
+    /** Whether the member's release cannot serve this network. Older releases know {@code raw_bytes}. */
+    public boolean tooOldFor(Network network) {
+        return traits == null && network.needsSetting() && !network.equals(Network.ofRawBytes());
+    }
+
+    /** @param enrolling the command that enrols a key */
+    public static ChainFacts of(
+            LedgerState ledger,
+            List<KeyId> configured,
+            Function<KeyId, Advice> enrolling,
+            List<ChainObservation> observed,
+            List<String> unacceptedLowerings,
+            List<DefinedChain> defined,
+            List<ChainSettings> chains,
+            List<ChainKey> ofLostCluster,
+            ProcedureFacts procedures) {
+        List<NotEnrolled> notEnrolled = configured.stream()
+                .filter(key -> ledger.key(key).isEmpty() && !DefinedChain.isIn(ledger, key.chainId()))
+                .map(key -> NotEnrolled.of(key, enrolling.apply(key)))
+                .toList();
+        List<Traits> traits = chains.stream()
+                .map(chain -> new Traits(
+                        chain.id(),
+                        chain.namedNetwork().map(Network::name).orElse(null),
+                        chain.addressPrefix().orElse(null)))
+                .filter(one -> one.network() != null || one.addressPrefix() != null)
+                .toList();
+        List<Recovered> recovered = ofLostCluster.stream()
+                .map(key -> new KeyId(key.chainId(), ConsensusPublicKey.ofHex(key.publicKey())))
+                .filter(key -> ledger.key(key)
+                        .map(state -> state.lacksStateFile() && state.seal().isEmpty())
+                        .orElse(true))
+                .map(key -> new Recovered(
+                        key.chainId(), ConsensusAddress.of(key.publicKey()).hex()))
+                .toList();
+        return new ChainFacts(
+                ledger.hasConfirmations(),
+                observed,
+                notEnrolled,
+                unacceptedLowerings,
+                defined,
+                traits,
+                recovered,
+                procedures);
+    }
+}

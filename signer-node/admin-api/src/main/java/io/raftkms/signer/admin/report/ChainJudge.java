@@ -1,0 +1,472 @@
+package io.raftkms.signer.admin.report;
+
+import io.raftkms.consensus.message.Advice;
+import io.raftkms.consensus.message.Remedy;
+import io.raftkms.protocol.files.ConsensusAddress;
+import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.signer.admin.api.ChainObservation;
+import io.raftkms.signer.admin.api.ChainObservation.KeyObservation;
+import io.raftkms.signer.admin.api.KeyReport;
+import io.raftkms.signer.admin.api.LedgerReport;
+import io.raftkms.signer.admin.api.RemedyReport;
+import io.raftkms.signer.config.AddressPrefix;
+import io.raftkms.signer.signing.reason.PositionText;
+import io.raftkms.signer.signing.reason.ReasonCode;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Decides whether one chain signs. It looks only at a report, so every member says the same, and a command can judge the
+ * report of an older member. A chain signs only if a signature was seen.
+ *
+ * <table>
+ * <caption>The first row that applies</caption>
+ * <tr><td>the key is sealed, or no member has the chain<td>{@link KeyTroubles#retired}
+ * <tr><td>this member hears no leader<td>no leader, unless the links of the others show signatures or refusals
+ * <tr><td>the chain is prepared, or its key is not enrolled, paused or unusable<td>{@link KeyTroubles#find}
+ * <tr><td>the network is not served, and no request is refused for another reason<td>{@link NetworkTroubles}
+ * <tr><td>RPC shows the chain far below the mark<td>refused, or mark unconfirmed
+ * <tr><td>RPC shows the validator outside the set<td>not in the validator set
+ * <tr><td>the last request was refused, or the last ones got no answer<td>{@link RequestTroubles}
+ * <tr><td>no node is connected<td>{@link NodeTroubles#absent}
+ * <tr><td>RPC shows no new block, and the node does not count the signed votes<td>missing from the commits
+ * <tr><td>RPC shows no new block, and {@linkplain ChainEvidence#isHaltProven the halt is proven}<td>chain halted
+ * <tr><td>RPC shows no new block<td>waiting for its node, which may be stuck
+ * <tr><td>RPC shows that a fifth of the votes keep going missing<td>as one of the next two rows, by most of these votes
+ * <tr><td>RPC shows that signed votes are missing<td>missing from the commits
+ * <tr><td>RPC shows that votes are missing which were not signed<td>waiting for its node
+ * <tr><td>RPC shows that signed proposals do not become blocks<td>missing from the commits
+ * <tr><td>a connected node's last request was signed in the last three minutes<td>signing
+ * <tr><td>the mark is unconfirmed<td>mark unconfirmed
+ * <tr><td>otherwise<td>{@link NodeTroubles#idle}
+ * </table>
+ *
+ * <p>While the chain is halted, the line also names the nodes that have the {@link HeldVote}.
+ */
+final class ChainJudge {
+    /** Single votes miss their block on every chain. This many in a row have a cause. */
+    static final int MISSED_IN_A_ROW = 3;
+
+    /** Chains jail by the ratio of missed blocks, the Cosmos SDK by default at a half. RaftkmsMissingBlocks has the same limit. */
+    private static final int MISSED_PERCENT = 20;
+
+    /** Fewer commits give no ratio, and this many votes in a row show that the losses have ended. */
+    private static final int TELLING_BLOCKS = 20;
+
+    /** A restart or two of the node leave gaps that need no action once they are over. */
+    private static final int RECURRING_GAPS = 3;
+
+    private final ClusterReport report;
+    private final ChainEvidence chain;
+    private final KeyTroubles keys;
+    private final RequestTroubles requests;
+    private final NodeTroubles nodes;
+    private final NetworkTroubles networks;
+
+    /** Present while the chain seems halted at a height at which the cluster has signed a vote. */
+    private final Optional<HeldVote> vote;
+
+    ChainJudge(ClusterReport report, ChainEvidence chain) {
+        this.report = report;
+        this.chain = chain;
+        this.keys = new KeyTroubles(report, chain);
+        this.requests = new RequestTroubles(report, chain);
+        this.nodes = new NodeTroubles(report, chain, requests);
+        this.networks = new NetworkTroubles(report, chain);
+        this.vote = chain.haltedAt()
+                .map(height -> HeldVote.at(height, report, chain))
+                .orElseGet(() -> HeldVote.withoutRpc(report, chain));
+    }
+
+    /** The lines of all chains, those that need an operator first. A mistyped chain id is a warning, and has no line. */
+    static List<ChainStatus> all(ClusterReport report) {
+        List<ChainEvidence> chains = ChainEvidence.all(report);
+        return chains.stream()
+                .filter(chain -> !StatusWarnings.isMistyped(chain, chains))
+                .map(chain -> new ChainJudge(report, chain).status())
+                .sorted(Comparator.comparing(ChainStatus::chainState))
+                .toList();
+    }
+
+    ChainStatus status() {
+        Optional<ChainTrouble> trouble = trouble();
+        Optional<NotReady> why = trouble.map(found -> found.why().in(report));
+        Optional<KeyObservation> commits = chain.observedKeys().stream()
+                .filter(key -> key.blocksSeen() > 0 && chain.seesNewestBlock())
+                .max(Comparator.comparing(KeyObservation::missed));
+        return new ChainStatus(
+                chain.id(),
+                trouble.map(ChainTrouble::state).orElse(ChainState.SIGNING).word(),
+                trouble.map(ChainTrouble::canSign).orElse(true),
+                position(trouble.isEmpty()).orElse(null),
+                chain.lastSignedMs().orElse(null),
+                commits.map(key -> (long) key.missed()).orElse(null),
+                commits.map(key -> (long) key.blocksSeen()).orElse(null),
+                chain.links().stream()
+                        .map(HeldLink::nodeHost)
+                        .distinct()
+                        .sorted()
+                        .toList(),
+                trouble.flatMap(ChainTrouble::reason).map(ReasonCode::word).orElse(null),
+                why.map(NotReady::headline).orElse(null),
+                why.map(NotReady::cause).orElse(null),
+                why.map(NotReady::next).orElse(null),
+                RemedyReport.of(why.map(NotReady::advice).orElse(Advice.NONE)),
+                chain.links().stream()
+                        .filter(HeldLink::current)
+                        .map(HeldLink::row)
+                        .toList(),
+                chain.nextKey().orElse(null),
+                networks.configured().orElse(null),
+                addresses(),
+                chain.rpcTrouble().orElse(null));
+    }
+
+    /** The asked member's prefix comes first. Older members report none. */
+    private List<ChainStatus.Address> addresses() {
+        Optional<String> prefix = report.answering().stream()
+                .sorted(Comparator.comparing(member -> !member.name().equals(report.self())))
+                .flatMap(member ->
+                        member.facts().chains().traitsOf(chain.id()).map(ChainFacts.Traits::addressPrefix).stream())
+                .filter(AddressPrefix::isValid)
+                .findFirst()
+                .or(() -> AddressPrefix.ofChainId(chain.id()));
+        return chain.publicKeys().stream()
+                .map(ConsensusAddress::of)
+                .map(address -> new ChainStatus.Address(
+                        address.hex(), prefix.map(address::bech32).orElse(null)))
+                .toList();
+    }
+
+    private Optional<ChainTrouble> trouble() {
+        return keys.retired().or(() -> report.isLed() ? withLeader() : withoutLeader());
+    }
+
+    /** This member's ledger is old. If it is only cut off, the links of the others still show what happens. */
+    private Optional<ChainTrouble> withoutLeader() {
+        ChainTrouble noLeader = ChainTrouble.blocking(
+                ChainState.NO_LEADER,
+                report.health().fault().orElseGet(() -> new NotReady("no leader", "try again in a moment")));
+        if (report.leading().filter(leader -> !leader.witness()).isEmpty()) {
+            return Optional.of(noLeader);
+        }
+        return networks.find().or(requests::find).or(() -> chain.signs() ? Optional.empty() : Optional.of(noLeader));
+    }
+
+    private Optional<ChainTrouble> withLeader() {
+        Optional<ChainTrouble> request = requests.find()
+                .filter(refusal -> chain.haltedAt().isEmpty()
+                        || vote.filter(held -> held.explains(refusal)).isEmpty());
+        return keys.find().or(() -> mismatch(request)).or(() -> ofNodeAndChain(request));
+    }
+
+    /**
+     * A mismatch explains most other troubles, even a node that has exited. It can also last while votes are signed, so it
+     * must not hide them: their cause is added, and a refusal for another reason comes first.
+     */
+    private Optional<ChainTrouble> mismatch(Optional<ChainTrouble> request) {
+        // Older members and relays do not know the code of this refusal.
+        if (request.filter(one -> one.state() != ChainState.UNANSWERED)
+                .flatMap(ChainTrouble::reason)
+                .filter(code -> code != ReasonCode.WRONG_NETWORK && code != ReasonCode.UNKNOWN)
+                .isPresent()) {
+            return Optional.empty();
+        }
+        return networks.find()
+                .map(mismatch -> ofNodeAndChain(request)
+                        .map(also -> new ChainTrouble(
+                                mismatch.state(),
+                                mismatch.canSign() && also.canSign(),
+                                mismatch.reason().or(also::reason),
+                                new NotReady(
+                                        mismatch.why().headline(),
+                                        mismatch.why().cause() + "; "
+                                                + also.why().headline(),
+                                        mismatch.why().advice())))
+                        .orElse(mismatch));
+    }
+
+    private Optional<ChainTrouble> ofNodeAndChain(Optional<ChainTrouble> request) {
+        return markAboveChain(request)
+                .or(() -> outsideTheSet(request))
+                .or(() -> request.map(this::withVote))
+                .or(() -> nodes.absent().map(this::withVote))
+                .or(() -> notCounted().map(this::withVote))
+                .or(this::halted)
+                .or(this::missesOften)
+                .or(this::missing)
+                .or(this::notAsked)
+                .or(this::proposalsLost)
+                .or(() ->
+                        chain.signs() ? nodes.ofOneKey() : unconfirmed().or(() -> Optional.of(withVote(nodes.idle()))));
+    }
+
+    private ChainTrouble withVote(ChainTrouble trouble) {
+        return vote.map(held -> new ChainTrouble(
+                        trouble.state(),
+                        trouble.canSign(),
+                        trouble.reason(),
+                        held.addTo(trouble.why(), ". If that is not the cause: ")))
+                .orElse(trouble);
+    }
+
+    /** A mistyped height shows only when RPC answers. Nothing that is done at the node helps then. */
+    private Optional<ChainTrouble> markAboveChain(Optional<ChainTrouble> request) {
+        return chain.inUse().stream()
+                .filter(key -> !chain.signs()
+                        && request.flatMap(ChainTrouble::reason)
+                                .filter(code -> code != ReasonCode.HEIGHT_REGRESSION && code != ReasonCode.UNCONFIRMED)
+                                .isEmpty())
+                .map(requests::nextStep)
+                .filter(NextStep::isFarAbove)
+                .findFirst()
+                .map(next -> {
+                    String headline = "the mark of chain " + chain.id() + " is far above the chain";
+                    NotReady why = new NotReady(
+                            headline,
+                            headline + ": the mark is at height "
+                                    + next.key().mark().height() + ", but RPC shows block "
+                                    + next.newest().orElseThrow(),
+                            next.afterRefusal(ReasonCode.HEIGHT_REGRESSION));
+                    return request.map(refused ->
+                                    new ChainTrouble(refused.state(), refused.canSign(), refused.reason(), why))
+                            .orElseGet(() -> ChainTrouble.outside(
+                                    next.key().unconfirmed() == null ? ChainState.REFUSED : ChainState.MARK_UNCONFIRMED,
+                                    why));
+                });
+    }
+
+    /** Whatever got the validator jailed must be fixed before it is unjailed, so that comes first in the advice. */
+    private Optional<ChainTrouble> outsideTheSet(Optional<ChainTrouble> request) {
+        Optional<ChainTrouble> first = request.or(nodes::absent);
+        return chain.observedKeys().stream()
+                .filter(key -> Boolean.FALSE.equals(key.inValidatorSet()))
+                .findFirst()
+                .map(key -> {
+                    String headline =
+                            "the validator of " + chain.id() + " is not in the validator set (jailed or inactive)";
+                    Advice unjail = chain.inUse().stream()
+                            .filter(one -> one.address().equals(key.address()))
+                            .findFirst()
+                            .map(requests::nextStep)
+                            .orElseThrow()
+                            .outsideTheSet(
+                                    key.blocksSeen() > 0 || chain.lastSignedMs().isPresent());
+                    NotReady why = first.map(ChainTrouble::why)
+                            .map(also -> new NotReady(
+                                    headline,
+                                    headline + ", and " + also.cause(),
+                                    Advice.of(unjail.sentence() + ". Fix the other problem first: ", also.advice())
+                                            .then(unjail.remedies())))
+                            .orElseGet(() -> new NotReady(headline, unjail));
+                    return new ChainTrouble(
+                            ChainState.NOT_IN_VALIDATOR_SET,
+                            first.map(ChainTrouble::canSign).orElse(true),
+                            first.flatMap(ChainTrouble::reason),
+                            why);
+                });
+    }
+
+    /** If the chain needs these votes, there is no commit from which they could be missing. */
+    private Optional<ChainTrouble> notCounted() {
+        String headline = "votes of " + chain.id() + " are signed, but the chain does not count them";
+        return chain.haltedAt()
+                .filter(height -> chain.observedKeys().stream().anyMatch(KeyObservation::votesNotCounted))
+                // The node that RPC shows may be the one that was refused.
+                .filter(height -> vote.filter(HeldVote::contested).isEmpty())
+                .map(height -> ChainTrouble.outside(
+                        ChainState.MISSING_FROM_COMMITS,
+                        new NotReady(
+                                headline,
+                                headline
+                                        + (chain.isHaltProven()
+                                                ? ", and the chain is halted at height "
+                                                : ", and RPC shows no block at height ")
+                                        + height,
+                                "look for an invalid signature in the node's log; " + ifFork()
+                                        + ". Restart the node after the fix")));
+    }
+
+    private Optional<ChainTrouble> proposalsLost() {
+        return chain.observedKeys().stream()
+                .filter(key -> chain.signs() && key.proposalsLostInARow() >= MISSED_IN_A_ROW)
+                .findFirst()
+                .map(key -> ChainTrouble.outside(
+                        ChainState.MISSING_FROM_COMMITS,
+                        new NotReady(
+                                "proposals of " + chain.id() + " are signed, but do not become blocks",
+                                "the last " + key.proposalsLostInARow() + " proposals of " + chain.id()
+                                        + " were signed, but did not become blocks",
+                                "look for an invalid or late block in the node's log; " + ifFork()
+                                        + ". This state clears when a proposal becomes a block, or 100 blocks after"
+                                        + " the last lost proposal")));
+    }
+
+    /** For a fork that neither its key, its id nor its requests show. */
+    private String ifFork() {
+        return "if the chain runs a fork of CometBFT, "
+                + networks.olderHolder()
+                        .map(holder -> "upgrade " + holder + ", and ")
+                        .orElse("") + "check the chain's network setting (docs/reference/networks.md)";
+    }
+
+    private Optional<ChainTrouble> halted() {
+        return chain.haltedAt().map(height -> {
+            String unsigned = chain.lastUnsigned()
+                            .filter(link -> !chain.signs()
+                                    && vote.filter(HeldVote::contested).isEmpty())
+                            .map(link -> ", and " + nodes.notRepeated(link).cause())
+                            .orElse("")
+                    + vote.map(held -> "; " + held.cause()).orElse("");
+            KeyReport key = chain.inUse().stream()
+                    .max(Comparator.comparing(one -> one.unconfirmed() != null))
+                    .orElseThrow();
+            // After a rotation, the last signature can be that of the old key.
+            boolean answered = chain.isAnswered()
+                    && (key.reservations() > 0 || chain.inUse().size() > 1);
+            boolean missedSwitch =
+                    chain.isAnswered() && !answered && key.unconfirmed() == null && key.lowering() == null;
+            NextStep next = requests.nextStep(key);
+            Advice ifHalted = vote.map(held -> held.isAnswered() || !held.isConnected()
+                            ? Advice.of(held.advice(), ". If the chain has halted for an upgrade, upgrade the node")
+                            : Advice.of(next.halted(false), ". If the halt goes on, ", held.advice()))
+                    .orElseGet(() -> missedSwitch ? next.afterMissedSwitch() : next.halted(answered));
+            boolean needsNothing = answered && vote.isEmpty();
+            if (!chain.isHaltProven()) {
+                return mayBeStuck(
+                        height,
+                        unsigned,
+                        needsNothing || vote.filter(HeldVote::isAnswered).isPresent(),
+                        needsNothing
+                                ? Advice.of(
+                                        "keep the node running, and upgrade it if the chain has halted for an upgrade")
+                                : ifHalted);
+            }
+            String headline = "chain " + chain.id() + " is halted at height " + height;
+            // The chain may be waiting for this very node, and two nodes can share a fault.
+            return ChainTrouble.outside(
+                    ChainState.HALTED,
+                    new NotReady(
+                            headline,
+                            headline + unsigned,
+                            needsNothing
+                                    ? Advice.of(ifHalted, ". Otherwise check the node's peers and its log")
+                                    : ifHalted));
+        });
+    }
+
+    /** @param answered whether a restart helps only if the chain is ahead */
+    private ChainTrouble mayBeStuck(long height, String unsigned, boolean answered, Advice ifHalted) {
+        String headline = "the node of " + chain.id() + " may be stuck at height " + height;
+        Advice next = Advice.of(
+                "compare that height with a block explorer. If the chain is ahead, the validator is missing"
+                        + " blocks: check the node's peers and its log, and then restart the node. If the chain is at that height too, ",
+                ifHalted);
+        return ChainTrouble.outside(
+                ChainState.WAITING_FOR_NODE,
+                new NotReady(
+                        headline,
+                        headline + ": it gets no new block, and no other node confirms a halt" + unsigned,
+                        answered ? next.then(Remedy.restartNode(chain.id()).asOptional()) : next));
+    }
+
+    private Optional<ChainTrouble> missesOften() {
+        return chain.observedKeys().stream()
+                .filter(key -> chain.signs()
+                        && key.blocksSeen() >= TELLING_BLOCKS
+                        && 100 * key.missed() >= MISSED_PERCENT * key.blocksSeen()
+                        && key.gaps() >= RECURRING_GAPS
+                        && key.presentInARow() < TELLING_BLOCKS)
+                .findFirst()
+                .map(key -> {
+                    String headline = "the validator of " + chain.id() + " keeps missing blocks";
+                    String cause = "the validator of " + chain.id() + " missed " + key.missed() + " of the last "
+                            + key.blocksSeen() + " blocks, and can be jailed; this cluster signed "
+                            + key.signedButMissing() + " of the missing votes";
+                    return 2 * key.signedButMissing() >= key.missed()
+                            ? ChainTrouble.outside(
+                                    ChainState.MISSING_FROM_COMMITS, new NotReady(headline, cause, lateVotes()))
+                            : ChainTrouble.outside(
+                                    ChainState.WAITING_FOR_NODE,
+                                    new NotReady(
+                                            headline,
+                                            cause,
+                                            "check the node's peers, load and log, because the node keeps falling behind,"
+                                                    + " restarting or losing its signer"));
+                });
+    }
+
+    private Advice lateVotes() {
+        return Advice.of(
+                "check the node's peers, clock and load, because its votes reach other validators too late or not at all; "
+                        + ifFork() + ". To measure the signer's latency, run: ",
+                Remedy.run("doctor").asOptional());
+    }
+
+    private Optional<ChainTrouble> missing() {
+        return chain.observedKeys().stream()
+                .filter(key -> chain.signs() && key.signedButMissingInARow() >= MISSED_IN_A_ROW)
+                .findFirst()
+                .map(key -> ChainTrouble.outside(
+                        ChainState.MISSING_FROM_COMMITS,
+                        new NotReady(
+                                "votes of " + chain.id() + " are signed, but missing from the commits",
+                                "the last " + key.signedButMissingInARow() + " votes of " + chain.id()
+                                        + " were signed, but are missing from the commits",
+                                lateVotes())));
+    }
+
+    /** A recent signature proves little while the chain makes blocks without the validator. */
+    private Optional<ChainTrouble> notAsked() {
+        return chain.observedKeys().stream()
+                .filter(key -> chain.signs() && key.missedInARow() >= MISSED_IN_A_ROW)
+                .findFirst()
+                .map(key -> ChainTrouble.outside(
+                        ChainState.WAITING_FOR_NODE,
+                        new NotReady(
+                                "the node of " + chain.id() + " is not keeping up with the chain",
+                                "the last " + key.missedInARow() + " commits of " + chain.id()
+                                        + " lack the validator's vote, and this cluster did not sign at least one of"
+                                        + " these votes",
+                                "if the node has just come back, wait for three blocks. Otherwise compare the height"
+                                        + " in the node's /status with the chain's height")));
+    }
+
+    private Optional<ChainTrouble> unconfirmed() {
+        return chain.inUse().stream()
+                .filter(key -> key.unconfirmed() != null && chain.lastUnsigned().isEmpty())
+                .findFirst()
+                .map(key -> ChainTrouble.outside(
+                        ChainState.MARK_UNCONFIRMED,
+                        new NotReady(
+                                "the mark of chain " + chain.id() + " is unconfirmed, and its node has not asked for a"
+                                        + " vote recently",
+                                unconfirmed(key))));
+    }
+
+    /** Without RPC, only a new request shows the height at which a halted chain waits. */
+    private Advice unconfirmed(KeyReport key) {
+        Advice next = requests.nextStep(key).unconfirmed();
+        return next.remedies().isEmpty()
+                        && chain.observed().map(ChainObservation::halted).isEmpty()
+                ? Advice.of(next, ". " + NodeTroubles.IF_WAITING).then(chain.restartIfWaiting())
+                : next;
+    }
+
+    /** A member that is cut off has an old ledger, and the links of the others know better. */
+    private Optional<String> position(boolean signing) {
+        Optional<LedgerReport.Mark> mark = (chain.inUse().isEmpty() ? chain.keys() : chain.inUse())
+                .stream().map(KeyReport::mark).max(Comparator.comparing(LedgerReport.Mark::height));
+        boolean wholeHeight = mark.map(at -> at.round() == Integer.MAX_VALUE).orElse(true);
+        long height = mark.map(LedgerReport.Mark::height).orElse(0L);
+        return chain.links().stream()
+                .filter(link -> signing && link.signs())
+                .flatMap(link -> PositionText.read(link.link().lastAsked()).stream())
+                .filter(asked -> wholeHeight || asked.height() > height + 1)
+                .max(Comparator.naturalOrder())
+                .map(HeightRoundStep::toString)
+                .or(() ->
+                        mark.map(at -> wholeHeight ? "height " + height : height + "/" + at.round() + "/" + at.step()));
+    }
+}

@@ -1,0 +1,67 @@
+package io.raftkms.signer.admin.report;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * The lines of all chains in one line, for the top of the status, {@code top} and the web UI. Chains that are prepared or
+ * have left the cluster are not counted. The JSON form is final: fields may be added, but never changed or removed.
+ *
+ * @param signing how many chains sign
+ * @param total how many chains are expected to sign
+ * @param headline begins with {@code SIGNING} if all of them sign, else with {@code NOT SIGNING}
+ * @param cause if one cause covers all chains; else null, and the line of each chain has its own
+ * @param next what to do about that cause; else null
+ */
+public record ChainSummary(long signing, long total, String headline, String cause, String next) {
+    private static final int MOST_NAMED = 3;
+
+    static ChainSummary of(ClusterReport report, List<ChainStatus> all) {
+        List<ChainStatus> chains =
+                all.stream().filter(chain -> chain.chainState().expected()).toList();
+        List<ChainStatus> others =
+                chains.stream().filter(chain -> !chain.signs()).toList();
+        int signing = chains.size() - others.size();
+        String count = signing + " of " + chains.size() + " chains sign";
+        if (chains.isEmpty()) {
+            return because(ofNone(report, all), 0);
+        }
+        if (others.isEmpty()) {
+            String headline = signing == 1 ? chains.get(0).sentence() : "SIGNING: " + count;
+            return new ChainSummary(signing, signing, headline, null, null);
+        }
+        if (chains.size() == 1 || chains.stream().allMatch(chain -> chain.chainState() == ChainState.NO_LEADER)) {
+            return because(chains.get(0).why(), chains.size());
+        }
+        int more = others.size() - MOST_NAMED;
+        String names = others.stream()
+                .limit(MOST_NAMED)
+                .map(ChainStatus::chainId)
+                .collect(Collectors.joining(", ", " on ", more > 0 ? " and " + more + " more" : ""));
+        return new ChainSummary(
+                signing, chains.size(), "NOT SIGNING" + (signing == 0 ? "" : names) + ": " + count, null, null);
+    }
+
+    private static ChainSummary because(NotReady why, int total) {
+        return new ChainSummary(0, total, "NOT SIGNING: " + why.headline(), why.cause(), why.next());
+    }
+
+    /** Why nothing is signed when no chain can sign: a fault of the cluster, or the cause of the first chain. */
+    static NotReady ofNone(ClusterReport report, List<ChainStatus> chains) {
+        Optional<NotReady> first =
+                chains.stream().filter(chain -> !chain.signs()).findFirst().map(ChainStatus::why);
+        return report.health()
+                .fault()
+                .or(() -> first)
+                .or(() -> report.hasDefinedChains()
+                        ? Optional.of(new NotReady("all chains were removed", NotReady.ADD_A_CHAIN))
+                        : Optional.empty())
+                .orElseGet(NotReady::noKey);
+    }
+
+    /** The headline, or {@code NOT SIGNING: CAUSE: COMMAND} if there is one cause. */
+    public String sentence() {
+        return cause == null ? headline : "NOT SIGNING: " + cause + ": " + next;
+    }
+}

@@ -1,0 +1,34 @@
+package io.raftkms.signer.admin.report;
+
+import io.raftkms.signer.admin.api.RemedyReport;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The answer to "is the cluster healthy?", as one member sees it: the member belongs to a majority with a working
+ * leader, has the keys that are in use, and sees no expired certificate. The state of a chain or of its node never
+ * changes it. The JSON form is final: fields may be added, but never changed or removed.
+ *
+ * @param headline the cause in a few words; null if the cluster is healthy
+ * @param cause null if the cluster is healthy
+ * @param next what to do; null if the cluster is healthy
+ * @param remedies the steps of {@code next}
+ */
+public record ClusterHealth(boolean healthy, String headline, String cause, String next, List<RemedyReport> remedies) {
+    public ClusterHealth {
+        remedies = remedies == null ? List.of() : remedies;
+    }
+
+    public static ClusterHealth of(Optional<NotReady> fault) {
+        return fault.map(why -> new ClusterHealth(
+                        false, why.headline(), why.cause(), why.next(), RemedyReport.of(why.advice())))
+                .orElseGet(() -> new ClusterHealth(true, null, null, null, List.of()));
+    }
+
+    /** Empty if the cluster is healthy. */
+    public Optional<NotReady> fault() {
+        return healthy
+                ? Optional.empty()
+                : Optional.of(new NotReady(headline, cause, RemedyReport.advice(next, remedies)));
+    }
+}

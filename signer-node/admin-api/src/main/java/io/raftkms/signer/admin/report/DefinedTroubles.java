@@ -1,0 +1,175 @@
+package io.raftkms.signer.admin.report;
+
+import io.raftkms.consensus.message.Advice;
+import io.raftkms.consensus.message.Placeholder;
+import io.raftkms.consensus.message.Remedy;
+import io.raftkms.signer.admin.api.KeyReport;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** What keeps a chain that the cluster defines from signing, where the remedy is a {@code chain} command. */
+record DefinedTroubles(ClusterReport report, ChainEvidence chain) {
+    /** For a chain without an unsealed key. */
+    ChainTrouble notTakenOver() {
+        if (!chain.keys().isEmpty()) {
+            String sealed = "key of chain " + chain.id() + " is sealed";
+            return ChainTrouble.blocking(
+                    ChainState.MOVED_OUT,
+                    new NotReady(sealed, sealed + missing(), NextStep.movedOut(chain.id(), firstSupply())));
+        }
+        Inheritance inheritance = new Inheritance(report, chain);
+        if (!inheritance.isAwaited()) {
+            return ChainTrouble.blocking(ChainState.PREPARED, new PreparedTroubles(report, chain).why());
+        }
+        NotReady why = inheritance.why();
+        return ChainTrouble.blocking(
+                ChainState.NOT_ENROLLED,
+                withoutKey(why)
+                        .map(lacking ->
+                                chain.held().isEmpty() ? lacking.with(inheritance.orGiveUp(lacking.advice())) : lacking)
+                        .orElse(why));
+    }
+
+    /** Every member needs the key before the chain can come in. Puts that step first; empty if every member has the key. */
+    Optional<NotReady> withoutKey(NotReady then) {
+        return firstSupply()
+                .map(first -> new NotReady(
+                        then.headline(),
+                        then.cause() + missing(),
+                        first.then(then.advice().remedies())));
+    }
+
+    private Optional<Advice> firstSupply() {
+        return Optional.of(without(chain.held()))
+                .filter(lacking -> !lacking.isEmpty())
+                .map(lacking ->
+                        upgrade(lacking).or(() -> missingShares(lacking)).orElseGet(this::push));
+    }
+
+    private String missing() {
+        List<String> lacking = without(chain.held());
+        return lacking.isEmpty() ? "" : "; its key is missing on " + String.join(", ", lacking);
+    }
+
+    /** A share is never pushed. Before the first enrolment, the others are usually still with the old cosigners. */
+    private Optional<Advice> missingShares(List<String> lacking) {
+        boolean shared = report.answering().stream()
+                .flatMap(member -> member.facts().shares().stream())
+                .anyMatch(share -> chain.held().stream()
+                        .anyMatch(own -> own.key().publicKey().equals(share.publicKey())));
+        return shared && chain.keys().isEmpty()
+                ? Optional.of(Advice.of(
+                        "give each of these members its own share. If a share is lost, see "
+                                + Remedy.named("chain push --help")
+                                + ". Otherwise add --from (the member's Horcrux home) or --key (its share file) to"
+                                + " this command: ",
+                        on(lacking.get(0), Remedy.run("chain add").with(chain.id()))))
+                : Optional.empty();
+    }
+
+    /** A member without the next key of a pending rotation will not sign after the switch. */
+    Optional<Advice> lacksNextKey() {
+        List<String> lacking = without(
+                chain.heldNext().stream().filter(own -> own.key().usable()).toList());
+        if (chain.nextKey().isEmpty() || lacking.isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(Advice.of(
+                "chain " + chain.id() + " is rotating to key "
+                        + chain.nextKey().get()
+                        + ", which is missing or unusable on " + String.join(", ", lacking) + "; ",
+                holder(chain.heldNext())
+                        .map(name -> Advice.of(
+                                "complete the rotation: ",
+                                on(name, Remedy.run("chain rotate").with(chain.id()))))
+                        .orElseGet(() -> Advice.of(
+                                "run this command with a backup of the key: ",
+                                Remedy.run("chain rotate").with(chain.id(), "--key", Placeholder.KEY_FILE)))));
+    }
+
+    /** The members that should hold keys and have none of these. */
+    private List<String> without(List<ChainEvidence.HeldKey> held) {
+        return report.answering().stream()
+                .filter(member -> !member.witness() && !member.role().equals("listener"))
+                .map(ClusterReport.Member::name)
+                .filter(name -> held.stream().noneMatch(own -> own.member().equals(name)))
+                .sorted()
+                .toList();
+    }
+
+    /** A member that has one of these keys; the asked member if it does. */
+    private Optional<String> holder(List<ChainEvidence.HeldKey> held) {
+        return held.stream()
+                .map(ChainEvidence.HeldKey::member)
+                .min((one, other) -> Boolean.compare(other.equals(report.self()), one.equals(report.self())));
+    }
+
+    /** A removal that was interrupted, or a recovery, has left a key that is not sealed. */
+    ChainTrouble notSealed() {
+        return ChainTrouble.blocking(
+                ChainState.NOT_CONFIGURED,
+                new NotReady(
+                        "chain " + chain.id() + " is removed, but its key is not sealed",
+                        Advice.of(Remedy.run("chain remove").with(chain.id(), "--retire"))));
+    }
+
+    /** The advice for these members, which lack the key. */
+    Advice supply(List<String> lacking) {
+        return upgrade(lacking).orElseGet(this::push);
+    }
+
+    /** A push does not help a member that is too old to accept the definition. */
+    private Optional<Advice> upgrade(List<String> lacking) {
+        return new NetworkTroubles(report, chain).upgradeOf(lacking).map(Advice::of);
+    }
+
+    /** The advice for members that lack the key. Only {@code chain add} reads a key from a file. */
+    Advice push() {
+        // The ledger has switched keys while the rotation was being cancelled.
+        Optional<KeyReport> ahead = chain.unsealed().stream()
+                .filter(key -> chain.definition()
+                        .filter(said -> !key.address().equals(said.address())
+                                && !key.address().equals(said.nextAddress()))
+                        .isPresent())
+                .findFirst();
+        if (ahead.isPresent()) {
+            return Advice.of(
+                    "the key in the definition is not the enrolled key. To correct the definition, run: ",
+                    Remedy.run("chain rotate")
+                            .with(chain.id(), "--public-key", ahead.get().publicKey()));
+        }
+        Integer threshold = chain.definition().map(DefinedChain::threshold).orElse(null);
+        return holder(chain.held())
+                .map(name -> on(name, Remedy.run("chain push").with(chain.id())))
+                .orElseGet(() -> Advice.of(
+                        "if the key is in a device or was split offline, add its table under [providers] on"
+                                + " every member and reload the members. Otherwise send the key again: ",
+                        Remedy.run("chain add")
+                                .with(chain.id(), "--key", Placeholder.KEY_FILE)
+                                .withIf(threshold != null, "--threshold", threshold)));
+    }
+
+    /** A node on {@code noise://} admits one identity key, so members with another one can never serve it. */
+    Optional<String> differentIdentities() {
+        long different = chain.definedOn().values().stream()
+                .map(DefinedChain::noiseIdentity)
+                .filter(identity -> identity != null)
+                .distinct()
+                .count();
+        if (different < 2) {
+            return Optional.empty();
+        }
+        String identities = chain.definedOn().entrySet().stream()
+                .filter(one -> one.getValue().noiseIdentity() != null)
+                .map(one -> one.getKey() + " has " + one.getValue().noiseIdentity())
+                .collect(Collectors.joining(", "));
+        return Optional.of("the noise:// node of chain " + chain.id() + " accepts only one identity key, but "
+                + identities + ". Copy secrets/kms-identity.key from one member to the others, and reload those"
+                + " members");
+    }
+
+    private Advice on(String member, Remedy command) {
+        return Advice.of(member.equals(report.self()) ? "" : "on member " + member + ": ", command.onMember(member));
+    }
+}

@@ -1,0 +1,51 @@
+package io.raftkms.signer.admin.report;
+
+import io.raftkms.consensus.message.MessageCode;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Makes an expired certificate a fault of the cluster's health. Open connections survive the expiry, so votes are still
+ * signed, but the next reconnection would fail.
+ */
+public final class ExpiredCertificates {
+    private ExpiredCertificates() {}
+
+    /** Empty unless the certificate of an answering member, of its CA or of a connected relay has expired. */
+    public static Optional<NotReady> among(List<ClusterReport.Member> members, Instant now) {
+        List<String> owners = new ArrayList<>();
+        for (ClusterReport.Member member : members) {
+            MemberFacts.Certificate certificate =
+                    member.facts() == null ? null : member.facts().certificate();
+            if (certificate != null && isPast(certificate.authorityUntil(), now)) {
+                owners.add("the CA");
+            }
+            if (certificate != null && isPast(certificate.until(), now)) {
+                owners.add("member " + member.name());
+            }
+        }
+        RelayReport.newest(members).stream()
+                .filter(relay -> relay.reachable() && isPast(relay.certificateUntil(), now))
+                .forEach(relay -> owners.add("relay " + relay.name()));
+        if (owners.isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(new NotReady(
+                "a certificate has expired",
+                MessageCode.CERTIFICATE_ENDS_SOON + " new connections fail, because these certificates have expired: "
+                        + String.join(", ", owners.stream().distinct().toList()),
+                "do not restart any member or relay before you renew the certificates; see"
+                        + " docs/members.md#renew-the-certificates"));
+    }
+
+    private static boolean isPast(String time, Instant now) {
+        try {
+            return time != null && Instant.parse(time).isBefore(now);
+        } catch (DateTimeParseException unknown) {
+            return false;
+        }
+    }
+}

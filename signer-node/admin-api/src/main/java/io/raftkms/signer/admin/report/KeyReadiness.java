@@ -1,0 +1,235 @@
+package io.raftkms.signer.admin.report;
+
+import io.raftkms.consensus.message.Advice;
+import io.raftkms.consensus.message.CommandException.Failure;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Remedy;
+import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.protocol.network.Network;
+import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.signer.admin.api.ChainDefinition;
+import io.raftkms.signer.admin.api.ChainDefinition.RelayNode;
+import io.raftkms.signer.config.ValidatorSettings;
+import io.raftkms.signer.signing.link.LinkState;
+import io.raftkms.signer.signing.reason.PositionText;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** Whether the members can sign with a key and reach its node, before a validator depends on that. */
+public final class KeyReadiness {
+    private final MembersReport report;
+    private final KeyId key;
+    private final String id;
+    private final Optional<ChainDefinition> definition;
+    private final List<ClusterReport.Member> members;
+    private final HeldShares shares;
+
+    /** @param definition empty for a chain in the members' files */
+    public KeyReadiness(MembersReport report, KeyId key, Optional<ChainDefinition> definition) {
+        this.report = report;
+        this.key = key;
+        this.id = key.chainId();
+        this.definition = definition;
+        this.members = report.members().stream()
+                .filter(member -> !member.witness() && !"listener".equals(member.role()))
+                .toList();
+        this.shares = new HeldShares(members);
+    }
+
+    /** All findings, for the planner. */
+    public Holders holders() {
+        Optional<Failure> unreachable = unreachable();
+        List<String> notes = new ArrayList<>(notes());
+        if (unreachable.isEmpty()) {
+            absentRelays().forEach(name -> notes.add("warning: relay " + name + " is not connected"));
+        }
+        return new Holders(unverifiedThreshold().or(this::unusable), unreachable, notes, refusedHeights());
+    }
+
+    /** Why the members cannot sign. A member that does not answer is only one of the {@link #notes}. */
+    public Optional<Failure> unusable() {
+        if (!lacking().isEmpty()) {
+            return tooOld().or(() -> refusal(
+                    "the key of " + id + " is missing or unusable on " + String.join(", ", lacking()), supplyKey()));
+        }
+        int needed = definition
+                .map(chain -> Objects.requireNonNullElse(shares.applyTo(chain).threshold(), 1))
+                .or(() -> shares.current(key.publicKey().hex()).map(share -> share.threshold()))
+                .orElse(1);
+        if (members.size() - silent().size() < needed) {
+            return refusal(
+                    needed + " members are needed to sign, but there is no answer from " + String.join(", ", silent()),
+                    Advice.of("Start these members.")
+                            .then(silent().stream().map(Remedy::startMember).toList()));
+        }
+        return brokenLinks();
+    }
+
+    /** What the operator should know although the members can sign. */
+    public List<String> notes() {
+        List<String> notes = new ArrayList<>();
+        silent().forEach(name -> notes.add("warning: member " + name + " does not answer, and may lack the key"));
+        faults().forEach(fault -> notes.add("warning: " + fault));
+        shares.verdict(key.publicKey().hex()).ifPresent(verdict -> notes.add("threshold " + verdict));
+        return notes;
+    }
+
+    private Advice supplyKey() {
+        return definition.isEmpty()
+                ? Advice.of("Check the key's provider in the configuration file of these members.")
+                : Advice.of(
+                        "If the key is in a device, fix that device. For a Horcrux shard, add the chain with --from on"
+                                + " each of these members. For another share, add the chain again with --key. For a whole"
+                                + " key, run this on a member that has the key: ",
+                        Remedy.run("chain push").with(id));
+    }
+
+    /** While a member has no share yet, that is the more likely cause. */
+    private Optional<Failure> unverifiedThreshold() {
+        return shares.doubt(key.publicKey().hex())
+                .filter(why -> lacking().isEmpty() || members.stream().allMatch(this::hasShare))
+                .flatMap(why -> refusal(
+                        "the threshold of " + id + " is not verified: " + why,
+                        Advice.of(
+                                "Keep the old signer running. To see how to correct the threshold, run: ",
+                                Remedy.run("cluster status").chain(id).asOptional())));
+    }
+
+    private boolean hasShare(ClusterReport.Member member) {
+        return member.facts() != null
+                && member.facts()
+                        .share(key.publicKey().hex())
+                        .filter(share -> share.index() > 0)
+                        .isPresent();
+    }
+
+    /** An older member rejects a definition with a network that it does not know, so a push would not help it. */
+    private Optional<Failure> tooOld() {
+        Network network = definition.flatMap(ChainDefinition::namedNetwork).orElseGet(Network::stock);
+        List<String> older = names(
+                member -> member.facts() != null && member.facts().chains().tooOldFor(network));
+        return older.isEmpty()
+                ? Optional.empty()
+                : refusal(
+                        "the raftkms version on " + String.join(", ", older) + " does not support " + network.setting(),
+                        Advice.of(
+                                "Upgrade raftkms on those members (docs/maintain.md#upgrade), then run the same command again."));
+    }
+
+    /** One member that can dial the node is enough, but a node admits only one noise identity. */
+    private Optional<Failure> brokenLinks() {
+        if (!faults().isEmpty() && faults().size() == definedOn().size()) {
+            return refusal("no member is ready for " + id + ": " + String.join("; ", faults()), Advice.NONE);
+        }
+        long identities = definedOn().values().stream()
+                .map(DefinedChain::noiseIdentity)
+                .filter(Objects::nonNull)
+                .distinct()
+                .count();
+        return identities <= 1
+                ? Optional.empty()
+                : refusal(
+                        "the members dial the node of " + id
+                                + " with different noise identities, but a node accepts only one identity",
+                        Advice.of("Copy " + ValidatorSettings.DEFAULT_SECRET_KEY
+                                + " from one member to the other members, and reload those members."));
+    }
+
+    /** A definition without any node only gets a warning, because a relay's own file can name the node. */
+    private Optional<Failure> unreachable() {
+        if (links().findAny().isPresent()) {
+            return Optional.empty();
+        }
+        if (definition.isEmpty()) {
+            return refusal(
+                    "neither a member nor a connected relay dials a node of " + id,
+                    Advice.of(
+                            "Keep the old signer running. Start the chain's relay, or add the node to the members' files."));
+        }
+        List<String> absent = absentRelays();
+        if (absent.isEmpty() || !definition.get().validators().isEmpty() || absent.size() < relays().size()) {
+            return Optional.empty();
+        }
+        return refusal(
+                "relay " + String.join(", ", absent) + " is not connected, so nothing would dial the node of " + id,
+                Advice.of("Keep the old signer running. Start the relay, and then repeat this command.")
+                        .then(absent.stream().map(Remedy::startRelay).toList()));
+    }
+
+    private List<String> relays() {
+        return definition.stream()
+                .flatMap(chain -> chain.relays().stream())
+                .map(RelayNode::relay)
+                .distinct()
+                .toList();
+    }
+
+    private List<String> absentRelays() {
+        List<String> connected = report.relays().stream()
+                .filter(RelayReport::reachable)
+                .map(RelayReport::name)
+                .toList();
+        return relays().stream().filter(name -> !connected.contains(name)).toList();
+    }
+
+    private List<Long> refusedHeights() {
+        return links().filter(link -> LinkState.ADMITTED.text().equals(link.state()))
+                .filter(link -> link.answers() != null
+                        && link.answers().refused()
+                        && link.answers().failures() > 0)
+                .flatMap(link -> PositionText.read(link.lastAsked()).stream())
+                .map(HeightRoundStep::height)
+                .distinct()
+                .toList();
+    }
+
+    private Stream<LinkFacts> links() {
+        return Stream.concat(
+                        report.answering().stream().flatMap(member -> member.facts().links().stream()),
+                        report.relays().stream()
+                                .filter(RelayReport::reachable)
+                                .flatMap(relay -> relay.links().stream()))
+                .filter(link -> link.chainId().equals(id));
+    }
+
+    /** By member. */
+    private Map<String, DefinedChain> definedOn() {
+        Map<String, DefinedChain> reports = new TreeMap<>();
+        members.stream()
+                .filter(member -> member.facts() != null)
+                .forEach(member -> member.facts().chains().defined().stream()
+                        .filter(chain -> chain.chainId().equals(id))
+                        .forEach(chain -> reports.put(member.name(), chain)));
+        return reports;
+    }
+
+    private List<String> faults() {
+        return definedOn().entrySet().stream()
+                .filter(one -> one.getValue().fault() != null)
+                .map(one -> "member " + one.getKey() + ": " + one.getValue().fault())
+                .toList();
+    }
+
+    private List<String> lacking() {
+        return names(
+                member -> member.facts() != null && !member.facts().keys().contains(MemberFacts.Key.of(key, true)));
+    }
+
+    private List<String> silent() {
+        return names(member -> member.facts() == null);
+    }
+
+    private List<String> names(Predicate<ClusterReport.Member> wanted) {
+        return members.stream().filter(wanted).map(ClusterReport.Member::name).toList();
+    }
+
+    private static Optional<Failure> refusal(String why, Advice next) {
+        return Optional.of(Failure.of(MessageCode.TAKE_OVER_REFUSED, why, next));
+    }
+}

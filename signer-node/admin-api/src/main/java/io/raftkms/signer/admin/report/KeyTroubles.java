@@ -1,0 +1,229 @@
+package io.raftkms.signer.admin.report;
+
+import io.raftkms.consensus.message.Advice;
+import io.raftkms.consensus.message.Remedy;
+import io.raftkms.signer.admin.api.KeyReport;
+import io.raftkms.signer.signing.threshold.ShareStatus.ShareFacts;
+import java.util.List;
+import java.util.Optional;
+
+/** Why a chain's key signs nothing, whatever the node asks for: the ledger stops the key, or the members cannot use it. */
+final class KeyTroubles {
+    private final ClusterReport report;
+    private final ChainEvidence chain;
+    private final DefinedTroubles defined;
+
+    KeyTroubles(ClusterReport report, ChainEvidence chain) {
+        this.report = report;
+        this.chain = chain;
+        this.defined = new DefinedTroubles(report, chain);
+    }
+
+    /** Present if the chain has left the cluster. */
+    Optional<ChainTrouble> retired() {
+        if (chain.isDefined()) {
+            return chain.isRemoved() ? Optional.of(defined.notSealed()) : Optional.empty();
+        }
+        if (chain.keys().isEmpty() || !chain.notEnrolled().isEmpty()) {
+            return Optional.empty();
+        }
+        if (chain.unsealed().isEmpty()) {
+            return Optional.of(ChainTrouble.blocking(ChainState.MOVED_OUT, movedOut()));
+        }
+        return report.unusedKeys().stream()
+                .filter(key -> chain.held().isEmpty() && key.chainId().equals(chain.id()))
+                .findFirst()
+                .map(key -> ChainTrouble.blocking(
+                        ChainState.NOT_CONFIGURED,
+                        new NotReady(
+                                "no member has chain " + chain.id() + " in its configuration",
+                                Advice.of(
+                                        "if the chain is still running, add it to the configuration of every member and"
+                                                + " reload the members. If the chain has ended or has a new id, retire its"
+                                                + " key: ",
+                                        key.retirement()))));
+    }
+
+    private NotReady movedOut() {
+        return new NotReady(
+                "key of chain " + chain.id() + " is sealed",
+                chain.held().isEmpty() ? Advice.of("nothing to do") : NextStep.movedOutOfFile(chain.id()));
+    }
+
+    /** The first thing that stops a key of the chain. Only for a member that hears the leader: its ledger is current. */
+    Optional<ChainTrouble> find() {
+        if (chain.isDefined() && chain.unsealed().isEmpty()) {
+            return Optional.of(defined.notTakenOver());
+        }
+        if (chain.inUse().isEmpty()) {
+            return Optional.of(chain.unsealed().isEmpty() ? notEnrolled() : missing());
+        }
+        List<ChainTrouble> stopped = chain.inUse().stream()
+                .flatMap(key -> ofKey(key, report.leading()).or(() -> lowered(key)).stream())
+                .toList();
+        boolean anotherSigns = stopped.size() < chain.inUse().size();
+        return stopped.stream()
+                .findFirst()
+                .map(first -> new ChainTrouble(first.state(), anotherSigns, first.reason(), first.why()));
+    }
+
+    /** @param signer the member on which the key must work; empty if it is not known */
+    Optional<ChainTrouble> ofKey(KeyReport key, Optional<ClusterReport.Member> signer) {
+        return key.state().equals(KeyReport.SEALED)
+                ? Optional.of(ChainTrouble.blocking(ChainState.MOVED_OUT, movedOut()))
+                : paused(key).or(() -> unusable(key, signer));
+    }
+
+    private ChainTrouble notEnrolled() {
+        Inheritance inheritance = new Inheritance(report, chain);
+        if (chain.held().isEmpty() && inheritance.isAwaited()) {
+            NotReady why = inheritance.why();
+            return ChainTrouble.blocking(ChainState.NOT_ENROLLED, why.with(inheritance.orGiveUp(why.advice())));
+        }
+        if (chain.held().isEmpty()) {
+            return ChainTrouble.blocking(
+                    ChainState.NOT_ENROLLED,
+                    new NotReady(
+                            "no member has a key for chain " + chain.id(),
+                            Advice.of(
+                                    "add the chain and its key to the configuration of every member, then run on each"
+                                            + " member: ",
+                                    Remedy.run("reload").onEveryMember())));
+        }
+        String member = chain.held().stream()
+                .map(ChainEvidence.HeldKey::member)
+                .filter(report.self()::equals)
+                .findFirst()
+                .orElse(chain.held().get(0).member());
+        // The member knows which command its home allows.
+        Advice next = report.answering().stream()
+                .filter(one -> one.name().equals(member))
+                .flatMap(one -> one.facts().chains().notEnrolled().stream())
+                .filter(key -> key.chainId().equals(chain.id()))
+                .map(ChainFacts.NotEnrolled::advice)
+                .findFirst()
+                .orElseGet(() -> NextStep.takeOver(chain.id()))
+                .map(remedy -> remedy.onMember(member));
+        return ChainTrouble.blocking(
+                ChainState.NOT_ENROLLED, NotReady.notEnrolled(chain.id(), Advice.of(on(member), next)));
+    }
+
+    private ChainTrouble missing() {
+        Advice supply = chain.isDefined()
+                ? defined.push()
+                : Advice.of(
+                        "install key " + chain.unsealed().get(0).address()
+                                + " on every member, then run on each member: ",
+                        Remedy.run("reload").onEveryMember());
+        return ChainTrouble.blocking(
+                ChainState.KEY_UNUSABLE,
+                new NotReady(
+                        "no reachable member has the key that is enrolled on chain " + chain.id(),
+                        chain.isRecovering()
+                                ? supply.then(NextStep.recover(chain.id()).remedies())
+                                : supply));
+    }
+
+    private Optional<ChainTrouble> paused(KeyReport key) {
+        ChainState state = key.recovering() == null ? ChainState.PAUSED : ChainState.MARK_UNCONFIRMED;
+        String cause = key.secondSigner() != null
+                ? " is paused, because another signer has used it"
+                : key.recovering() != null ? " has not returned since the recovery" : " is paused";
+        return isPausedNow(key)
+                ? Optional.of(ChainTrouble.blocking(
+                        state,
+                        new NotReady(
+                                "key of chain " + chain.id() + cause,
+                                new RequestTroubles(report, chain).nextStep(key).paused())))
+                : Optional.empty();
+    }
+
+    /** A pause that begins at a later height does not hold anything back yet. */
+    static boolean isPausedNow(KeyReport key) {
+        return key.state().equals("paused")
+                && (key.pausedFrom() == null || key.pausedFrom() <= key.mark().height() + 1);
+    }
+
+    private Optional<ChainTrouble> unusable(KeyReport key, Optional<ClusterReport.Member> signer) {
+        return signer.flatMap(leader -> {
+            Optional<MemberFacts.Key> own = chain.heldBy(leader.name(), key.publicKey());
+            if (own.filter(MemberFacts.Key::usable).isPresent()) {
+                return Optional.empty();
+            }
+            Advice next = own.isPresent()
+                    ? Advice.of(
+                            startHolders(leader, key),
+                            "read the log of member " + leader.name() + ", and test the key there: ",
+                            Remedy.run("doctor").onLeader().asOptional())
+                    : chain.isDefined()
+                            ? defined.supply(List.of(leader.name()))
+                            : Advice.of(
+                                    "add the chain and its key to the configuration of member " + leader.name()
+                                            + ", then run there: ",
+                                    Remedy.run("reload").onLeader());
+            return Optional.of(ChainTrouble.blocking(
+                    ChainState.KEY_UNUSABLE,
+                    new NotReady("key of chain " + chain.id() + " does not sign on the leader", next)));
+        });
+    }
+
+    /** The beginning of the advice if the leader lacks partners and some are unreachable; else empty. */
+    private Advice startHolders(ClusterReport.Member leader, KeyReport key) {
+        List<String> down = report.voters().stream()
+                .filter(one -> one.facts() == null && !one.witness())
+                .map(ClusterReport.Member::name)
+                .sorted()
+                .toList();
+        return leader.facts()
+                .share(key.publicKey())
+                .filter(share -> share.fitting().size() < share.threshold() && !down.isEmpty())
+                .map(share -> Advice.of("a signature needs " + share.threshold() + " shares, so start "
+                                + String.join(", ", down) + ". If that does not help, ")
+                        .then(down.stream().map(Remedy::startMember).toList()))
+                .orElse(Advice.NONE);
+    }
+
+    /** The advice has no height: operators must bring their own, since the leader may have written the ledger's. */
+    private Optional<ChainTrouble> lowered(KeyReport key) {
+        List<String> withholding = report.answering().stream()
+                .filter(member -> member.facts().chains().unacceptedLowerings().contains(chain.id()))
+                .map(ClusterReport.Member::name)
+                .sorted()
+                .toList();
+        Optional<ShareFacts> shares = report.leading().stream()
+                .flatMap(leader -> leader.facts().shares().stream())
+                .filter(one -> one.publicKey().equals(key.publicKey()))
+                .findFirst();
+        if (withholding.isEmpty() || shares.isEmpty()) {
+            return Optional.empty();
+        }
+        long giving = shares.get().fitting().stream()
+                .filter(member -> !withholding.contains(member))
+                .count();
+        if (giving >= shares.get().threshold() && !withholding.contains(report.leader())) {
+            return Optional.empty();
+        }
+        String first = withholding.contains(report.self()) ? report.self() : withholding.get(0);
+        Remedy accept = NextStep.acceptLowering(chain.id());
+        String headline = "the lowered mark of chain " + chain.id() + " is not accepted";
+        return Optional.of(ChainTrouble.blocking(
+                ChainState.KEY_UNUSABLE,
+                new NotReady(
+                        headline,
+                        headline + " by " + String.join(", ", withholding)
+                                + ", so too few members provide a signature share",
+                        Advice.of(
+                                        "accept the mark only if you lowered it yourself. To accept it, replace HEIGHT with the height"
+                                                + " that you chose, and run this on each of these members: "
+                                                + on(first),
+                                        accept.onMember(first))
+                                .then(withholding.stream()
+                                        .filter(name -> !name.equals(first))
+                                        .map(accept::onMember)
+                                        .toList()))));
+    }
+
+    private String on(String member) {
+        return member.equals(report.self()) ? "" : "on member " + member + ": ";
+    }
+}

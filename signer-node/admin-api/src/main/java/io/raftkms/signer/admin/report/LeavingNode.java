@@ -1,0 +1,81 @@
+package io.raftkms.signer.admin.report;
+
+import io.raftkms.signer.signing.reason.HolderKind;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiPredicate;
+import java.util.stream.Collectors;
+
+/**
+ * A working node that a chain is about to lose, and the height that another node must reach to replace it.
+ *
+ * <p>Relays report at different moments, so one status cannot tell a node that is stuck from a report that is a few
+ * blocks old. The height is therefore taken from one status, and looked for in the following ones. That needs no
+ * tolerance in blocks or seconds, and also works if the chain is halted or the key is paused.
+ *
+ * @param names the relays and the direct addresses that leave the chain
+ * @param height the highest that their nodes have asked for
+ * @param idle whether they have asked for nothing for minutes, as during a halt or while the validator is jailed
+ */
+public record LeavingNode(String chainId, Set<String> names, long height, boolean idle) {
+    /**
+     * Leaves out a chain whose leaving nodes are not connected or have never asked: it loses nothing. With several keys,
+     * the nodes may belong to different validators, so such a chain is left out too.
+     *
+     * @param leaving by chain id, the names of relays and the direct addresses
+     */
+    public static List<LeavingNode> in(ClusterReport report, Map<String, Set<String>> leaving) {
+        List<LeavingNode> found = new ArrayList<>();
+        for (ChainEvidence chain : ChainEvidence.all(report)) {
+            Set<String> names = leaving.getOrDefault(chain.id(), Set.of());
+            List<HeldLink> links = chain.links().stream()
+                    .filter(link -> link.admitted() && names.contains(nameOf(link)))
+                    .toList();
+            boolean idle = links.stream().allMatch(link -> link.quietMs() >= HeldLink.QUIET_MS);
+            links.stream()
+                    .filter(link -> chain.inUse().size() == 1)
+                    .flatMap(link -> StandbyNodes.askedHeight(link).stream())
+                    .max(Comparator.naturalOrder())
+                    .ifPresent(height -> found.add(new LeavingNode(chain.id(), names, height, idle)));
+        }
+        return found;
+    }
+
+    /**
+     * The nodes that no other node has replaced.
+     *
+     * @param later the status from which the nodes were taken, or a later one
+     * @param follows for an idle chain, where a node has no reason to ask: whether the node with this name has the blocks
+     */
+    public static List<LeavingNode> notReplaced(
+            List<LeavingNode> nodes, ClusterReport later, BiPredicate<LeavingNode, String> follows) {
+        Map<String, List<HeldLink>> connected = HeldLink.all(later).stream()
+                .filter(HeldLink::admitted)
+                .collect(Collectors.groupingBy(link -> link.link().chainId()));
+        return nodes.stream()
+                .filter(node -> connected.getOrDefault(node.chainId, List.of()).stream()
+                        .filter(link -> !node.names.contains(nameOf(link)))
+                        .noneMatch(link -> node.isReachedBy(link)
+                                || (node.idle && !hasAskedSinceConnecting(link) && follows.test(node, nameOf(link)))))
+                .toList();
+    }
+
+    private boolean isReachedBy(HeldLink link) {
+        return StandbyNodes.askedHeight(link).filter(asked -> asked >= height).isPresent();
+    }
+
+    private static boolean hasAskedSinceConnecting(HeldLink link) {
+        return link.quietMs() - link.heardMs()
+                < TimeUnit.SECONDS.toMillis(link.link().sinceSeconds());
+    }
+
+    private static String nameOf(HeldLink link) {
+        return link.holder().kind() == HolderKind.RELAY
+                ? link.holder().name()
+                : link.link().validator();
+    }
+}

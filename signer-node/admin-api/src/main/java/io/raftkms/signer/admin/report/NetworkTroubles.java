@@ -1,0 +1,332 @@
+package io.raftkms.signer.admin.report;
+
+import io.raftkms.consensus.message.Advice;
+import io.raftkms.consensus.message.Remedy;
+import io.raftkms.protocol.network.Network;
+import io.raftkms.signer.admin.report.ClusterReport.Member;
+import io.raftkms.signer.config.NetworkSetting;
+import io.raftkms.signer.signing.reason.HolderKind;
+import io.raftkms.signer.signing.reason.ReasonCode;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Whether the members and relays serve a chain as the network that it is. This only reports: links and the leader refuse
+ * what would be wrong bytes, and go on signing the votes that are right.
+ *
+ * <table>
+ * <caption>The chain's network: the first row that applies</caption>
+ * <tr><td>only one network has keys like the chain's<td>that one
+ * <tr><td>the requests on a link have shown another network than the link's<td>that one
+ * <tr><td>a member's setting names one<td>that one; before all others, one that needs a setting
+ * <tr><td>a public chain of a network has this id<td>that one
+ * </table>
+ *
+ * <p>A member or relay that lacks the setting, or is too old for it, makes the chain's state while it leads or serves
+ * the node. Until then it causes a warning.
+ */
+final class NetworkTroubles {
+    private final ClusterReport report;
+    private final ChainEvidence chain;
+    /** The members that have the chain, the asked one first. */
+    private final List<Member> members;
+
+    private final Optional<Need> need;
+
+    /**
+     * @param sign what shows the network, as a clause
+     * @param onlyById whether the chain id is the only sign, which an operator may overrule
+     */
+    private record Need(Network network, String sign, boolean onlyById) {}
+
+    /** @param acute whether it concerns the leader, or the link that the node uses */
+    private record Mismatch(NotReady why, boolean acute) {}
+
+    NetworkTroubles(ClusterReport report, ChainEvidence chain) {
+        this.report = report;
+        this.chain = chain;
+        // An older member also drops the settings of the others from its report.
+        boolean reported =
+                report.answering().stream().anyMatch(member -> member.name().equals(report.self()) && !isOlder(member));
+        this.members = report.answering().stream()
+                .filter(member -> reported && has(member))
+                .sorted(Comparator.comparing((Member member) -> !member.name().equals(report.self()))
+                        .thenComparing(Member::name))
+                .toList();
+        this.need = members.isEmpty()
+                ? Optional.empty()
+                : ofKey().or(this::ofRequests).or(this::ofSettings).or(this::ofChainId);
+    }
+
+    /** The setting of the asked member, or of another one if it lacks the chain. */
+    Optional<String> configured() {
+        return members.stream().findFirst().flatMap(this::setting);
+    }
+
+    Optional<ChainTrouble> find() {
+        return mismatches().filter(Mismatch::acute).findFirst().map(mismatch -> {
+            Optional<ReasonCode> refusal = Optional.of(ReasonCode.WRONG_NETWORK)
+                    .filter(code -> chain.lastUnsigned()
+                            .filter(NetworkTroubles::isRefused)
+                            .isPresent());
+            boolean canSign = chain.signs() || (refusal.isEmpty() && ofKey().isEmpty());
+            return new ChainTrouble(ChainState.NETWORK_MISMATCH, canSign, refusal, mismatch.why());
+        });
+    }
+
+    /** One sentence for each mismatch that the chain's line does not show. */
+    List<Advice> warnings() {
+        List<NotReady> all = mismatches().map(Mismatch::why).toList();
+        if (all.isEmpty()) {
+            return List.of();
+        }
+        ChainStatus line = new ChainJudge(report, chain).status();
+        return all.stream()
+                .filter(why -> !line.retired() && !why.headline().equals(line.headline()))
+                .map(why -> Advice.of(why.cause() + "; ", why.advice()))
+                .toList();
+    }
+
+    /** Whether there is a mismatch, in the chain's line or in a warning. */
+    boolean anyMismatch() {
+        return mismatches().findAny().isPresent();
+    }
+
+    /** The advice for those of these members that are too old for the chain's network; empty if none is. */
+    Optional<String> upgradeOf(List<String> names) {
+        return need.map(one -> tooOld(one).stream()
+                        .filter(member -> names.contains(member.name()))
+                        .toList())
+                .filter(older -> !older.isEmpty())
+                .map(NetworkTroubles::upgrade);
+    }
+
+    /** The member or relay that serves the node, if its release is older than the support for forks. */
+    Optional<String> olderHolder() {
+        return chain.links().stream()
+                .filter(HeldLink::admitted)
+                .map(HeldLink::holder)
+                .filter(holder -> holder.kind() == HolderKind.RELAY
+                        ? !members.isEmpty()
+                                && relayReports()
+                                        .filter(relay -> relay.name().equals(holder.name()))
+                                        .allMatch(relay -> relay.process() == null)
+                        : members.stream().anyMatch(one -> one.name().equals(holder.name()) && isOlder(one)))
+                .map(Object::toString)
+                .findFirst();
+    }
+
+    /** Upgrades come first, because an older member refuses a file with the setting. */
+    private Stream<Mismatch> mismatches() {
+        return Stream.of(need.flatMap(this::olderMembers), need.flatMap(this::lacking), olderRelays())
+                .flatMap(Optional::stream);
+    }
+
+    private Optional<Need> ofKey() {
+        return chain.publicKeys().stream()
+                .flatMap(key -> Network.ofKey(key).stream())
+                .findFirst()
+                .map(network -> new Need(network, "its key has a type used by " + network.title(), false));
+    }
+
+    private Optional<Need> ofRequests() {
+        return chain.links().stream()
+                .flatMap(link -> shownOn(link).stream())
+                .findFirst()
+                .map(network ->
+                        new Need(network, "its node sends requests in the format of " + network.title(), false));
+    }
+
+    /** A link keeps what it has seen. If it refused a vote, and a later one was signed elsewhere, the node was replaced. */
+    private Optional<Network> shownOn(HeldLink link) {
+        boolean outdated = !link.admitted()
+                && isRefused(link)
+                && chain.lastSignedMs()
+                        .filter(age -> age < link.unsignedMs().orElseThrow())
+                        .isPresent();
+        return Optional.ofNullable(link.link().reasons().network())
+                .filter(name -> link.current() && !outdated)
+                .flatMap(Network::named);
+    }
+
+    private static boolean isRefused(HeldLink link) {
+        return link.unsigned()
+                .filter(last -> last.reasonCode() == ReasonCode.WRONG_NETWORK)
+                .isPresent();
+    }
+
+    private Optional<Need> ofSettings() {
+        return members.stream()
+                .flatMap(member -> setting(member)
+                        .flatMap(Network::named)
+                        .map(network -> new Need(network, "member " + member.name() + " has this setting", false))
+                        .stream())
+                .min(Comparator.comparing(one -> !one.network().needsSetting()));
+    }
+
+    private Optional<Need> ofChainId() {
+        return Network.ofChainId(chain.id())
+                .filter(network ->
+                        members.stream().allMatch(member -> setting(member).isEmpty()))
+                .map(network -> new Need(network, "its chain id belongs to " + network.title(), true));
+    }
+
+    private Optional<Mismatch> lacking(Need need) {
+        List<Member> lacking = members.stream()
+                .filter(member -> !isOlder(member) && !serves(member, need.network()))
+                .toList();
+        if (lacking.isEmpty()) {
+            return Optional.empty();
+        }
+        String headline = "chain " + chain.id() + " needs " + NetworkSetting.line(need.network());
+        String where = lacking.size() < members.size() ? " on " + names(lacking) : "";
+        boolean acute = isActive(lacking)
+                || chain.links().stream().anyMatch(link -> shownOn(link).isPresent() && isOf(lacking, link));
+        return Optional.of(new Mismatch(
+                new NotReady(headline, headline + where + ", because " + need.sign(), advice(need, lacking)), acute));
+    }
+
+    private Advice advice(Need need, List<Member> lacking) {
+        List<String> steps = new ArrayList<>();
+        if (need.onlyById()) {
+            steps.add("if the chain runs upstream CometBFT, use "
+                    + Network.stock().name() + " instead");
+        }
+        if (chain.lastUnsigned().isPresent()) {
+            steps.add("if the chain is waiting for the refused vote, restart the node afterwards");
+        }
+        String aside = steps.isEmpty() ? "" : " (" + String.join("; ", steps) + ")";
+        List<Remedy> restart = chain.lastUnsigned().isPresent() ? List.of(chain.restartIfWaiting()) : List.of();
+        if (chain.isDefined()) {
+            return Advice.of(
+                            "set the network" + aside + ": ",
+                            Remedy.run("chain set")
+                                    .with(
+                                            chain.id(),
+                                            "--network",
+                                            need.network().name()))
+                    .then(restart);
+        }
+        List<Remedy> reloads = lacking.stream()
+                .map(member -> Remedy.run("reload").onMember(member.name()))
+                .toList();
+        return Advice.of(
+                        "set " + NetworkSetting.line(need.network()) + " in the chain's [[chain]] table on "
+                                + names(lacking)
+                                + aside
+                                + ", then run " + (lacking.size() == 1 ? "there" : "on each") + ": ",
+                        reloads.get(0))
+                .then(reloads.subList(1, reloads.size()))
+                .then(restart);
+    }
+
+    /** An older member rejects a definition with the setting, so it has neither the key nor a link. */
+    private List<Member> tooOld(Need need) {
+        return report.answering().stream()
+                .filter(member -> has(member)
+                        || (chain.isDefined()
+                                && !chain.isRemoved()
+                                && !member.witness()
+                                && !member.role().equals("listener")))
+                .filter(member -> member.facts().chains().tooOldFor(need.network()))
+                .toList();
+    }
+
+    private static String upgrade(List<Member> older) {
+        return "upgrade " + names(older) + " (docs/maintain.md#upgrade)";
+    }
+
+    private Optional<Mismatch> olderMembers(Need need) {
+        List<Member> older = tooOld(need);
+        if (older.isEmpty()) {
+            return Optional.empty();
+        }
+        String headline = "chain " + chain.id() + " needs a newer raftkms on " + names(older);
+        return Optional.of(new Mismatch(
+                new NotReady(
+                        headline,
+                        headline + ": the installed release does not support " + NetworkSetting.line(need.network()),
+                        upgrade(older)),
+                isActive(older)));
+    }
+
+    /** Such a relay gets no key unless it can pass on the votes, so it may not dial at all. */
+    private Optional<Mismatch> olderRelays() {
+        List<String> older = relayReports()
+                .filter(relay -> relay.reachable() && relay.tooOldFor().contains(chain.id()))
+                .map(RelayReport::name)
+                .distinct()
+                .sorted()
+                .toList();
+        if (older.isEmpty()) {
+            return Optional.empty();
+        }
+        String relays = (older.size() == 1 ? "relay " : "relays ") + String.join(", ", older);
+        String headline = "chain " + chain.id() + " needs a newer raftkms on " + relays;
+        String unknown = need.map(Need::network)
+                .filter(network -> network.needsSetting() && !network.equals(Network.ofRawBytes()))
+                .map(NetworkSetting::line)
+                .orElse("the type of the chain's key");
+        boolean acute = chain.links().stream()
+                .filter(HeldLink::admitted)
+                .allMatch(link -> link.holder().kind() == HolderKind.RELAY
+                        && older.contains(link.holder().name()));
+        return Optional.of(new Mismatch(
+                new NotReady(
+                        headline,
+                        headline + ": the installed release does not support " + unknown,
+                        "upgrade " + relays + " (docs/maintain.md#upgrade)"),
+                acute));
+    }
+
+    /** What every member has heard, since an older one passes on less about the same relay. */
+    private Stream<RelayReport> relayReports() {
+        return report.answering().stream()
+                .flatMap(member -> Stream.ofNullable(member.facts().relays()))
+                .flatMap(List::stream);
+    }
+
+    /** A setting that only a newer release knows is taken to be right. */
+    private boolean serves(Member member, Network needed) {
+        return setting(member)
+                .map(Network::named)
+                .orElse(Optional.of(Network.stock()))
+                .map(own -> own.equals(needed) || (!own.needsSetting() && !needed.needsSetting()))
+                .orElse(true);
+    }
+
+    private Optional<String> setting(Member member) {
+        return member.facts().chains().traitsOf(chain.id()).map(ChainFacts.Traits::network);
+    }
+
+    private static boolean isOlder(Member member) {
+        return member.facts().chains().traits() == null;
+    }
+
+    private boolean has(Member member) {
+        return chain.held().stream().anyMatch(own -> own.member().equals(member.name()))
+                || chain.links().stream().anyMatch(link -> isOf(List.of(member), link));
+    }
+
+    private boolean isActive(List<Member> some) {
+        return some.stream().anyMatch(member -> member.name().equals(report.leader()))
+                || chain.links().stream().anyMatch(link -> link.admitted() && isOf(some, link));
+    }
+
+    private static boolean isOf(List<Member> some, HeldLink link) {
+        return link.holder().kind() != HolderKind.RELAY
+                && some.stream()
+                        .anyMatch(member -> member.name().equals(link.holder().name()));
+    }
+
+    private static String names(List<Member> some) {
+        return some.stream()
+                .map(Member::name)
+                .sorted()
+                .collect(Collectors.joining(", ", some.size() == 1 ? "member " : "members ", ""));
+    }
+}

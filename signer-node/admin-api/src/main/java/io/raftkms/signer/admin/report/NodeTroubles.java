@@ -1,0 +1,222 @@
+package io.raftkms.signer.admin.report;
+
+import io.raftkms.consensus.message.Advice;
+import io.raftkms.consensus.message.Placeholder;
+import io.raftkms.consensus.message.Remedy;
+import io.raftkms.signer.admin.api.KeyReport;
+import io.raftkms.signer.signing.reason.ReasonCode;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+
+/** Why no node asks for the votes of a chain, as far as the links show it. */
+final class NodeTroubles {
+    static final String IF_WAITING = "If the chain is halted and waiting for this validator, restart the node";
+
+    private final ClusterReport report;
+    private final ChainEvidence chain;
+    private final RequestTroubles requests;
+    private final String nobody;
+
+    NodeTroubles(ClusterReport report, ChainEvidence chain, RequestTroubles requests) {
+        this.report = report;
+        this.chain = chain;
+        this.requests = requests;
+        this.nobody = "no node of " + chain.id() + " is requesting signatures";
+    }
+
+    /** Present if no node is connected. */
+    Optional<ChainTrouble> absent() {
+        if (chain.nodeAsks()) {
+            return Optional.empty();
+        }
+        if (chain.links().isEmpty()) {
+            return Optional.of(waiting(noLink()));
+        }
+        List<HeldLink> current =
+                chain.links().stream().filter(HeldLink::current).toList();
+        if (current.isEmpty()) {
+            HeldLink link = chain.links().get(0);
+            return Optional.of(waiting(new NotReady(
+                    nobody,
+                    nobody + ": " + StatusWarnings.silence(link.holder().name(), link.holderHost(), link.heardMs()),
+                    Advice.of("start the relay on that host, or open the members' peer ports to the relay")
+                            .then(Remedy.startRelay(link.holder().name())))));
+        }
+        Optional<HeldLink> hanging = current.stream()
+                .filter(link -> link.link().reasons().error().equals(Optional.of(ReasonCode.NODE_SILENT)))
+                .findFirst();
+        if (hanging.isEmpty() && current.stream().anyMatch(HeldLink::parked)) {
+            return Optional.of(waiting(servedElsewhere()));
+        }
+        return hanging.or(() -> current.stream()
+                        .filter(link -> link.link().reasons().error().isPresent())
+                        .findFirst())
+                .map(this::failed)
+                .or(() -> Optional.of(waiting(new NotReady(
+                        nobody,
+                        ReasonCode.NODE_NOT_LISTENING.advice(
+                                requests.situation(current.get(0).holder()))))));
+    }
+
+    private NotReady noLink() {
+        String file = ConfigurationPaths.ofSelf(report);
+        List<String> listed = chain.definition().map(DefinedChain::relays).orElse(List.of());
+        if (!listed.isEmpty()
+                && chain.unsealed().stream().anyMatch(key -> report.isRecovered(chain.id(), key.address()))) {
+            // The data of a recovery can be older than a move of the node.
+            return new NotReady(
+                    "no member or relay has a link to a node of " + chain.id(),
+                    Advice.of(
+                                    "start relay " + String.join(" or ", listed) + ", and move it to this cluster. ",
+                                    OutdatedRelays.bringIn(),
+                                    " ",
+                                    OutdatedRelays.replace(listed.get(0)))
+                            .map(Remedy::asOptional)
+                            .after(Remedy.startRelay(listed.get(0))));
+        }
+        if (chain.isDefined()) {
+            return new NotReady(
+                    "no member or relay has a link to a node of " + chain.id(),
+                    Advice.of(
+                                    "start the node's relay. If the chain has no node yet, add --relay or --validator to this"
+                                            + " command: ",
+                                    Remedy.run("chain set")
+                                            .with(chain.id(), "--validator", Placeholder.ADDRESS)
+                                            .asOptional())
+                            .after(Remedy.startRelay(null)));
+        }
+        Advice direct = Advice.of(
+                "add a [[validator]] table for the node to " + file + " and run: ",
+                Remedy.run("reload").asOptional());
+        String relays =
+                report.relays().stream().map(RelayReport::name).distinct().collect(Collectors.joining(" or "));
+        return new NotReady(
+                "no member or relay has a link to a node of " + chain.id(),
+                relays.isEmpty()
+                        ? Advice.of("start the node's relay, or ", direct).after(Remedy.startRelay(null))
+                        : Advice.of(
+                                        "start the node's relay, or add the chain to the relay.toml of relay " + relays
+                                                + " and to its certificate (" + Remedy.named("cluster relay renew")
+                                                + "). If you use no relay, ",
+                                        direct)
+                                .after(Remedy.startRelay(null)));
+    }
+
+    private ChainTrouble failed(HeldLink link) {
+        ReasonCode code = link.link().reasons().error().orElseThrow();
+        NotReady why = new NotReady(
+                nobody + ": " + code.summary(),
+                nobody + " (" + link.link().lastError() + ")",
+                code.advice(requests.situation(link.holder())));
+        return new ChainTrouble(ChainState.WAITING_FOR_NODE, true, Optional.of(code), why);
+    }
+
+    /** The node takes connections, so it runs. It serves one signer at a time. */
+    private NotReady servedElsewhere() {
+        String silent = report.members().stream()
+                .filter(member -> member.facts() == null)
+                .map(ClusterReport.Member::name)
+                .collect(Collectors.joining(", "));
+        String headline = nobody + ", although the node is running";
+        return silent.isEmpty()
+                ? new NotReady(
+                        headline,
+                        headline + ": it may be connected to another signer",
+                        Advice.of(
+                                        "permanently stop any other signer for this node, such as an old tmkms. If there is no other"
+                                                + " signer, restart the node")
+                                .then(Remedy.stopOtherSigner(chain.id()))
+                                .then(Remedy.restartNode(chain.id())))
+                : new NotReady(
+                        headline,
+                        headline + ": it may still be waiting for " + silent + ", which this member cannot reach",
+                        Advice.of("wait a few seconds; if this persists, restart the node")
+                                .then(Remedy.restartNode(chain.id())));
+    }
+
+    /** Why a connected node has no recent signature. */
+    ChainTrouble idle() {
+        Optional<HeldLink> unsigned = chain.lastUnsigned();
+        if (unsigned.isPresent()) {
+            return waiting(notRepeated(unsigned.get()));
+        }
+        HeldLink link =
+                chain.links().stream().filter(HeldLink::admitted).findFirst().orElseThrow();
+        String connected = "the node of " + chain.id() + " is connected, but ";
+        if (TimeUnit.SECONDS.toMillis(link.link().sinceSeconds()) < HeldLink.QUIET_MS
+                && link.signedMs().isEmpty()) {
+            return waiting(new NotReady(
+                    connected + "has not asked for a vote yet",
+                    Advice.of("wait for the next block; if this persists, check catching_up in the node's /status. "
+                                    + IF_WAITING)
+                            .then(chain.restartIfWaiting())));
+        }
+        return waiting(new NotReady(
+                connected + "is not requesting votes",
+                chain.observed().map(seen -> seen.halted()).isPresent()
+                        ? Advice.of(
+                                "check catching_up in the node's /status, and compare the node's height with a block explorer."
+                                        + " If the node is behind, check its peers and its log")
+                        : idleWithoutRpc()));
+    }
+
+    private Advice idleWithoutRpc() {
+        Advice check = Advice.of("check the node's /status to see whether the node is catching_up, the chain is halted,"
+                + " or the validator is jailed");
+        if (!chain.isAnswered()) {
+            check = Advice.of(check, ". " + IF_WAITING).then(chain.restartIfWaiting());
+        }
+        if (!chain.isDefined()) {
+            return Advice.of(
+                    check, "; set rpc in the chain's [[chain]] table so that the status can show the exact cause");
+        }
+        String unreadable = chain.observed()
+                .map(seen -> seen.trouble())
+                .map(why -> "RPC cannot be read (" + why + "); ")
+                .orElse("");
+        return Advice.of(
+                check,
+                "; " + unreadable + "set rpc so that the status can show the exact cause: ",
+                Remedy.run("chain set")
+                        .with(chain.id(), "--rpc", Placeholder.URL)
+                        .asOptional());
+    }
+
+    /** The cause of the last failure has ended, but the node repeats a request only after a restart. */
+    NotReady notRepeated(HeldLink link) {
+        String headline = "the node of " + chain.id() + " has sent nothing since its request got no signature";
+        String at = link.link().lastAsked() == null ? "" : " at " + link.link().lastAsked();
+        return new NotReady(
+                headline,
+                headline
+                        + at
+                        + link.unsigned().map(last -> ": " + last.sentence()).orElse("; the cause has been resolved"),
+                Advice.of(
+                                "if the chain is halted and waiting for that vote, restart the node. Otherwise wait for the next"
+                                        + " block")
+                        .then(chain.restartIfWaiting()));
+    }
+
+    /** Links do not say which key they sign with, so with several keys on a chain only the marks show an idle one. */
+    Optional<ChainTrouble> ofOneKey() {
+        Comparator<KeyReport> byHeight = Comparator.comparing(key -> key.mark().height());
+        long newest = chain.inUse().stream()
+                .max(byHeight)
+                .map(key -> key.mark().height())
+                .orElse(0L);
+        return chain.inUse().stream()
+                .min(byHeight)
+                .filter(key -> newest - key.mark().height() > ChainJudge.MISSED_IN_A_ROW)
+                .map(key -> waiting(new NotReady(
+                        "key " + key.address() + " of chain " + chain.id() + " has signed nothing above height "
+                                + key.mark().height(),
+                        "another key is signing at height " + newest + ". Check the node that uses the idle key")));
+    }
+
+    private static ChainTrouble waiting(NotReady why) {
+        return ChainTrouble.outside(ChainState.WAITING_FOR_NODE, why);
+    }
+}

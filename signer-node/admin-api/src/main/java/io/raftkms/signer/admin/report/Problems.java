@@ -1,0 +1,215 @@
+package io.raftkms.signer.admin.report;
+
+import io.raftkms.consensus.message.Advice;
+import io.raftkms.consensus.message.Remedy;
+import io.raftkms.signer.admin.api.KeyReport;
+import io.raftkms.signer.signing.reason.ReasonCode;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * Lists what is wrong in a report, and decides how bad each problem is. {@code OK} is a claim: a chain is listed unless
+ * {@link #verdict} has a reason why it is fine, and a new state does not compile without a decision there. Every warning
+ * counts as {@code DEGRADED}, and so does a member that is unhealthy, unreachable or drained. Without a leader that has
+ * keys, the cluster is {@code DOWN}.
+ *
+ * <table>
+ * <caption>Procedures that take several steps</caption>
+ * <tr><th>procedure<th>is fine while<th>is otherwise listed by
+ * <tr><td>takeover<td>every member has the key, and no node has gone silent<td>{@link PreparedTroubles}; once the key is
+ *     enrolled, {@link ChainJudge}
+ * <tr><td>recovery, growth<td>never<td>{@link Inheritance}
+ * <tr><td>replacement<td>the old and the new member both answer, and have every key<td>{@link SilentMember}, {@link
+ *     StatusWarnings}
+ * <tr><td>rotation<td>the chain signs, every member can use the next key, and RPC would show the switch<td>{@link
+ *     DefinedTroubles#lacksNextKey}, and the leader's warnings
+ * <tr><td>rename<td>the old id signs<td>{@link PreparedTroubles}
+ * <tr><td>conversion<td>the chain signs, and every member can use the form in the definition<td>{@link StatusWarnings}
+ * </table>
+ */
+final class Problems {
+    private final ClusterReport report;
+    private final List<ChainStatus> chains;
+    private final Map<String, ChainEvidence> evidence = new TreeMap<>();
+    private final List<Problem> found = new ArrayList<>();
+
+    Problems(ClusterReport report, List<ChainStatus> chains) {
+        this.report = report;
+        this.chains = chains;
+        ChainEvidence.all(report).forEach(chain -> evidence.put(chain.id(), chain));
+    }
+
+    /** The worst first. Call it once. */
+    List<Problem> all() {
+        boolean led = report.isLed()
+                || report.leading().filter(leader -> !leader.witness()).isPresent();
+        Optional<NotReady> fault = report.health().fault();
+        fault.ifPresent(why -> found.add(
+                led ? Problem.of(Verdict.DEGRADED, report.self(), why) : Problem.of(Verdict.DOWN, null, why)));
+        // These can be alarms of a second signer, so they come before all other warnings.
+        report.answering().forEach(member -> warn(member, member.facts().commits()));
+        // Without a leader, the fault of the cluster is the cause for every chain, and names the missing members.
+        boolean explained = !led && fault.isPresent();
+        chains.stream()
+                .filter(chain -> !explained || chain.chainState() != ChainState.NO_LEADER)
+                .forEach(this::ofChain);
+        if (!explained) {
+            Inheritance.growthWithoutImport(report, chains)
+                    .ifPresent(why -> found.add(Problem.of(Verdict.DOWN, null, why.in(report))));
+            unreachable();
+        }
+        StatusWarnings.of(report, List.copyOf(evidence.values()))
+                .forEach(warning -> found.add(Problem.warning(null, warning)));
+        report.answering().forEach(this::ofMember);
+        report.unusedKeys().forEach(this::ofUnusedKey);
+        if (found.isEmpty()) {
+            ofTolerance();
+        }
+        return found.stream()
+                .sorted(Comparator.comparing(Problem::severity).reversed())
+                .toList();
+    }
+
+    private void ofChain(ChainStatus chain) {
+        Verdict verdict = verdict(chain);
+        if (verdict != Verdict.OK) {
+            found.add(Problem.ofChain(verdict, chain));
+        }
+        // The line of a chain with several keys can be about another key.
+        Inheritance inheritance = new Inheritance(report, evidence.get(chain.chainId()));
+        if (verdict != Verdict.DOWN && inheritance.isRecoveryUnfinished()) {
+            NotReady why = inheritance.why();
+            found.add(Problem.of(
+                    Verdict.DOWN,
+                    null,
+                    why.with(inheritance.orGiveUp(why.advice())).in(report)));
+        }
+    }
+
+    private Verdict verdict(ChainStatus chain) {
+        return switch (chain.chainState()) {
+            // A recent vote was signed, and RPC shows nothing against it.
+            case SIGNING -> Verdict.OK;
+            // The key is sealed, so the validator is no longer this cluster's.
+            case MOVED_OUT -> Verdict.OK;
+            case PREPARED ->
+                new PreparedTroubles(report, evidence.get(chain.chainId()))
+                                .find()
+                                .isEmpty()
+                        ? Verdict.OK
+                        : Verdict.DEGRADED;
+            case NOT_CONFIGURED -> Verdict.DEGRADED;
+            case PAUSED, REFUSED, NO_LEADER -> isStoppedByOperator(chain) ? Verdict.DEGRADED : Verdict.DOWN;
+            case NETWORK_MISMATCH,
+                    UNANSWERED,
+                    KEY_UNUSABLE,
+                    MARK_UNCONFIRMED,
+                    NOT_IN_VALIDATOR_SET,
+                    MISSING_FROM_COMMITS,
+                    WAITING_FOR_NODE,
+                    HALTED,
+                    NOT_ENROLLED -> Verdict.DOWN;
+        };
+    }
+
+    private boolean isStoppedByOperator(ChainStatus chain) {
+        List<KeyReport> keys = report.keys().stream()
+                .filter(key ->
+                        key.chainId().equals(chain.chainId()) && !key.state().equals(KeyReport.SEALED))
+                .toList();
+        boolean pausedByCluster = keys.stream().anyMatch(key -> key.secondSigner() != null || key.recovering() != null);
+        return switch (chain.chainState()) {
+            case PAUSED -> !pausedByCluster;
+            case REFUSED -> ReasonCode.ABOVE_MAX_HEIGHT.word().equals(chain.reason());
+            // A member that is cut off sees no signature for a chain that is paused or prepared, and should see none.
+            case NO_LEADER -> !pausedByCluster && keys.stream().allMatch(KeyTroubles::isPausedNow);
+            default -> false;
+        };
+    }
+
+    /** A member that is silent for a drill needs no help, and the drill has its own warning. */
+    private void unreachable() {
+        List<String> drilled = SiteWarnings.drill(report.members())
+                .map(MemberFacts.Drill::members)
+                .orElse(List.of());
+        for (ClusterReport.Member member : report.members()) {
+            if (member.facts() == null && !drilled.contains(member.name())) {
+                found.add(Problem.of(
+                        Verdict.DEGRADED,
+                        member.name(),
+                        new SilentMember(report, member).why().in(report)));
+            }
+        }
+    }
+
+    /** Members of older releases do not report all of these facts. */
+    private void ofMember(ClusterReport.Member member) {
+        MemberFacts facts = member.facts();
+        if (facts.certificate() != null && facts.certificate().warning() != null) {
+            add(
+                    member,
+                    facts.certificate().warning(),
+                    Advice.of(
+                            "renew the certificate or replace the CA; see docs/members.md#renew-the-certificates. A renewal"
+                                    + " begins on the member's host with: ",
+                            Remedy.run("cluster cert request").onMember(member.name())));
+        }
+        if (facts.disk() != null && facts.disk().warning() != null) {
+            add(member, facts.disk().warning(), Advice.of("free up space for its data directory"));
+        }
+        if (facts.drained()) {
+            add(
+                    member,
+                    "it is drained, and does not lead",
+                    Advice.of(
+                            "when maintenance is finished, run on its host: ",
+                            Remedy.run("cluster undrain").onMember(member.name())));
+        }
+        if (facts.place() != null) {
+            facts.place()
+                    .drift()
+                    .forEach(drift -> add(member, drift, Advice.of("correct its raftkms.toml before its next start")));
+        }
+        warn(member, facts.warnings());
+    }
+
+    private void ofUnusedKey(UnusedKey key) {
+        if (chains.stream()
+                .noneMatch(chain ->
+                        chain.chainId().equals(key.chainId()) && chain.chainState() == ChainState.NOT_CONFIGURED)) {
+            NotReady why = new NotReady(
+                    "key " + key.address() + " is enrolled on chain " + key.chainId() + ", but no member has it",
+                    Advice.of("if the key is no longer in use, retire it: ", key.retirement()));
+            found.add(Problem.of(Verdict.DEGRADED, null, why.in(report)));
+        }
+    }
+
+    /** A member can answer for its status while Raft hangs there. No other check sees that. */
+    private void ofTolerance() {
+        Tolerance.Summary tolerance = report.tolerance();
+        if (tolerance.mayFail() < 0 || !tolerance.neededNow().isEmpty()) {
+            NotReady why = new NotReady(
+                    tolerance.sentence(),
+                    Advice.of(
+                            "check the members that are not available: ",
+                            Remedy.run("cluster status").asOptional()));
+            found.add(Problem.of(Verdict.DEGRADED, null, why.in(report)));
+        }
+    }
+
+    private void add(ClusterReport.Member member, String cause, Advice advice) {
+        found.add(Problem.of(Verdict.DEGRADED, member.name(), new NotReady(cause, advice).in(report)));
+    }
+
+    /** @param warnings null if the member does not report them */
+    private void warn(ClusterReport.Member member, List<String> warnings) {
+        Stream.ofNullable(warnings)
+                .flatMap(List::stream)
+                .forEach(warning -> found.add(Problem.warning(member.name(), Advice.of(warning))));
+    }
+}

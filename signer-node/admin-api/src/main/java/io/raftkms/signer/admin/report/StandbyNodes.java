@@ -1,0 +1,205 @@
+package io.raftkms.signer.admin.report;
+
+import io.raftkms.consensus.message.Advice;
+import io.raftkms.consensus.message.Remedy;
+import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.signer.signing.reason.HolderKind;
+import io.raftkms.signer.signing.reason.PositionText;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+
+/**
+ * Finds the nodes that could not take over from the node that signs. No node is the primary: each is the standby of the
+ * others. A chain that does not sign is left to {@link ChainJudge}. These rows only warn, so they forgive a short lag:
+ * {@link LeavingNode} decides whether a node may be taken away.
+ *
+ * <table>
+ * <caption>The first row that applies to a node</caption>
+ * <tr><td>its relay is silent, or no member has heard of it<td>relay down
+ * <tr><td>it got a signature within {@link #GRACE_MS} of the chain's newest one<td>fit
+ * <tr><td>it is connected, and has asked within {@link #LAG} blocks of the newest signed height<td>fit
+ * <tr><td>its link is younger than {@link #GRACE_MS}, and has not failed<td>not judged yet
+ * <tr><td>it is connected<td>behind
+ * <tr><td>otherwise<td>down
+ * </table>
+ */
+public final class StandbyNodes {
+    /** Covers a node's restart. On a fast chain it also covers the blocks that pass while a relay's report travels. */
+    static final long GRACE_MS = TimeUnit.SECONDS.toMillis(30);
+
+    static final int LAG = 3;
+
+    private static final int MOST_NAMED = 3;
+
+    private enum Fault {
+        RELAY_DOWN,
+        DOWN,
+        BEHIND
+    }
+
+    /** @param relay null for a node that the members dial */
+    private record Unfit(Fault fault, String relay, String host) {
+        String place() {
+            return relay == null ? "on " + host : "behind relay " + relay;
+        }
+    }
+
+    private final ChainEvidence chain;
+    private final long newestHeight;
+    private final long newestSignedMs;
+
+    private StandbyNodes(ChainEvidence chain) {
+        this.chain = chain;
+        this.newestHeight = chain.links().stream()
+                .filter(HeldLink::signs)
+                .flatMap(link -> askedHeight(link).stream())
+                .reduce(0L, Math::max);
+        this.newestSignedMs = chain.lastSignedMs().orElse(0L);
+    }
+
+    /** One warning for each host and fault. A silent relay that is still in the report has a warning of its own. */
+    static List<Advice> warnings(ClusterReport report, List<ChainEvidence> chains) {
+        Map<Unfit, List<String>> found =
+                new TreeMap<>(Comparator.comparing(Unfit::place).thenComparing(Unfit::fault));
+        for (ChainEvidence chain : chains) {
+            new StandbyNodes(chain)
+                    .unfit(report).stream()
+                            .distinct()
+                            .filter(node -> node.fault() != Fault.RELAY_DOWN || !isHeardOf(report, node.relay()))
+                            .forEach(node -> found.computeIfAbsent(node, first -> new ArrayList<>())
+                                    .add(chain.id()));
+        }
+        return found.entrySet().stream()
+                .map(entry -> warning(entry.getKey(), entry.getValue()))
+                .toList();
+    }
+
+    /** For each chain, how many of its nodes are down or behind while another one signs. */
+    public static Map<String, Integer> countUnfit(ClusterReport report) {
+        return ChainEvidence.all(report).stream()
+                .collect(Collectors.toMap(
+                        ChainEvidence::id,
+                        chain -> new StandbyNodes(chain).unfit(report).size()));
+    }
+
+    /** With several keys, the nodes may belong to different validators. */
+    private boolean isJudged() {
+        return chain.signs() && chain.inUse().size() == 1;
+    }
+
+    private List<Unfit> unfit(ClusterReport report) {
+        if (!isJudged()) {
+            return List.of();
+        }
+        List<Unfit> unfit = new ArrayList<>();
+        chain.definition().stream()
+                .flatMap(defined -> defined.relays().stream())
+                .filter(relay -> !isHeardOf(report, relay))
+                .forEach(relay -> unfit.add(new Unfit(Fault.RELAY_DOWN, relay, null)));
+        // Every member has a link to a direct node, and the node uses one of them.
+        chain.links().stream()
+                .collect(Collectors.groupingBy(StandbyNodes::nodeOf))
+                .values()
+                .forEach(links -> fault(links)
+                        .map(fault -> new Unfit(
+                                fault, relayOf(links.get(0)), links.get(0).nodeHost()))
+                        .ifPresent(unfit::add));
+        return unfit;
+    }
+
+    private Optional<Fault> fault(List<HeldLink> links) {
+        if (links.stream().noneMatch(HeldLink::current)) {
+            return Optional.of(Fault.RELAY_DOWN);
+        }
+        if (links.stream().anyMatch(this::keepsUp)) {
+            return Optional.empty();
+        }
+        Optional<HeldLink> used = links.stream().filter(HeldLink::admitted).findFirst();
+        if (used.isPresent()) {
+            return used.filter(this::hadTime).map(link -> Fault.BEHIND);
+        }
+        if (links.stream().anyMatch(HeldLink::parked) && mayBeReachedTwice()) {
+            return Optional.empty();
+        }
+        return links.stream()
+                .filter(link -> hadTime(link) || link.link().lastError() != null)
+                .findFirst()
+                .map(link -> Fault.DOWN);
+    }
+
+    private boolean keepsUp(HeldLink link) {
+        return link.signedMs().filter(age -> age - newestSignedMs < GRACE_MS).isPresent()
+                || (link.admitted()
+                        && askedHeight(link)
+                                .filter(height -> newestHeight - height <= LAG)
+                                .isPresent());
+    }
+
+    /** Measured up to the newest signature, because no node asks while the chain is halted. */
+    private boolean hadTime(HeldLink link) {
+        return TimeUnit.SECONDS.toMillis(link.link().sinceSeconds()) + link.heardMs() - newestSignedMs >= GRACE_MS;
+    }
+
+    /** Members can dial the node that a relay serves, or dial one node at different addresses. */
+    private boolean mayBeReachedTwice() {
+        return chain.links().stream().anyMatch(link -> relayOf(link) == null);
+    }
+
+    private static List<String> nodeOf(HeldLink link) {
+        return List.of(
+                relayOf(link) == null ? link.nodeHost() : link.title(),
+                link.link().validator());
+    }
+
+    private static String relayOf(HeldLink link) {
+        return link.holder().kind() == HolderKind.RELAY ? link.holder().name() : null;
+    }
+
+    static Optional<Long> askedHeight(HeldLink link) {
+        return PositionText.read(link.link().lastAsked()).map(HeightRoundStep::height);
+    }
+
+    private static boolean isHeardOf(ClusterReport report, String relay) {
+        return report.relays().stream().anyMatch(heard -> heard.name().equals(relay));
+    }
+
+    private static Advice warning(Unfit node, List<String> chains) {
+        int more = chains.size() - MOST_NAMED;
+        String names = String.join(", ", chains.subList(0, Math.min(chains.size(), MOST_NAMED)))
+                + (more > 0 ? " and " + more + " more" : "");
+        String standby = chains.size() == 1
+                ? "the standby node of " + names + " " + node.place() + " is "
+                : "the standby nodes of " + names + " " + node.place() + " are ";
+        return switch (node.fault()) {
+            case RELAY_DOWN ->
+                Advice.of(
+                                standby + "unreachable, because no member has heard from the relay: start the relay. If"
+                                        + " its host is gone for good, run: ",
+                                Remedy.run("cluster relay retire")
+                                        .with(node.relay())
+                                        .asOptional())
+                        .after(Remedy.startRelay(node.relay()));
+            case DOWN ->
+                Advice.of(
+                                standby + "not connected: start the node, and check that it listens for this signer and"
+                                        + " uses no other. To see the link's error, run: ",
+                                details(chains))
+                        .then(chains.stream().map(Remedy::startNode).toList());
+            case BEHIND ->
+                Advice.of(
+                        standby + "not keeping up with the chain: check catching_up in the node's /status, and the"
+                                + " node's peers. To see the height that each node asks for, run: ",
+                        details(chains));
+        };
+    }
+
+    private static Remedy details(List<String> chains) {
+        return Remedy.run("cluster status").chain(chains.get(0)).asOptional();
+    }
+}

@@ -1,0 +1,91 @@
+package io.raftkms.signer.admin.report;
+
+import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.protocol.signbytes.Step;
+import io.raftkms.signer.signing.link.UnsignedRequests;
+import io.raftkms.signer.signing.reason.HolderKind;
+import io.raftkms.signer.signing.reason.PositionText;
+import io.raftkms.signer.signing.reason.ReasonCode;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * Takes the refusals that are normal with several nodes out of the links of a report. It needs only what members and
+ * relays of every release report. A node that contradicts itself, or an undeclared one, is reported by the member that
+ * saw the conflict.
+ *
+ * <table>
+ * <caption>Refusals that are no trouble</caption>
+ * <tr><td>a conflict<td>another node was signed for at about that time, or later
+ * <tr><td>a regression<td>in addition, that node has reached the position, and is not refused itself
+ * <tr><td>a conflict of a proposal, after a few minutes<td>always, since the other node may have been retired
+ * </table>
+ *
+ * <p>A proposal at a lower round or step of the mark's height stays: no node got that proposal signed.
+ */
+final class StandbyRefusals {
+    private StandbyRefusals() {}
+
+    static List<HeldLink> removeFrom(List<HeldLink> links) {
+        Map<String, List<HeldLink>> chains =
+                links.stream().collect(Collectors.groupingBy(one -> one.link().chainId()));
+        return links.stream()
+                .map(one -> cleared(one, chains.get(one.link().chainId())))
+                .toList();
+    }
+
+    private static HeldLink cleared(HeldLink link, List<HeldLink> ofChain) {
+        List<HeldLink> others =
+                ofChain.stream().filter(one -> !node(one).equals(node(link))).toList();
+        Predicate<UnsignedRequests> isNormal = refusal ->
+                refusal != null && refusal.refused() && others.stream().anyMatch(other -> covers(other, link, refusal));
+        UnsignedRequests proposal = link.link().reasons().proposal();
+        boolean oldConflict = proposal != null
+                && proposal.reasonCode() == ReasonCode.CONFLICT
+                && proposal.agoMs() >= HeldLink.QUIET_MS;
+        return link.with(link.link()
+                .without(isNormal.test(link.link().reasons().last()), oldConflict || isNormal.test(proposal)));
+    }
+
+    /** The links of several members to one address, and the copies of a relay, are one node. */
+    private static List<String> node(HeldLink link) {
+        String address = link.link().validator();
+        boolean local = link.holder().kind() == HolderKind.RELAY || address.startsWith("unix://");
+        return List.of(local ? link.holder().name() : "", address);
+    }
+
+    private static boolean covers(HeldLink other, HeldLink link, UnsignedRequests refusal) {
+        long oldest = refusal.agoMs() + link.heardMs() + HeldLink.QUIET_MS;
+        if (other.signedMs().filter(age -> age < oldest).isEmpty()) {
+            return false;
+        }
+        return switch (refusal.reasonCode()) {
+            case CONFLICT -> true;
+            case HEIGHT_REGRESSION -> hasReached(other, refusal);
+            case ROUND_REGRESSION, STEP_REGRESSION -> !isProposal(refusal) && hasReached(other, refusal);
+            default -> false;
+        };
+    }
+
+    private static boolean isProposal(UnsignedRequests refusal) {
+        return refusal.request()
+                .asked()
+                .filter(at -> at.step() == Step.PROPOSAL)
+                .isPresent();
+    }
+
+    /** If the mark was raised too far, every node is refused, and none of them covers for another. */
+    private static boolean hasReached(HeldLink other, UnsignedRequests refusal) {
+        UnsignedRequests own = other.link().reasons().last();
+        boolean refusedToo = own != null && own.refused() && own.reasonCode() != ReasonCode.CONFLICT;
+        Optional<HeightRoundStep> asked = refusal.request().asked();
+        return !refusedToo
+                && asked.isPresent()
+                && PositionText.read(other.link().lastAsked())
+                        .filter(reached -> reached.compareTo(asked.get()) >= 0)
+                        .isPresent();
+    }
+}

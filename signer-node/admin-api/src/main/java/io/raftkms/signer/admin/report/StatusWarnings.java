@@ -1,0 +1,207 @@
+package io.raftkms.signer.admin.report;
+
+import io.raftkms.consensus.message.Advice;
+import io.raftkms.consensus.message.Remedy;
+import io.raftkms.consensus.tls.RelayIdentity;
+import io.raftkms.signer.admin.api.KeyReport;
+import io.raftkms.signer.admin.report.ChainEvidence.HeldKey;
+import io.raftkms.signer.signing.link.UnsignedRequests;
+import io.raftkms.signer.signing.reason.ReasonCode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/**
+ * What is wrong on single members, relays or links, although the cluster may be healthy and its chains may sign.
+ *
+ * <p>{@code upgrade.sh} and the pods' readiness look for warnings that begin with {@code member NAME} and contain {@code
+ * cannot sign} or {@code no key}. Keep these words for a member that lacks a key or a fitting share, and use them for nothing else.
+ */
+final class StatusWarnings {
+    private final ClusterReport report;
+    private final List<ChainEvidence> chains;
+    private final Tolerance tolerance;
+    private final List<Advice> warnings = new ArrayList<>();
+
+    private StatusWarnings(ClusterReport report, List<ChainEvidence> chains) {
+        this.report = report;
+        this.chains = chains;
+        this.tolerance = new Tolerance(report);
+    }
+
+    /** One sentence for each warning. */
+    static List<Advice> of(ClusterReport report, List<ChainEvidence> chains) {
+        StatusWarnings found = new StatusWarnings(report, chains);
+        report.answering().forEach(found::ofMember);
+        report.relays().forEach(found::ofRelay);
+        found.warnings.addAll(StandbyNodes.warnings(report, chains));
+        chains.forEach(found::ofChain);
+        StoredKeyHolders.all(report).forEach(key -> key.warning().ifPresent(found.warnings::add));
+        SiteWarnings.of(report).forEach(warning -> found.warnings.add(Advice.of(warning)));
+        return found.warnings.stream()
+                .map(warning -> ConfigurationPaths.complete(report, warning))
+                .toList();
+    }
+
+    /**
+     * Whether the chain is a mistyped id: nothing is enrolled on it, and each member that has it lacks the same key on a
+     * chain on which other members use that key.
+     */
+    static boolean isMistyped(ChainEvidence chain, List<ChainEvidence> all) {
+        return !chain.isDefined()
+                && chain.keys().isEmpty()
+                && !chain.held().isEmpty()
+                && chain.held().stream().allMatch(own -> all.stream().anyMatch(meant -> isMeant(meant, own)));
+    }
+
+    private static boolean isMeant(ChainEvidence chain, HeldKey own) {
+        String publicKey = own.key().publicKey();
+        // The first test is only for speed: with many chains, nearly all fail it.
+        return chain.keys().stream().anyMatch(key -> key.publicKey().equals(publicKey))
+                && chain.heldBy(own.member(), publicKey).isEmpty()
+                && chain.inUse().stream().anyMatch(key -> key.publicKey().equals(publicKey));
+    }
+
+    static String silence(String relay, String host, long heardMs) {
+        return "relay " + relay + " at " + host + " has not been heard from for "
+                + TimeUnit.MILLISECONDS.toSeconds(heardMs) + " s";
+    }
+
+    private void ofMember(ClusterReport.Member member) {
+        String name = member.name();
+        Optional<String> leader =
+                Optional.ofNullable(report.leader()).or(() -> report.leading().map(ClusterReport.Member::name));
+        if (leader.isPresent() && "".equals(member.facts().follows())) {
+            warnings.add(Advice.of("member " + name + " is running but has no contact with the leader " + leader.get()
+                    + ": open the Raft ports in both directions between " + member.address()
+                    + " and the other members"));
+        }
+        List<String> mistyped = chains.stream()
+                .filter(chain ->
+                        chain.held().stream().anyMatch(own -> own.member().equals(name)))
+                .filter(chain -> isMistyped(chain, chains))
+                .map(ChainEvidence::id)
+                .toList();
+        mistyped.forEach(chain -> warnings.add(Advice.of(
+                "member " + name + ": no key is enrolled on chain " + chain
+                        + ". If the chain id is mistyped, correct it in that member's raftkms.toml and run there: ",
+                Remedy.run("reload").onMember(name))));
+        if (!mistyped.isEmpty() || member.role().equals("listener") || member.witness()) {
+            return;
+        }
+        for (ChainEvidence chain : chains) {
+            boolean lacks = needed(chain)
+                    .anyMatch(key -> chain.heldBy(name, key.publicKey())
+                            .filter(MemberFacts.Key::usable)
+                            .isEmpty());
+            boolean holds = chain.held().stream().anyMatch(own -> own.member().equals(name));
+            if (lacks && chain.isDefined() && !holds) {
+                warnings.add(Advice.of(
+                        "member " + name + " cannot sign for chain " + chain.id() + ": it lacks the enrolled key: ",
+                        new DefinedTroubles(report, chain).supply(List.of(name))));
+            } else if (lacks) {
+                warnings.add(Advice.of(
+                        "member " + name + " cannot sign for chain " + chain.id() + ": it lacks the enrolled key, or"
+                                + " the key does not work. Test the key on that member: ",
+                        Remedy.run("doctor").onMember(name).asOptional()));
+            } else if (needed(chain)
+                    .flatMap(key -> tolerance.holders(key.publicKey()).stream())
+                    .anyMatch(key -> tolerance.lacksShare(name, key))) {
+                // The member's own test of the key may be older than the others' shares.
+                warnings.add(Advice.of("member " + name + " cannot sign for chain " + chain.id()
+                        + ": it has no share that matches the other members' shares"));
+            }
+        }
+    }
+
+    private Stream<KeyReport> needed(ChainEvidence chain) {
+        return chain.unsealed().stream()
+                .filter(key -> !chain.isRemoved())
+                .filter(key -> report.unusedKeys().stream()
+                        .noneMatch(unused -> unused.chainId().equals(chain.id())
+                                && unused.publicKey().equals(key.publicKey())));
+    }
+
+    private void ofRelay(RelayReport relay) {
+        if (relay.reachable()) {
+            relay.warnings()
+                    .forEach(warning -> warnings.add(Advice.of("relay " + relay.name()
+                            + (relay.title().equals(RelayIdentity.commonName(relay.name()))
+                                    ? ""
+                                    : " on " + relay.host())
+                            + ": " + warning)));
+        } else {
+            warnings.add(Advice.of(silence(relay.name(), relay.host(), relay.heardMs()))
+                    .then(Remedy.startRelay(relay.name())));
+        }
+    }
+
+    private void ofChain(ChainEvidence chain) {
+        chain.definedOn().forEach((member, said) -> {
+            if (said.fault() != null) {
+                warnings.add(Advice.of("chain " + chain.id() + " on member " + member + ": " + said.fault()));
+            }
+        });
+        DefinedTroubles defined = new DefinedTroubles(report, chain);
+        defined.differentIdentities().map(Advice::of).ifPresent(warnings::add);
+        defined.lacksNextKey().ifPresent(warnings::add);
+        NetworkTroubles networks = new NetworkTroubles(report, chain);
+        warnings.addAll(networks.warnings());
+        boolean secondKey = !chain.inUse().isEmpty()
+                && chain.notEnrolled().stream()
+                        .anyMatch(own -> chain.inUse().stream()
+                                .allMatch(key -> chain.heldBy(own.member(), key.publicKey())
+                                        .isPresent()));
+        if (secondKey) {
+            warnings.add(Advice.of(
+                    "another key of chain " + chain.id()
+                            + " is configured, but not enrolled. To identify the key, run: ",
+                    Remedy.run("doctor").asOptional()));
+        }
+        RequestTroubles requests = new RequestTroubles(report, chain);
+        for (HeldLink link : chain.links()) {
+            String node = "node " + link.link().validator() + " of " + chain.id();
+            if (link.signs() && link.link().answers().late() >= RequestTroubles.LOST) {
+                warnings.add(Advice.of(
+                        "the last " + link.link().answers().late() + " signatures for " + node
+                                + " took more than a second each, and may have missed their blocks. To measure the disk's"
+                                + " speed, run this on the leader's host: ",
+                        Remedy.run("doctor").onLeader().asOptional()));
+            }
+            link.unsigned()
+                    .filter(last -> last.refused() && last.inRow() >= RequestTroubles.LOST)
+                    .filter(last -> link.admitted() && chain.signs())
+                    .ifPresent(last -> warnings.add(Advice.of(link.holder() + " refuses the votes of " + node
+                            + ", while another node's votes are signed: " + last.sentence())));
+            // The votes between them are signed, so the chain's line does not show these.
+            if (link.signs()) {
+                UnsignedRequests proposal = link.link().reasons().proposal();
+                // A takeover often costs a proposal. Nothing is left to do once the mark is confirmed.
+                boolean confirmed = chain.keys().stream().allMatch(key -> key.unconfirmed() == null);
+                if (proposal != null && !(proposal.reasonCode() == ReasonCode.UNCONFIRMED && confirmed)) {
+                    unsigned("proposal", proposal, link, requests);
+                }
+                UnsignedRequests rawBytes = link.link().reasons().rawBytes();
+                // A mismatch names the right network, while the advice for this refusal can only guess it.
+                if (rawBytes != null
+                        && !(rawBytes.reasonCode() == ReasonCode.RAW_BYTES_OFF && networks.anyMismatch())) {
+                    unsigned("request for raw bytes", rawBytes, link, requests);
+                }
+            }
+        }
+    }
+
+    private void unsigned(String what, UnsignedRequests last, HeldLink link, RequestTroubles requests) {
+        if (last != null
+                && last.refused()
+                && (last.inRow() >= RequestTroubles.LOST || last.agoMs() < HeldLink.QUIET_MS)) {
+            warnings.add(Advice.of(
+                    "the last " + what + " of " + link.link().chainId() + " was refused: " + last.sentence() + ": ",
+                    last.reasonCode() == ReasonCode.PAUSED
+                            ? requests.advice(last, link.holder())
+                            : last.advice(requests.situation(link.holder()))));
+        }
+    }
+}

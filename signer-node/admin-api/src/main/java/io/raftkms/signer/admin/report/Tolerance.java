@@ -1,0 +1,236 @@
+package io.raftkms.signer.admin.report;
+
+import io.raftkms.signer.admin.api.KeyReport;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * How many members may fail now, and which may not. The status, the metrics, and every command or script that takes a
+ * member away use this one computation.
+ *
+ * <table>
+ *   <caption>What signing needs</caption>
+ *   <tr><td>always<td>a majority of the voters, and one voter that is no witness
+ *   <tr><td>for a whole key<td>one member on which the key works
+ *   <tr><td>for a threshold key<td>as many fitting shares as the threshold
+ *   <tr><td>for all keys together<td>one member on which all of them work, because only the leader signs
+ * </table>
+ *
+ * <p>A key counts while it is enrolled and not sealed. A whole key that works on no member has nothing to lose, and does not
+ * count.
+ */
+public final class Tolerance {
+    /** A member can answer for its status while Raft hangs there. The leader sends heartbeats far more often than this. */
+    private static final Duration UNHEARD = Duration.ofSeconds(10);
+
+    /**
+     * Signing needs some of these members.
+     *
+     * @param able the members that count now
+     * @param possible how many would count if every member were in order
+     * @param reason the need in words
+     */
+    public record Need(ToleranceKind kind, int required, List<String> able, int possible, String reason) {
+        int spare() {
+            return able.size() - required;
+        }
+
+        boolean failsWithout(Collection<String> away) {
+            long lost = able.stream().filter(away::contains).count();
+            return lost > 0 && lost > spare();
+        }
+
+        /** The need, and the members that meet it. */
+        public String sentence() {
+            return reason + " (available: " + (able.isEmpty() ? "none" : String.join(", ", able)) + ")";
+        }
+    }
+
+    /**
+     * The result for the status. The JSON form is stable: fields may be added, but never changed or removed.
+     *
+     * @param mayFail how many members may fail, whichever they are; negative if too few are left already
+     * @param neededNow members that signing needs until another member is back or repaired
+     * @param neededAlways members that signing needs even when every member is in order
+     * @param neededSites sites that signing needs now
+     * @param shares all threshold keys, also those that are not enrolled
+     */
+    public record Summary(
+            int mayFail,
+            String sentence,
+            List<String> neededNow,
+            List<String> neededAlways,
+            List<String> neededSites,
+            List<FittingShares> shares) {}
+
+    private final List<ClusterReport.Member> live;
+    private final List<FittingShares> shares;
+    private final Need majority;
+    private final Need allKeys;
+    private final List<Need> needs = new ArrayList<>();
+
+    public Tolerance(ClusterReport report) {
+        List<ClusterReport.Member> voters = report.voters();
+        live = voters.stream().filter(one -> takesPart(one, report)).toList();
+        shares = FittingShares.all(report, liveNames(one -> true));
+        int required = voters.size() / 2 + 1;
+        majority = new Need(
+                ToleranceKind.MAJORITY,
+                required,
+                liveNames(one -> true),
+                voters.size(),
+                "a majority is " + required + " of " + voters.size() + " voters");
+        int possible = (int) voters.stream().filter(one -> !one.witness()).count();
+        needs.add(majority);
+        needs.add(new Need(
+                ToleranceKind.KEY,
+                1,
+                liveNames(one -> !one.witness()),
+                possible,
+                "signing needs a voter that is not a witness"));
+        List<String> complete = new ArrayList<>(liveNames(one -> !one.witness()));
+        for (KeyReport key : report.keys()) {
+            if (!key.state().equals(KeyReport.SEALED)) {
+                needOf(key, possible).ifPresent(need -> {
+                    needs.add(need);
+                    // A fitting share helps the leader, but its holder can lead only if the key works there.
+                    List<String> signers = new ArrayList<>(SiteWarnings.signers(live, key));
+                    signers.retainAll(need.able());
+                    if (!signers.isEmpty()) {
+                        complete.retainAll(signers);
+                    }
+                });
+            }
+        }
+        allKeys = new Need(
+                ToleranceKind.KEY,
+                1,
+                List.copyOf(complete),
+                possible,
+                "signing needs a leader with the keys of all chains");
+        needs.add(allKeys);
+        if (complete.isEmpty()) {
+            // Some chains are down already. Another leader may lack the keys of those that still sign.
+            needs.add(new Need(
+                    ToleranceKind.KEY,
+                    1,
+                    liveNames(one -> !one.witness() && one.name().equals(report.leader())),
+                    possible,
+                    "no member has the keys of all chains, so the chains that sign need the present leader"));
+        }
+    }
+
+    private static boolean takesPart(ClusterReport.Member member, ClusterReport report) {
+        if (member.facts() == null) {
+            return false;
+        }
+        if (report.leader() == null || report.leader().equals(member.name())) {
+            return true;
+        }
+        boolean unheard = report.leader().equals(report.self())
+                && member.lastHeardMs() != null
+                && member.lastHeardMs() > UNHEARD.toMillis();
+        return !unheard && !"".equals(member.facts().follows());
+    }
+
+    private Optional<Need> needOf(KeyReport key, int possible) {
+        MemberFacts.Key usable = new MemberFacts.Key(key.chainId(), key.publicKey(), true);
+        List<String> whole = liveNames(one -> !one.witness()
+                && one.facts().keys().contains(usable)
+                && one.facts().share(key.publicKey()).isEmpty());
+        String chain = "chain " + key.chainId() + " needs ";
+        // While a cluster changes to shares, the whole keys sign until enough shares fit.
+        return holders(key.publicKey())
+                .filter(holders -> holders.spare() >= 0 || whole.isEmpty())
+                .map(holders -> new Need(
+                        ToleranceKind.SHARES,
+                        holders.threshold(),
+                        holders.fitting(),
+                        possible,
+                        chain + holders.threshold() + " matching shares"))
+                .or(() -> whole.isEmpty()
+                        ? Optional.empty()
+                        : Optional.of(
+                                new Need(ToleranceKind.KEY, 1, whole, possible, chain + "a member with its key")));
+    }
+
+    private List<String> liveNames(Predicate<ClusterReport.Member> which) {
+        return live.stream()
+                .filter(which)
+                .map(ClusterReport.Member::name)
+                .sorted()
+                .toList();
+    }
+
+    /** How many members may fail, whichever they are; negative if too few are left already. */
+    public int mayFail() {
+        return tightest().spare();
+    }
+
+    /** The same for one threshold key. A leader that is chosen for its other keys may lack this one. */
+    public int mayFail(FittingShares key) {
+        return Math.min(Math.min(key.spare(), majority.spare()), Math.max(0, allKeys.spare()));
+    }
+
+    /** The need with the fewest members to spare. */
+    public Need tightest() {
+        return Collections.min(needs, Comparator.comparingInt(Need::spare));
+    }
+
+    /** What signing would lack without these members, the majority first; empty if they may stop together. */
+    public List<Need> without(Collection<String> away) {
+        return needs.stream().filter(need -> need.failsWithout(away)).toList();
+    }
+
+    /** All threshold keys, also those that are not enrolled. */
+    public List<FittingShares> shares() {
+        return shares;
+    }
+
+    /** Empty if no member that answers has a share file of this key. */
+    public Optional<FittingShares> holders(String publicKey) {
+        return shares.stream().filter(key -> key.publicKey().equals(publicKey)).findFirst();
+    }
+
+    /** Whether a member is known to have no share that fits. Only enough fitting shares can show that. */
+    public boolean lacksShare(String member, FittingShares key) {
+        return key.spare() >= 0
+                && majority.able().contains(member)
+                && !key.fitting().contains(member);
+    }
+
+    Summary summary() {
+        int spare = mayFail();
+        String sentence = spare > 0
+                ? spare + (spare == 1 ? " member" : " members") + " may fail"
+                : (spare == 0 ? "no member may fail: " : "too few members: ")
+                        + tightest().sentence();
+        List<String> sites = live.stream()
+                .map(one -> one.facts().site())
+                .filter(Objects::nonNull)
+                .distinct()
+                .filter(site -> !without(
+                                liveNames(one -> site.equals(one.facts().site())))
+                        .isEmpty())
+                .sorted()
+                .toList();
+        return new Summary(
+                spare,
+                sentence,
+                neededFor(need -> need.able().size() < need.possible()),
+                neededFor(need -> need.possible() <= need.required()),
+                sites,
+                shares);
+    }
+
+    private List<String> neededFor(Predicate<Need> which) {
+        return liveNames(one -> without(List.of(one.name())).stream().anyMatch(which));
+    }
+}

@@ -1,0 +1,111 @@
+package io.raftkms.signer.admin.report;
+
+import static io.raftkms.signer.admin.report.ReportSketch.key;
+import static io.raftkms.signer.admin.report.ReportSketch.link;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkms.signer.admin.api.LedgerReport;
+import io.raftkms.signer.signing.reason.ReasonCode;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** What the status says about a chain that gets no new block, or that is far below the mark. */
+class HaltAdviceTest {
+    private static final String LOCAL = "tcp://127.0.0.1:27101";
+    private static final String VOTE = "10/0/prevote";
+
+    private final ReportSketch cluster = new ReportSketch();
+
+    HaltAdviceTest() {
+        cluster.keys.add(key(new LedgerReport.Mark(10, 0, "prevote"), 3, "enrolled", false, false));
+        cluster.observe(9, true, 0.4, false);
+    }
+
+    @Test
+    void relayWhoseNodeGotTheVoteIsNamedWhicheverNodeIsRead() {
+        cluster.relays.put("val-1", link(LOCAL, VOTE, 16_000L, null));
+        cluster.relays.put("val-2", link(LOCAL, VOTE, 20_000L, ReasonCode.CONFLICT));
+
+        for (boolean readsTheOtherNode : List.of(false, true)) {
+            cluster.observe(9, true, 0.4, readsTheOtherNode);
+            assertNames(ChainState.HALTED, "relay val-1", "val-2");
+            assertThat(cluster.steps()).isEmpty();
+        }
+    }
+
+    @Test
+    void refusalOfARestartedStandbyDoesNotHideTheNode() {
+        cluster.relays.put("val-1", link(LOCAL, VOTE, 600_000L, null));
+        cluster.relays.put("val-2", link(LOCAL, VOTE, null, ReasonCode.CONFLICT));
+
+        assertNames(ChainState.HALTED, "relay val-1", "val-2");
+    }
+
+    @Test
+    void stoppedNodeWhoseRelayHasForgottenTheVoteIsToBeStarted() {
+        cluster.relays.put("val-1", new LinkFacts(ReportSketch.CHAIN, LOCAL, "dialing", 5, 0, null, null, null, null));
+        cluster.relays.put("val-2", link(LOCAL, VOTE, 20_000L, ReasonCode.CONFLICT));
+
+        assertNames(ChainState.HALTED, "relay val-1", "val-2");
+        assertThat(cluster.steps()).containsExactly("START_NODE");
+    }
+
+    @Test
+    void directNodeIsNamedByItsAddressAlsoWithoutRpc() {
+        cluster.links.add(link("tcp://10.0.0.5:26658", VOTE, 600_000L, null));
+        cluster.links.add(link("tcp://10.0.0.6:26658", VOTE, 610_000L, ReasonCode.CONFLICT));
+        assertNames(ChainState.HALTED, "10.0.0.5:26658", "10.0.0.6");
+
+        cluster.observed = List.of();
+        assertNames(ChainState.REFUSED, "10.0.0.5:26658", "10.0.0.6");
+    }
+
+    @Test
+    void noNodeIsNamedOnceTheChainMakesBlocks() {
+        cluster.relays.put("val-1", link(LOCAL, VOTE, 16_000L, null));
+        cluster.relays.put("val-2", link(LOCAL, VOTE, 20_000L, ReasonCode.CONFLICT));
+        cluster.observe(10, false, 0.4, false);
+
+        assertThat(cluster.verdict()).isEqualTo(Verdict.OK);
+    }
+
+    @Test
+    void nodeThatHasMissedAKeySwitchIsToBeRestarted() {
+        cluster.links.add(link(LOCAL, "9/0/precommit", 16_000L, null));
+        LedgerReport.Mark mark = new LedgerReport.Mark(9, 0, "precommit");
+        cluster.keys.set(0, key(mark, 3, "enrolled", false, false));
+        assertThat(cluster.steps()).isEmpty();
+
+        cluster.keys.set(0, key(mark, 0, "enrolled", false, false));
+        assertThat(cluster.steps()).containsExactly("RESTART_NODE");
+    }
+
+    @Test
+    void markFarAboveTheChainIsReportedBeforeAnyNodeAsks() {
+        cluster.observe(900, false, 0.1, false);
+
+        for (boolean unconfirmed : List.of(true, false)) {
+            cluster.keys.set(
+                    0,
+                    key(
+                            new LedgerReport.Mark(9000, Integer.MAX_VALUE, "precommit"),
+                            0,
+                            "enrolled",
+                            unconfirmed,
+                            false));
+            assertThat(cluster.verdict()).isEqualTo(Verdict.DOWN);
+            assertThat(cluster.line().cause()).contains("9000", "block 900");
+            assertThat(cluster.line().remedies())
+                    .extracting(step -> String.join(" ", step.command()))
+                    .containsExactly("pause", "state lower", "resume");
+        }
+    }
+
+    private void assertNames(ChainState state, String holder, String other) {
+        ChainStatus line = cluster.line();
+        assertThat(line.chainState()).isEqualTo(state);
+        assertThat(List.of(line.cause(), line.next()))
+                .allSatisfy(text -> assertThat(text).contains(holder).doesNotContain(other));
+        assertThat(line.next()).contains("peers back", "not be wiped");
+    }
+}

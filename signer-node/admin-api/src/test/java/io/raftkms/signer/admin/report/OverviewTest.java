@@ -1,0 +1,154 @@
+package io.raftkms.signer.admin.report;
+
+import static io.raftkms.signer.admin.report.Verdict.DEGRADED;
+import static io.raftkms.signer.admin.report.Verdict.DOWN;
+import static io.raftkms.signer.admin.report.Verdict.OK;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
+
+import io.raftkms.signer.admin.api.AdminJson;
+import io.raftkms.signer.admin.api.RemedyReport;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
+class OverviewTest {
+    private static final String CHAIN = "chain-1";
+
+    /** Something that happens to a healthy cluster, and the verdict that must follow. */
+    record Event(String name, Verdict verdict, UnaryOperator<SampleCluster> change) {
+        @Override
+        public String toString() {
+            return name;
+        }
+    }
+
+    static List<Event> events() {
+        return List.of(
+                new Event("nothing", OK, cluster -> cluster),
+                new Event("a chain has moved out", OK, cluster -> cluster.seal(CHAIN)),
+                new Event("a pause is scheduled", OK, cluster -> cluster.pauseLater(CHAIN)),
+                new Event("a member is destroyed", DEGRADED, cluster -> cluster.lose("c")),
+                new Event("a member's Raft hangs", DEGRADED, SampleCluster::hang),
+                new Event("a member is drained", DEGRADED, SampleCluster::drain),
+                new Event("a follower lacks a key", DEGRADED, cluster -> cluster.lackKey("b", CHAIN)),
+                new Event("the asked member is cut off", DEGRADED, SampleCluster::cutOff),
+                new Event("an unknown warning", DEGRADED, cluster -> cluster.warn("something new")),
+                new Event("an unknown line on commits", DEGRADED, cluster -> cluster.findInCommits("something new")),
+                new Event("an operator pauses", DEGRADED, cluster -> cluster.pause(CHAIN)),
+                new Event(
+                        "a pause, seen while cut off",
+                        DEGRADED,
+                        cluster -> cluster.pause(CHAIN).cutOff()),
+                new Event(
+                        "max_height is reached",
+                        DEGRADED,
+                        cluster -> cluster.refuse(CHAIN, "height 8 is above max_height 7")),
+                new Event("a second signer pauses", DOWN, cluster -> cluster.pauseForSecondSigner(CHAIN)),
+                new Event("a node stops", DOWN, cluster -> cluster.stopNode(CHAIN)),
+                new Event(
+                        "a node stops, seen while cut off",
+                        DOWN,
+                        cluster -> cluster.stopNode(CHAIN).cutOff()),
+                new Event(
+                        "votes are refused",
+                        DOWN,
+                        cluster -> cluster.refuse(CHAIN, "height regression: asked 6/0/prevote, last height 7")),
+                new Event("the leader lacks a key", DOWN, cluster -> cluster.lackKey("a", CHAIN)),
+                new Event("a key is not enrolled", DOWN, cluster -> cluster.forgetEnrolment(CHAIN)),
+                new Event("the majority is lost", DOWN, SampleCluster::loseLeader));
+    }
+
+    @ParameterizedTest
+    @MethodSource("events")
+    void verdictIsTheSameForOneChainAndForty(Event event) {
+        for (int chains : List.of(1, 40)) {
+            Overview overview =
+                    event.change().apply(new SampleCluster(chains)).report().overview();
+
+            assertThat(overview.severity()).as("%s", overview).isEqualTo(event.verdict());
+            assertThat(overview.headline()).startsWith(event.verdict() + ": ");
+            assertThat(overview.problems().isEmpty()).isEqualTo(event.verdict() == OK);
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("events")
+    void nothingHidesADestroyedMemberOrAChainThatShouldSign(Event event) {
+        SampleCluster destroyed = event.change().apply(new SampleCluster(2)).lose("c");
+        SampleCluster stopped = event.change().apply(new SampleCluster(2)).stopNode("chain-2");
+
+        assertThat(destroyed.report().overview().severity()).isNotEqualTo(OK);
+        assertThat(stopped.report().overview().severity()).isEqualTo(DOWN);
+    }
+
+    /** A state that is added later is DOWN, unless someone decides otherwise here. */
+    @ParameterizedTest
+    @EnumSource(
+            value = ChainState.class,
+            mode = EnumSource.Mode.EXCLUDE,
+            names = {"SIGNING", "PREPARED", "MOVED_OUT", "PAUSED", "NOT_CONFIGURED"})
+    void everyOtherStateIsDown(ChainState state) {
+        assertThat(problemsOf(state))
+                .extracting(Problem::severity, Problem::state)
+                .containsExactly(tuple(DOWN, state.word()));
+    }
+
+    @Test
+    void preparedChainIsNoProblemAndOneWithoutConfigurationIsNoOutage() {
+        assertThat(problemsOf(ChainState.PREPARED)).isEmpty();
+        assertThat(problemsOf(ChainState.NOT_CONFIGURED))
+                .extracting(Problem::severity)
+                .containsExactly(DEGRADED);
+    }
+
+    private static List<Problem> problemsOf(ChainState state) {
+        ClusterReport report = new SampleCluster(1).report();
+        String json = AdminJson.text(report.chains().get(0)).replace("\"signing\"", "\"" + state.word() + "\"");
+        ChainStatus chain = AdminJson.read(json.getBytes(StandardCharsets.UTF_8), ChainStatus.class);
+        return new Problems(report, List.of(chain)).all();
+    }
+
+    @Test
+    void clusterWithoutAChainIsJudgedByItsMembers() {
+        assertThat(new SampleCluster(0).report().overview().severity()).isEqualTo(OK);
+        assertThat(new SampleCluster(0).loseLeader().report().overview().severity())
+                .isEqualTo(DOWN);
+    }
+
+    @Test
+    void worstProblemComesFirstAndEachHasItsRemedy() {
+        Overview overview = new SampleCluster(3)
+                .lose("c")
+                .pause(CHAIN)
+                .lackKey("a", "chain-2")
+                .report()
+                .overview();
+
+        assertThat(overview.problems().get(0).chainId()).isEqualTo("chain-2");
+        assertThat(overview.problems()).allMatch(problem -> !problem.remedies().isEmpty());
+        assertThat(overview.problems())
+                .flatExtracting(Problem::remedies)
+                .extracting(RemedyReport::action, RemedyReport::name)
+                .contains(tuple("start_member", "c"));
+    }
+
+    @Test
+    void lostMajorityIsOneProblemForAllChains() {
+        assertThat(new SampleCluster(40).loseLeader().report().overview().problems())
+                .hasSize(1);
+    }
+
+    @Test
+    void reportWithItsOverviewCanBeReadAgain() {
+        ClusterReport report = new SampleCluster(2).pause(CHAIN).report();
+
+        assertThat(AdminJson.text(report)).contains("\"overview\"");
+        assertThat(AdminJson.read(AdminJson.bytes(report), ClusterReport.class).overview())
+                .isEqualTo(report.overview());
+    }
+}

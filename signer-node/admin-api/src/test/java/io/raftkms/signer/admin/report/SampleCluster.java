@@ -1,0 +1,202 @@
+package io.raftkms.signer.admin.report;
+
+import io.raftkms.signer.admin.api.KeyReport;
+import io.raftkms.signer.admin.api.LedgerReport;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** Builds the report of member a. At first a leads b and c, and holds the links of chains that all sign. */
+public final class SampleCluster {
+    private static final String KEY = "00".repeat(32);
+    private static final MemberFacts.Answers SIGNED = new MemberFacts.Answers(2_000L, 0, 0, null, false, null);
+
+    private final List<String> chains;
+    private final Map<String, KeyReport> ledger = new HashMap<>();
+    private final Map<String, LinkFacts> links = new HashMap<>();
+    private final Set<String> lost = new HashSet<>();
+    private final Set<List<String>> lacking = new HashSet<>();
+    private final List<String> warnings = new ArrayList<>();
+    private final List<String> commits = new ArrayList<>();
+    private String leader = "a";
+    private boolean cutOff;
+    private boolean drained;
+    private long unheardMs = 5;
+
+    /** @param count of the chains, which are named chain-1, chain-2 and so on */
+    public SampleCluster(int count) {
+        chains = IntStream.rangeClosed(1, count).mapToObj(i -> "chain-" + i).toList();
+        for (String chain : chains) {
+            key(chain, "enrolled", null, null);
+            link(chain, "admitted", SIGNED);
+        }
+    }
+
+    public List<String> chains() {
+        return chains;
+    }
+
+    public SampleCluster lose(String member) {
+        lost.add(member);
+        return this;
+    }
+
+    public SampleCluster loseLeader() {
+        leader = null;
+        return lose("b").lose("c");
+    }
+
+    /** Member a hears no leader, while b leads c. */
+    public SampleCluster cutOff() {
+        leader = "b";
+        cutOff = true;
+        return this;
+    }
+
+    /** Member c answers for its status, but the leader has not heard its Raft for a minute. */
+    public SampleCluster hang() {
+        unheardMs = 60_000;
+        return this;
+    }
+
+    public SampleCluster drain() {
+        drained = true;
+        return this;
+    }
+
+    public SampleCluster warn(String warning) {
+        warnings.add(warning);
+        return this;
+    }
+
+    public SampleCluster findInCommits(String line) {
+        commits.add(line);
+        return this;
+    }
+
+    public SampleCluster lackKey(String member, String chain) {
+        lacking.add(List.of(member, chain));
+        return this;
+    }
+
+    public SampleCluster pause(String chain) {
+        return key(chain, "paused", null, null).link(chain, "admitted", null);
+    }
+
+    public SampleCluster pauseLater(String chain) {
+        return key(chain, "paused", 1_000L, null);
+    }
+
+    public SampleCluster pauseForSecondSigner(String chain) {
+        return key(chain, "paused", null, true);
+    }
+
+    public SampleCluster seal(String chain) {
+        return key(chain, KeyReport.SEALED, null, null);
+    }
+
+    public SampleCluster forgetEnrolment(String chain) {
+        ledger.remove(chain);
+        return this;
+    }
+
+    public SampleCluster stopNode(String chain) {
+        return link(chain, "dialing", null);
+    }
+
+    /** @param sentence the reason, as a member without reason codes reports it */
+    public SampleCluster refuse(String chain, String sentence) {
+        return link(chain, "admitted", new MemberFacts.Answers(9_000L, 0, 4, 100L, true, sentence));
+    }
+
+    private SampleCluster key(String chain, String state, Long pausedFrom, Boolean secondSigner) {
+        LedgerReport.Mark mark = new LedgerReport.Mark(7, 0, "precommit");
+        ledger.put(
+                chain,
+                new KeyReport(
+                        chain,
+                        "ed25519",
+                        KEY,
+                        "A6F4BC32",
+                        "new chain",
+                        mark,
+                        3,
+                        state,
+                        pausedFrom,
+                        null,
+                        null,
+                        null,
+                        null,
+                        secondSigner,
+                        null));
+        return this;
+    }
+
+    private SampleCluster link(String chain, String state, MemberFacts.Answers answers) {
+        links.put(
+                chain, new LinkFacts(chain, "tcp://10.0.0.5:26658", state, 5, 9, "7/0/precommit", null, 0.4, answers));
+        return this;
+    }
+
+    public ClusterReport report() {
+        List<ClusterReport.Member> members =
+                Stream.of("a", "b", "c").map(this::member).toList();
+        boolean led = leader != null && !cutOff;
+        return new ClusterReport(
+                led,
+                null,
+                null,
+                "cluster-1",
+                "a",
+                led ? leader : null,
+                3,
+                57,
+                57,
+                members,
+                chains.stream().filter(ledger::containsKey).map(ledger::get).toList(),
+                List.of(),
+                ClusterHealth.of(led ? Optional.empty() : Optional.of(NotReady.noLeader("a", members, true))));
+    }
+
+    private ClusterReport.Member member(String name) {
+        boolean answers = !lost.contains(name);
+        return new ClusterReport.Member(
+                name,
+                "0" + name,
+                name + ":26670",
+                name.equals(leader) ? "leader" : "follower",
+                answers,
+                name.equals("c") ? unheardMs : 5,
+                0L,
+                answers ? facts(name) : null);
+    }
+
+    private MemberFacts facts(String name) {
+        boolean self = name.equals("a");
+        return new MemberFacts(
+                "0.1.0",
+                name.equals(cutOff ? "b" : "a")
+                        ? chains.stream().map(links::get).toList()
+                        : List.of(),
+                chains.stream()
+                        .filter(chain -> !lacking.contains(List.of(name, chain)))
+                        .map(chain -> new MemberFacts.Key(chain, KEY, true))
+                        .toList(),
+                null,
+                new MemberPlace(drained && name.equals("c"), 57, 5, List.of()),
+                null,
+                self ? commits : List.of(),
+                null,
+                self ? warnings : List.of(),
+                leader == null || (cutOff && self) ? "" : leader,
+                List.of(),
+                "/var/lib/raftkms/raftkms.toml",
+                null);
+    }
+}

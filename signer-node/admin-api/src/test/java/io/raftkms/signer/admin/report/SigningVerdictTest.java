@@ -1,0 +1,435 @@
+package io.raftkms.signer.admin.report;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkms.signer.admin.api.AdminJson;
+import io.raftkms.signer.admin.api.KeyReport;
+import io.raftkms.signer.admin.api.LedgerReport;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class SigningVerdictTest {
+    private static final String NODE = "tcp://127.0.0.1:26658";
+    private static final LedgerReport.Mark FLOOR = new LedgerReport.Mark(9, Integer.MAX_VALUE, "none");
+    private static final LedgerReport.Mark SIGNED = new LedgerReport.Mark(123, 0, "precommit");
+
+    @Test
+    void namesTheLastPositionOfEachChain() {
+        ClusterReport report = ready(
+                List.of(link("chain-1", "parked"), link("chain-1", "admitted"), link("chain-2", "admitted")),
+                List.of(key("chain-1", SIGNED), key("chain-2", SIGNED)));
+
+        assertThat(report.sentence()).isEqualTo("SIGNING: chain-1 at 123/0/precommit, chain-2 at 123/0/precommit");
+    }
+
+    @Test
+    void staysShortWithManyChains() {
+        List<String> chains =
+                IntStream.rangeClosed(1, 5).mapToObj(i -> "chain-" + i).toList();
+        ClusterReport report = ready(
+                chains.stream().map(chain -> link(chain, "admitted")).toList(),
+                chains.stream().map(chain -> key(chain, SIGNED)).toList());
+
+        assertThat(report.sentence()).endsWith("chain-3 at 123/0/precommit and 2 more");
+    }
+
+    @Test
+    void saysWhyNotAndWhatToDo() {
+        ClusterReport report =
+                report(false, "no leader", "start the members", null, List.of(), List.of(key("chain-1", SIGNED)));
+
+        assertThat(report.sentence()).isEqualTo("NOT SIGNING: no leader: start the members");
+        assertThat(report.health().healthy()).isFalse();
+    }
+
+    @Test
+    void nothingIsSignedWhileNoNodeAsks() {
+        List<KeyReport> keys = List.of(key("chain-1", SIGNED));
+
+        assertThat(ready(List.of(link("chain-1", "dialing")), keys).sentence())
+                .startsWith("NOT SIGNING: no node of chain-1 ");
+        assertThat(ready(List.of(), keys).sentence())
+                .startsWith("NOT SIGNING: no member or relay has a link to a node of chain-1: ");
+    }
+
+    @Test
+    void adviceInTheSentenceOfAnOlderMemberIsNotRepeated() {
+        LinkFacts refusing = link(
+                "chain-1",
+                "admitted",
+                "5000000/0/prevote",
+                refused(
+                        4,
+                        "height is too far above the last one: asked 5000000/0/prevote, last height 0; if the chain"
+                                + " really is there, run: raftkms state raise"));
+        ClusterReport report = ready(List.of(refusing), List.of(key("chain-1", FLOOR)));
+
+        assertThat(report.sentence())
+                .startsWith("NOT SIGNING: every vote of chain-1 is refused: height is too far above the last one: asked"
+                        + " 5000000/0/prevote, last height 0: the chain can confirm the jump in height only after")
+                .doesNotContain("state raise");
+        assertThat(report.verdict().headline())
+                .isEqualTo(
+                        "NOT SIGNING: every vote of chain-1 is refused: the node asks for a height far above the mark");
+        assertThat(SigningVerdict.lost(report)).isPresent();
+    }
+
+    /** Whoever lowers the mark then may sign twice. */
+    @Test
+    void nodeBelowTheMarkIsToCatchUp() {
+        LinkFacts refusing = link(
+                "chain-1",
+                "admitted",
+                "7/0/prevote",
+                refused(2, "height regression: asked 7/0/prevote, last height 9"));
+
+        assertThat(ready(List.of(refusing), List.of(key("chain-1", FLOOR))).sentence())
+                .startsWith(
+                        "NOT SIGNING: every vote of chain-1 is refused: height regression: asked 7/0/prevote, last height 9: let the node catch up")
+                .doesNotContain("lower", "forget", "never-used");
+    }
+
+    @Test
+    void refusalsOfOneNodeAreAWarningWhileVotesOfAnotherAreSigned() {
+        LinkFacts good = link("chain-1", "admitted", "123/0/precommit", signed(900));
+        LinkFacts behind = link("chain-1", "admitted", "7/0/prevote", refused(9, "height regression"));
+        ClusterReport report = ready(List.of(behind, good), List.of(key("chain-1", SIGNED)));
+
+        assertThat(report.sentence()).isEqualTo("SIGNING: chain-1 at 123/0/precommit");
+        assertThat(report.verdict().warnings()).singleElement().asString().contains("height regression");
+        assertThat(SigningVerdict.lost(report)).isEmpty();
+    }
+
+    @Test
+    void votesWithoutAnAnswerAreLost() {
+        MemberFacts.Answers silent = new MemberFacts.Answers(60_000L, 0, 1, 2_000L, false, "the key gave no signature");
+        ClusterReport report = ready(
+                List.of(
+                        link("chain-1", "dialing", "124/0/prevote", silent),
+                        link("chain-1", "admitted", "124/0/prevote", silent)),
+                List.of(key("chain-1", SIGNED)));
+
+        assertThat(report.sentence())
+                .startsWith("NOT SIGNING: votes of chain-1 get no answer: the key gave no signature: ");
+    }
+
+    @Test
+    void oneUnansweredVoteOfAFailoverIsNoCause() {
+        ClusterReport report = ready(
+                List.of(
+                        link(
+                                "chain-1",
+                                "parked",
+                                "124/0/prevote",
+                                new MemberFacts.Answers(9L, 0, 1, 800L, false, "gone")),
+                        link("chain-1", "admitted", "124/0/prevote", signed(300))),
+                List.of(key("chain-1", SIGNED)));
+
+        assertThat(report.verdict().signing()).isTrue();
+    }
+
+    @Test
+    void lateSignaturesAreAWarning() {
+        LinkFacts slow =
+                link("chain-1", "admitted", "123/0/precommit", new MemberFacts.Answers(900L, 4, 0, null, false, null));
+        ClusterReport report = ready(List.of(slow), List.of(key("chain-1", SIGNED)));
+
+        assertThat(report.verdict().signing()).isTrue();
+        assertThat(report.verdict().warnings())
+                .singleElement()
+                .asString()
+                .startsWith(
+                        "the last 4 signatures for node tcp://127.0.0.1:26658 of chain-1 took more than a second each");
+    }
+
+    /** To start a node that runs does not help. */
+    @Test
+    void connectedNodeThatAsksNobodyHereRuns() {
+        List<KeyReport> keys = List.of(key("chain-1", SIGNED));
+        ClusterReport report = ready(List.of(link("chain-1", "parked")), keys);
+
+        assertThat(report.sentence())
+                .containsSubsequence("NOT SIGNING: no node of chain-1", "waiting for b,")
+                .doesNotContain(": start the node");
+        assertThat(report(true, null, null, "a", List.of(member("a", "a", link("chain-1", "parked"))), keys)
+                        .sentence())
+                .contains("stop any other signer");
+    }
+
+    @Test
+    void connectedNodeThatAsksForNoVotesIsNotSignedFor() {
+        LinkFacts idle = new LinkFacts(
+                "chain-1",
+                NODE,
+                "admitted",
+                600,
+                90,
+                null,
+                null,
+                null,
+                new MemberFacts.Answers(null, 0, 0, null, false, null));
+
+        assertThat(ready(List.of(idle), List.of(key("chain-1", FLOOR))).sentence())
+                .startsWith("NOT SIGNING: the node of chain-1 is connected, but is not requesting votes: ");
+    }
+
+    /** Its Raft port is blocked, and its ledger is old; the others answer it and sign. */
+    @Test
+    void memberThatIsCutOffSaysWhatTheOthersSay() {
+        ClusterReport report = report(
+                false,
+                "no leader is heard here",
+                "open the Raft ports",
+                null,
+                List.of(
+                        member("a", "", link("chain-1", "parked")),
+                        member("b", "b", link("chain-1", "admitted", "200/0/precommit", signed(700))),
+                        member("c", "b", link("chain-1", "parked"))),
+                List.of(key("chain-1", SIGNED)));
+
+        assertThat(report.sentence()).isEqualTo("SIGNING: chain-1 at 200/0/precommit");
+        assertThat(report.verdict().warnings())
+                .singleElement()
+                .asString()
+                .containsSubsequence("member a ", "leader b", "Raft port", "a:26670");
+    }
+
+    /** On the member with the mistake, too, although it is not ready itself. */
+    @Test
+    void mistypedChainOfOneMemberIsAWarning() {
+        List<ClusterReport.Member> members = List.of(
+                member("a", "a", link("chain-1", "admitted", "123/0/precommit", signed(700))),
+                member("b", "a", link("chain-1", "parked")),
+                member("c", "a", link("chian-1", "dialing")));
+        List<KeyReport> keys = List.of(key("chain-1", SIGNED));
+
+        for (ClusterReport report : List.of(
+                report(true, null, null, "a", members, keys),
+                report(false, "RK-1011 …", "add it", "a", members, keys))) {
+            assertThat(report.sentence()).isEqualTo("SIGNING: chain-1 at 123/0/precommit");
+            assertThat(report.verdict().warnings())
+                    .singleElement()
+                    .asString()
+                    .startsWith("member c: no key is enrolled on chain chian-1");
+        }
+    }
+
+    @Test
+    void pausedKeyIsNotSignedWithThoughItWasAMomentAgo() {
+        KeyReport paused =
+                new KeyReport("chain-1", "ed25519", "aa", "AA", "new", SIGNED, 1, "paused", null, null, null, null);
+
+        assertThat(ready(List.of(link("chain-1", "admitted", "123/0/precommit", signed(700))), List.of(paused))
+                        .sentence())
+                .isEqualTo("NOT SIGNING: key of chain chain-1 is paused: raftkms resume -c FILE --chain-id chain-1");
+    }
+
+    /** Otherwise the loss of the one member that has the key would come as a surprise. */
+    @Test
+    void memberWithoutTheEnrolledKeyIsAWarning() {
+        LinkFacts link = link("chain-1", "admitted", "123/0/precommit", signed(700));
+        MemberFacts wrong = new MemberFacts("1", List.of(), List.of(new MemberFacts.Key("chain-1", "bb", true)));
+        ClusterReport report = report(
+                true,
+                null,
+                null,
+                "a",
+                List.of(
+                        member("a", "a", link),
+                        new ClusterReport.Member("b", "0b", "b:26670", "follower", true, null, null, wrong)),
+                List.of(key("chain-1", SIGNED)));
+
+        assertThat(report.verdict().signing()).isTrue();
+        assertThat(report.verdict().warnings())
+                .singleElement()
+                .asString()
+                .startsWith("member b cannot sign for chain chain-1: it lacks the enrolled key");
+    }
+
+    @Test
+    void judgesByTheLinksOfARelayUntilItIsSilent() {
+        List<LinkFacts> links = List.of(link("chain-1", "admitted", "123/0/precommit", signed(100)));
+        RelayReport relay =
+                new RelayReport("node", "10.0.0.5", "1", 300, "2030-01-01T00:00:00Z", links, List.of("a warning"));
+
+        SigningVerdict heard = withRelays(relay.after(60_000), relay).verdict();
+        SigningVerdict silent = withRelays(relay.after(60_000)).verdict();
+
+        assertThat(heard.sentence()).isEqualTo("SIGNING: chain-1 at 123/0/precommit");
+        assertThat(heard.warnings()).containsExactly("relay node: a warning");
+        assertThat(silent.signing()).isFalse();
+        assertThat(silent.cause()).endsWith("relay node at 10.0.0.5 has not been heard from for 60 s");
+    }
+
+    @Test
+    void keepsOfARelaysReportOnlyPlainTextAboutItsOwnChains() {
+        FromRelay said = new FromRelay(
+                "1\u001b[2J",
+                List.of(
+                        link("chain-1", "admitted", null, new MemberFacts.Answers(null, 0, 9, null, false, null)),
+                        link("chain-2", "admitted", null, refused(9, "no"))),
+                List.of("first\nREADY"));
+
+        FromRelay kept = FromRelay.read(AdminJson.bytes(said), List.of("chain-1"));
+
+        assertThat(kept.version()).isEqualTo("1?[2J");
+        assertThat(kept.warnings()).containsExactly("first?READY");
+        assertThat(kept.links())
+                .singleElement()
+                .satisfies(link -> assertThat(link.answers().failures()).isZero());
+    }
+
+    /** The node never repeats a refused request, and a halted chain makes no other. */
+    @Test
+    void oneRefusalIsTheChainsStateButLeavesReadinessAsItIs() {
+        MemberFacts.Answers once = new MemberFacts.Answers(900L, 0, 1, 100L, true, "conflicting data");
+        ClusterReport report =
+                ready(List.of(link("chain-1", "admitted", "123/0/precommit", once)), List.of(key("chain-1", SIGNED)));
+
+        assertThat(report.chains()).extracting(ChainStatus::chainState).containsExactly(ChainState.REFUSED);
+        assertThat(report.verdict().signing()).isFalse();
+        assertThat(SigningVerdict.lost(report)).isEmpty();
+    }
+
+    @Test
+    void keyWhoseMarkFallsBehindThatOfAnotherKeyOfTheChainDoesNotSign() {
+        KeyReport idle =
+                new KeyReport("chain-1", "ed25519", "bb", "BB", "new", FLOOR, 1, "enrolled", null, null, null, null);
+        ClusterReport report = ready(List.of(link("chain-1", "admitted")), List.of(key("chain-1", SIGNED), idle));
+
+        assertThat(report.sentence())
+                .startsWith("NOT SIGNING: key BB of chain chain-1 has signed nothing above height 9");
+    }
+
+    @Test
+    void pointsToRecoveryOnlyIfTheMajorityIsSilent() {
+        ClusterReport.Member self = drilling("a", false);
+
+        assertThat(NotReady.noLeader("a", List.of(self, absent("b"), absent("c")), true)
+                        .next())
+                .contains("docs/recover.md#a-lost-majority");
+        assertThat(NotReady.noLeader("a", List.of(self, drilling("b", false), absent("c")), true)
+                        .next())
+                .doesNotContain("docs/recover.md");
+    }
+
+    @Test
+    void memberThatFailsDuringASiteDrillIsToldApartFromTheSilentOne() {
+        List<ClusterReport.Member> members = List.of(drilling("a", true), absent("b"), absent("c"));
+
+        assertThat(NotReady.noLeader("a", members, true).next())
+                .containsSubsequence("b failed", "site fra", "20 s", "restart c", "systemctl restart raftkms");
+    }
+
+    @Test
+    void memberThatWasRestartedDuringASiteDrillIsNotCalledSilent() {
+        ClusterReport report =
+                report(true, null, null, "a", List.of(drilling("a", true), drilling("c", false)), List.of());
+
+        assertThat(report.verdict().warnings())
+                .containsExactly("drill: c of site fra is no longer silent; a restart ends the silence early");
+    }
+
+    /** @param knows whether it knows that c is silent for a drill */
+    private static ClusterReport.Member drilling(String name, boolean knows) {
+        MemberFacts.Drill drill = knows ? new MemberFacts.Drill("fra", List.of("c"), 20) : null;
+        MemberPlace place = new MemberPlace(false, 1, 1, List.of(), false, null, null, null, drill, null);
+        MemberFacts facts = new MemberFacts("1", List.of(), List.of(), null, place, null);
+        return new ClusterReport.Member(name, "0" + name, name + ":26670", "follower", true, null, null, facts);
+    }
+
+    private static ClusterReport.Member absent(String name) {
+        return new ClusterReport.Member(name, "0" + name, name + ":26670", "unknown", false, null, null, null);
+    }
+
+    /** Each member has heard the relay at another time. */
+    private static ClusterReport withRelays(RelayReport... heard) {
+        List<ClusterReport.Member> members = Stream.of(heard)
+                .map(relay -> new MemberFacts(
+                        "1",
+                        List.of(),
+                        List.of(new MemberFacts.Key("chain-1", "aa", true)),
+                        null,
+                        null,
+                        null,
+                        null,
+                        null,
+                        null,
+                        "a",
+                        List.of(relay)))
+                .map(facts -> new ClusterReport.Member("a", "0a", "a:26670", "leader", true, null, null, facts))
+                .toList();
+        return report(true, null, null, "a", members, List.of(key("chain-1", SIGNED)));
+    }
+
+    @Test
+    void isInTheJsonWhichCommandsReadAsBefore() {
+        ClusterReport report = ready(List.of(link("chain-1", "admitted")), List.of(key("chain-1", SIGNED)));
+
+        assertThat(AdminJson.text(report)).contains("\"sentence\" : \"SIGNING: chain-1 at 123/0/precommit\"");
+        assertThat(AdminJson.read(AdminJson.bytes(report), ClusterReport.class)).isEqualTo(report);
+    }
+
+    private static ClusterReport ready(List<LinkFacts> links, List<KeyReport> keys) {
+        return report(true, null, null, links, keys);
+    }
+
+    private static ClusterReport report(
+            boolean ready, String cause, String next, List<LinkFacts> links, List<KeyReport> keys) {
+        List<MemberFacts.Key> own = keys.stream()
+                .map(key -> new MemberFacts.Key(key.chainId(), key.publicKey(), true))
+                .toList();
+        MemberFacts facts = new MemberFacts("1", links, own);
+        List<ClusterReport.Member> members = Stream.of(facts, (MemberFacts) null)
+                .map(one -> new ClusterReport.Member(
+                        one != null ? "a" : "b", "0a", "a:26670", "leader", one != null, null, null, one))
+                .toList();
+        return new ClusterReport(ready, cause, next, "cluster-1", "a", "a", 1, 1, 1, members, keys, List.of());
+    }
+
+    private static ClusterReport report(
+            boolean ready,
+            String cause,
+            String next,
+            String leader,
+            List<ClusterReport.Member> members,
+            List<KeyReport> keys) {
+        return new ClusterReport(ready, cause, next, "cluster-1", "a", leader, 1, 1, 1, members, keys, List.of());
+    }
+
+    /**
+     * @param follows the leader that it hears; empty for none
+     */
+    private static ClusterReport.Member member(String name, String follows, LinkFacts link) {
+        MemberFacts facts = new MemberFacts("1", List.of(), List.of(new MemberFacts.Key(link.chainId(), "aa", true)))
+                .with(none -> List.of(link), follows);
+        return new ClusterReport.Member(name, "0" + name, name + ":26670", "follower", true, null, null, facts);
+    }
+
+    /** A link that has signed a moment ago if it is admitted, and else never. */
+    private static LinkFacts link(String chainId, String state) {
+        return link(
+                chainId,
+                state,
+                null,
+                new MemberFacts.Answers(state.equals("admitted") ? 100L : null, 0, 0, null, false, null));
+    }
+
+    private static LinkFacts link(String chainId, String state, String asked, MemberFacts.Answers answers) {
+        return new LinkFacts(chainId, NODE, state, 1, 1, asked, null, null, answers);
+    }
+
+    private static MemberFacts.Answers signed(long agoMs) {
+        return new MemberFacts.Answers(agoMs, 0, 0, null, false, null);
+    }
+
+    private static MemberFacts.Answers refused(int times, String reason) {
+        return new MemberFacts.Answers(null, 0, times, 100L, true, reason);
+    }
+
+    private static KeyReport key(String chainId, LedgerReport.Mark mark) {
+        return new KeyReport(chainId, "ed25519", "aa", "AA", "new", mark, 1, "enrolled", null, null, null, null);
+    }
+}

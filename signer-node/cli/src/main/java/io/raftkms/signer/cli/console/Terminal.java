@@ -1,6 +1,0 @@
-package io.raftkms.signer.cli.console;
-
-/** What a person sees and answers: the output of commands, pages that replace each other, and questions. */
-public final class Terminal {
-    private Terminal() {}
-}

@@ -1,2 +1,0 @@
-/** {@code raftkms drill}: failover, site and chain drills. */
-package io.raftkms.signer.cli.drill;

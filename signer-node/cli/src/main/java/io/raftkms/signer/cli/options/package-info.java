@@ -1,0 +1,2 @@
+/** The options and base classes that several commands share. */
+package io.raftkms.signer.cli.options;

@@ -1,0 +1,86 @@
+package io.raftkms.signer.daemon.admin;
+
+import io.raftkms.consensus.cluster.ClusterMember;
+import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.signer.admin.api.Arguments;
+import io.raftkms.signer.admin.api.ConfirmReport;
+import io.raftkms.signer.admin.api.ConfirmRequest;
+import io.raftkms.signer.admin.api.RpcAddresses;
+import io.raftkms.signer.admin.calls.AdminRoute;
+import io.raftkms.signer.daemon.chain.MarkConfirmations;
+import io.raftkms.signer.marks.plan.Plan;
+import io.raftkms.signer.marks.plan.Planned;
+import io.vertx.ext.web.Router;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Lets the leader confirm a mark by reading the chain: {@link AdminRoute#CONFIRM} of {@link ConfirmRequest} to {@link
+ * ConfirmReport}. The answer comes when the mark is confirmed, or after a few seconds; the leader then goes on reading,
+ * and the call can be repeated.
+ */
+public final class ConfirmCommands implements RouteGroup {
+    private static final Duration WAIT = Duration.ofSeconds(5);
+
+    private final ClusterMember member;
+    private final LedgerCommands ledger;
+    private final MarkConfirmations confirmations;
+
+    public ConfirmCommands(ClusterMember member, LedgerCommands ledger, MarkConfirmations confirmations) {
+        this.member = member;
+        this.ledger = ledger;
+        this.confirmations = confirmations;
+    }
+
+    @Override
+    public void addTo(Router router) {
+        AdminRoutes.post(router, AdminRoute.CONFIRM, this::confirm);
+    }
+
+    /** Fails with {@link CommandException}. */
+    public CompletableFuture<ConfirmReport> confirm(ConfirmRequest request) {
+        KeyId key = ledger.configuredOrEnrolled(request.chainId(), request.publicKey());
+        ledger.requireLeader();
+        ConfirmReport before = report(key);
+        if (before.confirmed()) {
+            return CompletableFuture.completedFuture(before);
+        }
+        return Arguments.usage(() -> confirmations.confirm(key, RpcAddresses.parse(request.rpc(), request.rpcCa())))
+                .map(ended -> ended.completeOnTimeout(null, WAIT.toMillis(), TimeUnit.MILLISECONDS)
+                        .thenApply(done -> report(key)))
+                .orElseGet(() -> notRead(key));
+    }
+
+    /** The node may have confirmed the mark a moment ago, or this member may have stopped leading. */
+    private CompletableFuture<ConfirmReport> notRead(KeyId key) {
+        ConfirmReport report = report(key);
+        if (report.confirmed() || !member.leadership().ready()) {
+            return CompletableFuture.completedFuture(report);
+        }
+        throw new CommandException(
+                MessageCode.CONFIRMATION_REFUSED,
+                "chain " + key.chainId() + " has no rpc in the leader's configuration",
+                "Add --rpc with the RPC address of a node of the chain, such as http://127.0.0.1:26657.");
+    }
+
+    private ConfirmReport report(KeyId key) {
+        Planned planned = ledger.planning().confirmation(key);
+        Optional<String> progress = confirmations.progress(key);
+        if (planned.plan() instanceof Plan.Refuse refuse) {
+            // After an alarm, the progress says what has paused the key.
+            throw progress.map(alarm -> new CommandException(refuse.code(), alarm))
+                    .orElseGet(refuse::toException);
+        }
+        boolean confirmed = planned.plan() instanceof Plan.Done;
+        return new ConfirmReport(
+                key.chainId(),
+                key.publicKey().hex(),
+                planned.result().orElseThrow().mark(),
+                confirmed,
+                confirmed ? null : progress.orElse("the leader has changed"));
+    }
+}

@@ -1,0 +1,112 @@
+package io.raftkms.signer.daemon.admin;
+
+import io.raftkms.consensus.MemberId;
+import io.raftkms.consensus.cluster.ClusterMember;
+import io.raftkms.consensus.message.Advice;
+import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Placeholder;
+import io.raftkms.consensus.message.Remedy;
+import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.protocol.ConsensusPublicKey;
+import io.raftkms.signer.admin.api.Arguments;
+import io.raftkms.signer.admin.api.ChainSelection;
+import io.raftkms.signer.admin.api.PlanReport;
+import io.raftkms.signer.admin.api.PlanRequest;
+import io.raftkms.signer.admin.api.RpcAddresses;
+import io.raftkms.signer.admin.calls.AdminRoute;
+import io.raftkms.signer.admin.report.Holders;
+import io.raftkms.signer.admin.report.KeyReadiness;
+import io.raftkms.signer.admin.report.MembersReport;
+import io.raftkms.signer.daemon.status.ClusterView;
+import io.raftkms.signer.home.definitions.ResolvedChain;
+import io.raftkms.signer.io.ExtraAuthorities;
+import io.raftkms.signer.marks.plan.Intent;
+import io.raftkms.signer.marks.plan.PlanMessages;
+import io.vertx.ext.web.Router;
+import java.net.URI;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/**
+ * Serves {@link AdminRoute#PLAN}. The asked member plans, so the operator's RPC addresses have to be reachable only from
+ * its host, and the leader may run an older release.
+ */
+public final class PlanCommands implements RouteGroup {
+    private final ClusterMember member;
+    private final ClusterView view;
+    private final LedgerCommands ledger;
+    private final Function<String, ResolvedChain> chains;
+
+    public PlanCommands(
+            ClusterMember member, ClusterView view, LedgerCommands ledger, Function<String, ResolvedChain> chains) {
+        this.member = member;
+        this.view = view;
+        this.ledger = ledger;
+        this.chains = chains;
+    }
+
+    @Override
+    public void addTo(Router router) {
+        AdminRoutes.post(router, AdminRoute.PLAN, this::plan);
+    }
+
+    private CompletableFuture<PlanReport> plan(PlanRequest request) {
+        boolean onlyRaises =
+                request.wanted().raise() && request.wanted().files().isEmpty();
+        if (member.self().isWitness() && !onlyRaises && !request.dryRun()) {
+            // The leader enforces this. Here it spares the operator the questions.
+            throw new CommandException(
+                    MessageCode.WITNESS_REFUSED,
+                    "the leader does not accept this command from the witness "
+                            + member.self().name());
+        }
+        if (request.wanted().takeOver()
+                && request.publicKey() == null
+                && chains.apply(request.chainId()).isRemoved()) {
+            throw new CommandException(
+                    MessageCode.DEFINITION_REFUSED,
+                    request.chainId() + " was removed",
+                    Advice.of(
+                            "To use the chain again, run: ",
+                            Remedy.run("chain add").with(request.chainId(), "--key", Placeholder.KEY_FILE)));
+        }
+        Intent intent = Arguments.usage(() -> PlanMessages.intent(request, key(request)));
+        RpcAddresses given = Arguments.usage(() -> addresses(request.nodes()));
+        Optional<String> remoteLeader =
+                view.leader().filter(leader -> !leader.equals(member.self())).map(MemberId::name);
+        return ledger.planning()
+                .prepare(intent, given, () -> holders(intent.key()), remoteLeader)
+                .thenApply(planned -> PlanMessages.report(intent, planned));
+    }
+
+    private static RpcAddresses addresses(PlanRequest.Nodes nodes) {
+        return new RpcAddresses(
+                nodes.rpc().stream().map(URI::create).toList(),
+                nodes.authorities().stream()
+                        .map(ExtraAuthorities::ofPem)
+                        .reduce(ExtraAuthorities.NONE, ExtraAuthorities::and));
+    }
+
+    /**
+     * A takeover can name a key that this member lacks, or has not opened yet. The holders then show that. So can a dry run
+     * after a growth, because only the first real import defines the chains.
+     */
+    private KeyId key(PlanRequest request) {
+        if (request.publicKey() != null && (request.wanted().takeOver() || request.dryRun())) {
+            KeyId named = new KeyId(request.chainId(), ConsensusPublicKey.ofHex(request.publicKey()));
+            if (request.wanted().takeOver() || ledger.planning().isGrown(named)) {
+                return named;
+            }
+        }
+        return ledger.configuredOrEnrolled(request.chainId(), request.publicKey());
+    }
+
+    private Holders holders(KeyId key) {
+        MembersReport members =
+                view.members(new ChainSelection(Set.of(key.chainId()))).join();
+        return new KeyReadiness(members, key, chains.apply(key.chainId()).definition()).holders();
+    }
+}

@@ -1,0 +1,75 @@
+package io.raftkms.signer.daemon.admin;
+
+import io.raftkms.signer.admin.api.AdminJson;
+import io.raftkms.signer.admin.calls.AdminReply;
+import io.raftkms.signer.admin.report.ChainStatus;
+import io.raftkms.signer.admin.report.ClusterHealth;
+import io.raftkms.signer.admin.report.ClusterReport;
+import io.raftkms.signer.admin.report.NotReady;
+import io.raftkms.signer.daemon.status.ClusterView;
+import io.vertx.ext.web.Router;
+import io.vertx.ext.web.RoutingContext;
+import java.util.Optional;
+
+/**
+ * The two questions of the status, for probes and monitors. They answer at once, from {@link ClusterView#recent}.
+ *
+ * <table>
+ * <caption>Routes</caption>
+ * <tr><td>GET /healthz/cluster</td><td>200 if the cluster is healthy and no recovery is unfinished, else 503 and the cause</td></tr>
+ * <tr><td>GET /healthz/chains/ID</td><td>200 if the chain signs, else 503 with its state and the cause</td></tr>
+ * <tr><td>GET /api/chains/ID</td><td>{@link ChainStatus}</td></tr>
+ * </table>
+ *
+ * A chain that the cluster does not know is answered with 404.
+ */
+final class StatusRoutes {
+    private static final int UNKNOWN_CHAIN = 404;
+
+    private final ClusterView view;
+
+    StatusRoutes(ClusterView view) {
+        this.view = view;
+    }
+
+    void addTo(Router router) {
+        AdminRoutes.read(router, "/healthz/cluster").handler(context -> {
+            Optional<String> fault = fault(view.recent());
+            answer(
+                    context,
+                    fault.isEmpty(),
+                    fault.map(cause -> "not healthy: " + cause).orElse("healthy"));
+        });
+        AdminRoutes.read(router, "/healthz/chains/:id")
+                .handler(context -> chain(context)
+                        .ifPresent(chain -> answer(
+                                context, chain.signs(), chain.state() + (chain.signs() ? "" : ": " + chain.cause()))));
+        AdminRoutes.read(router, "/api/chains/:id")
+                .handler(context -> chain(context)
+                        .ifPresent(chain ->
+                                AdminRoutes.send(context, new AdminReply(AdminReply.OK, AdminJson.bytes(chain)))));
+    }
+
+    /** An unfinished recovery is no part of {@link ClusterHealth}, because scripts wait for that before they finish it. */
+    private static Optional<String> fault(ClusterReport report) {
+        return report.health()
+                .fault()
+                .map(NotReady::cause)
+                .or(() -> Optional.of(report.unfinishedRecoveries())
+                        .filter(chains -> !chains.isEmpty())
+                        .map(chains -> "the recovery is unfinished for " + String.join(", ", chains)));
+    }
+
+    /** The chain that the path names. If there is none, the request is answered here. */
+    private Optional<ChainStatus> chain(RoutingContext context) {
+        Optional<ChainStatus> chain = view.recent().chain(context.pathParam("id"));
+        if (chain.isEmpty()) {
+            AdminRoutes.text(context, UNKNOWN_CHAIN, "unknown chain\n");
+        }
+        return chain;
+    }
+
+    private static void answer(RoutingContext context, boolean good, String line) {
+        AdminRoutes.text(context, good ? AdminReply.OK : AdminRoutes.UNAVAILABLE, line + "\n");
+    }
+}

@@ -1,0 +1,2 @@
+/** Decides when a running member or relay stops trusting the old CA. */
+package io.raftkms.signer.daemon.authority;

@@ -1,0 +1,143 @@
+package io.raftkms.signer.daemon.chain;
+
+
+import io.raftkms.signer.admin.api.ChainObservation.KeyObservation;
+import io.raftkms.signer.daemon.chain.WatchedKey.CommitResult;
+import io.raftkms.signer.marks.rpc.Commit;
+import io.raftkms.signer.marks.rpc.ValidatorSet;
+import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Whether one key is in the validator set, and which commits lack its vote. Warns once when several commits in a row do.
+ * A validator outside the set misses nothing.
+ */
+final class Attendance {
+    static final int IN_A_ROW = 3;
+    static final int WINDOW = 100;
+
+    private static final Logger LOG = LoggerFactory.getLogger(Attendance.class);
+
+    private enum Vote {
+        PRESENT,
+        SIGNED_BUT_MISSING,
+        NOT_SIGNED
+    }
+
+    private final String chainId;
+    private final String address;
+    private final Deque<Vote> window = new ArrayDeque<>();
+    private long late;
+    private long missing;
+    private long lateInARow;
+    private long upTo;
+    /** As last seen, also while the set cannot be read. */
+    private boolean outside;
+
+    Attendance(String chainId, String address) {
+        this.chainId = chainId;
+        this.address = address;
+    }
+
+    /**
+     * Counts a commit.
+     *
+     * @param set the validators at the commit's height, if they could be read
+     * @return false if the validator was outside the set, so that nothing was counted
+     */
+    boolean add(Commit commit, CommitResult result, Optional<ValidatorSet> set) {
+        boolean present = commit.signers().contains(address);
+        boolean wasOutside = outside;
+        outside = !present && set.map(known -> !known.contains(address)).orElse(outside);
+        if (outside != wasOutside) {
+            String state =
+                    outside ? "is not in the validator set (jailed or inactive)" : "is in the validator set again";
+            LOG.info("chain {}: {} {} at block {}", chainId, address, state, commit.height());
+        }
+        if (outside) {
+            endRow();
+            return false;
+        }
+        if (present) {
+            count(Vote.PRESENT);
+            warning()
+                    .ifPresent(before ->
+                            LOG.info("{}; the commit of block {} contains the vote again", before, commit.height()));
+            endRow();
+        } else {
+            missed(commit.height(), result == CommitResult.LATE);
+        }
+        return true;
+    }
+
+    private void missed(long height, boolean signed) {
+        count(signed ? Vote.SIGNED_BUT_MISSING : Vote.NOT_SIGNED);
+        late += signed ? 1 : 0;
+        missing += signed ? 0 : 1;
+        lateInARow = signed ? lateInARow + 1 : 0;
+        upTo = height;
+        if (late + missing == IN_A_ROW) {
+            warning().ifPresent(LOG::warn);
+        }
+    }
+
+    private void count(Vote vote) {
+        window.addLast(vote);
+        if (window.size() > WINDOW) {
+            window.removeFirst();
+        }
+    }
+
+    private void endRow() {
+        late = 0;
+        missing = 0;
+        lateInARow = 0;
+    }
+
+    /** Begins anew, when this member stops or begins to read commits. */
+    void forget() {
+        endRow();
+        window.clear();
+        outside = false;
+    }
+
+    /** A sentence while votes are missing. */
+    Optional<String> warning() {
+        if (late + missing < IN_A_ROW) {
+            return Optional.empty();
+        }
+        return Optional.of("chain " + chainId + ": " + (late + missing) + " commits in a row, up to block " + upTo
+                + ", lack the vote of " + address + " (signed here, but too late: " + late + "; not signed here: "
+                + missing + ")");
+    }
+
+    /** @param set the present validators, if they are known */
+    KeyObservation observation(Optional<ValidatorSet> set, boolean votesNotCounted, long proposalsLostInARow) {
+        int gaps = 0;
+        int presentInARow = 0;
+        Vote before = Vote.PRESENT;
+        for (Vote vote : window) {
+            gaps += before == Vote.PRESENT && vote != Vote.PRESENT ? 1 : 0;
+            presentInARow = vote == Vote.PRESENT ? presentInARow + 1 : 0;
+            before = vote;
+        }
+        return new KeyObservation(
+                address,
+                set.map(known -> known.contains(address)).orElse(null),
+                set.map(known -> known.share(List.of(address))).orElse(null),
+                window.size(),
+                window.size() - Collections.frequency(window, Vote.PRESENT),
+                Collections.frequency(window, Vote.SIGNED_BUT_MISSING),
+                late + missing,
+                lateInARow,
+                votesNotCounted,
+                proposalsLostInARow,
+                gaps,
+                presentInARow);
+    }
+}

@@ -1,0 +1,620 @@
+package io.raftkms.signer.daemon.chain;
+
+import io.raftkms.consensus.message.Advice;
+import io.raftkms.consensus.message.Placeholder;
+import io.raftkms.consensus.message.Remedy;
+import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.consensus.rule.KeyState;
+import io.raftkms.signer.admin.api.ChainObservation;
+import io.raftkms.signer.admin.api.ChainObservation.KeyObservation;
+import io.raftkms.signer.daemon.chain.CommitWatch.CommitCounts;
+import io.raftkms.signer.daemon.chain.HaltWatch.Progress;
+import io.raftkms.signer.daemon.chain.HaltWatch.Tip;
+import io.raftkms.signer.daemon.chain.WatchedKey.CommitResult;
+import io.raftkms.signer.daemon.chain.WatchedKey.Comparison;
+import io.raftkms.signer.marks.evidence.RetryPause;
+import io.raftkms.signer.marks.evidence.RpcSources;
+import io.raftkms.signer.marks.plan.ConfirmationRule.NewestBlock;
+import io.raftkms.signer.marks.plan.VoteFinding;
+import io.raftkms.signer.marks.rpc.ChainRpc;
+import io.raftkms.signer.marks.rpc.ChainSignatures;
+import io.raftkms.signer.marks.rpc.Commit;
+import io.raftkms.signer.marks.rpc.CommitSequence;
+import io.raftkms.signer.marks.rpc.ConsensusState;
+import io.raftkms.signer.marks.rpc.NodeStatus;
+import io.raftkms.signer.marks.rpc.ValidatorSet;
+import java.io.IOException;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reads the commits of one chain and compares them with the signatures of every key that is enrolled there. Every
+ * member remembers what was signed, but only the leader reads commits. A commit whose comparison fails is read again.
+ *
+ * <p>If a commit has a signature of a key above its mark, the cluster could sign something else there: the key was
+ * enrolled too low, or another signer has it. Then the mark is raised, also when it is no alarm yet. Whoever begins to
+ * lead searches the older blocks for such signatures, so none is forgotten when a leader is lost before it has raised
+ * the mark. A search that fails is repeated with back-off, while new commits are compared.
+ *
+ * <p>Everything that the status shows comes from the nodes that are believed. The {@link Witnesses} only add verified votes.
+ */
+final class ChainCommits {
+    /** So that a check ends soon, and the status is up to date. */
+    static final int AT_ONCE = 30;
+    /** Older commits are skipped after an interruption. */
+    static final int MOST_BEHIND = 100;
+    /** A node that restarts fails a few times; nobody needs to know. */
+    static final int TOLD_FAILURES = 4;
+
+    /** A check begins no further commit after this time, so that a slow node does not make the status old. */
+    private static final long COMPARE_NANOS = Duration.ofSeconds(5).toNanos();
+    /** A pruning node drops its oldest blocks while they are read, so reading resumes this far above them. */
+    private static final int PRUNING_MARGIN = 5;
+    /** A cache that cannot be passed keeps an unfinished commit for a day, so it is awaited only for so many blocks. */
+    private static final int UNFINISHED_BLOCKS = 5;
+    /** One for each second that a check lasts. */
+    private static final int MOST_NOTED = 64;
+
+    /** One failed call does not make everything unknown that was seen a moment ago. */
+    private static final int BLIND_FAILURES = 2;
+
+    /** For a search through older blocks, doubled twice after failures; comparing new blocks waits for it. */
+    private static final Duration SEARCH = Duration.ofSeconds(5);
+    /** How long one of several addresses may fail before the status says so. */
+    private static final long SPARE_PATIENCE_NANOS = Duration.ofMinutes(1).toNanos();
+
+    /** How long a node may show new blocks without giving a final commit for any of them. */
+    private static final long COMMIT_PATIENCE_NANOS = Duration.ofMinutes(1).toNanos();
+
+    private static final long NOT_BEGUN = -1;
+    private static final Logger LOG = LoggerFactory.getLogger(ChainCommits.class);
+
+    private final String chainId;
+    private final RpcSources settings;
+    private final LedgerCalls ledger;
+    private final CommitCounts counts;
+    private final ChainRpc node;
+    private final Witnesses witnesses;
+    private final UnsettledHeights unsettled;
+    private final LongSupplier nanoTime;
+    private final Clock clock;
+    private final RetryPause retry;
+
+    private final Map<KeyId, WatchedKey> keys = new TreeMap<>();
+    private final Map<KeyId, CopiedKeyAlarm> alarms = new TreeMap<>();
+    private final Map<KeyId, OlderBlocks> searches = new TreeMap<>();
+    /** This chain's keys in the ledger at several times, oldest first. Guarded by itself. */
+    private final Deque<List<KeyState>> noted = new ArrayDeque<>();
+
+    private final Set<Long> foreignAt = new HashSet<>();
+    /** The witnesses that were named in the log for a vote that does not fit the chain. */
+    private final Set<String> misfits = new HashSet<>();
+
+    private Optional<NewestBlock> believed = Optional.empty();
+    private HaltWatch halt;
+    private ChainValidators validators;
+    private OpenValidators open;
+    private long next = NOT_BEGUN;
+    /** Whether commits were left out after an interruption, and have not been searched since. */
+    private boolean skipped;
+
+    private String failure = "";
+    private long signedAtFailure;
+    /** Whether nothing was signed between the last two failures. */
+    private boolean failedInSilence;
+
+    private long allAnsweredNanos;
+    /** When a commit was last compared, or none was waiting. */
+    private long keptUpNanos;
+    /** The first of the commits in a row that were unfinished and lacked a vote. */
+    private Optional<Long> unfinishedFrom = Optional.empty();
+
+    private volatile List<String> warnings = List.of();
+    private volatile Optional<Seen> seen = Optional.empty();
+
+    /** The search through the blocks below the row, for one key. */
+    private static final class OlderBlocks {
+        /** The first height whose commit is compared for this key. */
+        private final long rowStart;
+
+        private final RetryPause retry;
+        private boolean searched;
+        private Optional<String> warning = Optional.empty();
+
+        OlderBlocks(long rowStart, LongSupplier nanoTime) {
+            this.rowStart = rowStart;
+            this.retry = new RetryPause(nanoTime);
+        }
+    }
+
+    /** The result of the last check, from which any thread can make an observation. */
+    private record Seen(
+            Optional<Tip> tip,
+            Progress progress,
+            Optional<Long> haltedAt,
+            boolean corroborated,
+            Optional<String> trouble,
+            List<KeyObservation> keys) {}
+
+    ChainCommits(
+            RpcSources settings,
+            ChainRpc node,
+            Witnesses witnesses,
+            LedgerCalls ledger,
+            CommitCounts counts,
+            LongSupplier nanoTime,
+            Clock clock) {
+        this.chainId = settings.chainId();
+        this.settings = settings;
+        this.ledger = ledger;
+        this.counts = counts;
+        this.node = node;
+        this.witnesses = witnesses;
+        this.unsettled = new UnsettledHeights(nanoTime);
+        this.nanoTime = nanoTime;
+        this.clock = clock;
+        this.retry = new RetryPause(nanoTime);
+        this.halt = new HaltWatch(node, nanoTime, clock);
+        this.validators = new ChainValidators(node, nanoTime);
+        this.open = new OpenValidators(node);
+
+        counts.show(chainId);
+    }
+
+    RpcSources settings() {
+        return settings;
+    }
+
+    /** Lines for the status, each with its severity; none if nothing is wrong. Any thread may ask. */
+    List<String> warnings() {
+        return warnings;
+    }
+
+    /** Empty unless this member led at the last check. Any thread may ask. */
+    Optional<ChainObservation> observation() {
+        return seen.map(last -> {
+            boolean halted = last.progress() == Progress.HALTED;
+            boolean known = halted || last.progress() == Progress.RUNNING;
+            return new ChainObservation(
+                    chainId,
+                    last.tip().map(Tip::height).orElse(null),
+                    last.tip()
+                            .map(tip -> TimeUnit.NANOSECONDS.toMillis(nanoTime.getAsLong() - tip.appearedNanos()))
+                            .orElse(null),
+                    known ? halted : null,
+                    last.haltedAt().orElse(null),
+                    last.corroborated(),
+                    last.trouble().orElse(null),
+                    last.keys());
+        });
+    }
+
+    /**
+     * Compares the commits that are new since the last check.
+     *
+     * @param leads whether this member is the leader
+     */
+    void check(boolean leads) throws InterruptedException {
+        remember();
+        // A prepared chain is read only if an operator has asked for RPC.
+        boolean reads = leads && !(settings.isOptional() && keys.isEmpty());
+        if (!reads) {
+            stopReading();
+        } else if (retry.isOver() || nodeIsBack()) {
+            try {
+                read();
+                worked();
+            } catch (IOException e) {
+                failed(e);
+            }
+        }
+        if (reads) {
+            hearWitnesses();
+        }
+        warnings = describe();
+        seen = reads ? Optional.of(see()) : Optional.empty();
+    }
+
+    private void hearWitnesses() throws InterruptedException {
+        Optional<LongPredicate> heights = unsettled.due();
+        if (heights.isPresent() && !keys.isEmpty()) {
+            witnesses.look(List.copyOf(keys.keySet()), MOST_BEHIND, heights.get(), Duration.ZERO);
+        }
+        try {
+            witnesses.offer(this::judge);
+        } catch (IOException e) {
+            LOG.debug("chain {}: a vote will be judged again: {}", chainId, e.getMessage());
+        }
+    }
+
+    /** As {@link #certain}, the ledger is read after the vote, and is complete before anything follows. */
+    private void judge(Witnesses.Sighting sighting) throws IOException, InterruptedException {
+        remember();
+        WatchedKey key = keys.get(sighting.key());
+        if (key == null || key.judge(sighting) == VoteFinding.NOTHING) {
+            return;
+        }
+        if (believed.filter(block -> sighting.contradicts(block, clock.instant()))
+                .isPresent()) {
+            if (misfits.add(sighting.node())) {
+                LOG.warn("{}", sighting.warning());
+            }
+            return;
+        }
+        ledger.complete();
+        remember();
+        VoteFinding finding = key.judge(sighting);
+        act(key, finding, sighting.vote().at().height());
+        if (finding == VoteFinding.SECOND_SIGNER && keys.containsKey(key.key())) {
+            count(sighting.vote().at().height(), CommitResult.FOREIGN);
+        }
+    }
+
+    /**
+     * Whether votes are signed again after a silence in which RPC failed. The node was then probably down, as in every
+     * takeover, so its RPC is tried before the back-off ends.
+     */
+    private boolean nodeIsBack() {
+        return failedInSilence && signedHeight() > signedAtFailure;
+    }
+
+    private long signedHeight() {
+        return keys.values().stream().mapToLong(WatchedKey::signedHeight).max().orElse(0);
+    }
+
+    private void stopReading() {
+        next = NOT_BEGUN;
+        retry.reset();
+        unsettled.reset();
+        searches.clear();
+        keys.values().forEach(WatchedKey::startRow);
+        halt = new HaltWatch(node, nanoTime, clock);
+        validators = new ChainValidators(node, nanoTime);
+        open = new OpenValidators(node);
+    }
+
+    /**
+     * Takes note of what the cluster has signed, also while a check waits for a node. The ledger keeps only some ten heights,
+     * which are three seconds on a fast chain. Any thread may call this.
+     */
+    void noteLedger() {
+        synchronized (noted) {
+            if (noted.size() == MOST_NOTED) {
+                noted.removeFirst();
+            }
+            noted.addLast(ledger.applied().keys().stream()
+                    .filter(key -> key.key().chainId().equals(chainId) && !key.sealed())
+                    .toList());
+        }
+    }
+
+    private void remember() {
+        List<List<KeyState>> states;
+        synchronized (noted) {
+            noteLedger();
+            states = List.copyOf(noted);
+            noted.clear();
+        }
+        states.forEach(this::remember);
+    }
+
+    private void remember(List<KeyState> enrolled) {
+        List<KeyId> ids = enrolled.stream().map(KeyState::key).toList();
+        keys.keySet().retainAll(ids);
+        alarms.keySet().retainAll(ids);
+        searches.keySet().retainAll(ids);
+        for (KeyState key : enrolled) {
+            keys.computeIfAbsent(key.key(), id -> new WatchedKey(id, clock)).remember(key);
+        }
+    }
+
+    private void read() throws IOException, InterruptedException {
+        NodeStatus status = node.current();
+        halt.saw(status);
+        long newest = status.height();
+        if (next == NOT_BEGUN || node.failures().isEmpty()) {
+            allAnsweredNanos = nanoTime.getAsLong();
+        }
+        if (next == NOT_BEGUN || next >= newest - 1) {
+            keptUpNanos = nanoTime.getAsLong();
+        }
+        // A stuck node shows one old block again and again, which does not move the tip.
+        boolean isTip = newest == halt.tip().orElseThrow().height();
+        if (isTip) {
+            believed = Optional.of(new NewestBlock(newest, status.time()));
+        }
+        boolean restarted = isTip && newest < next - MOST_BEHIND;
+        if (next == NOT_BEGUN || restarted) {
+            keys.values().forEach(WatchedKey::startRow);
+            beginRow(Math.max(1, newest));
+        } else if (next < newest - MOST_BEHIND) {
+            next = newest - MOST_BEHIND;
+            skipped = true;
+        } else if (skipped && next >= newest - AT_ONCE) {
+            // Only after the comparison: a search raises the mark, and then the commits below it raise no alarm.
+            if (compareUpTo(newest)) {
+                beginRow(next);
+            }
+        }
+        // The node may be pruned, or the chain may have begun above height 1.
+        next = Math.max(next, Math.min(status.earliest(), newest));
+        for (WatchedKey key : List.copyOf(keys.values())) {
+            search(key, searches.computeIfAbsent(key.key(), id -> new OlderBlocks(next, nanoTime)));
+        }
+        compareUpTo(newest);
+
+        long signed = signedHeight();
+        boolean quiet = halt.isDue(signed);
+        if (isTip && next >= newest && (quiet || (newest > 0 && validators.set().isEmpty()))) {
+            validators.followNewest(newest, addresses());
+        }
+        if (quiet) {
+            open.readAbove(halt.tip().orElseThrow().height());
+            Progress before = halt.progress();
+            Optional<ConsensusState> votes = halt.judge(validators.set().map(open::with), signed);
+            if (before != Progress.HALTED && halt.progress() == Progress.HALTED) {
+                LOG.warn("chain {}: RPC shows no block after {}", chainId, newest);
+            }
+            keys.values().forEach(key -> key.lookAtOpenHeight(halt.waitsAt(), presentValidators(), votes));
+        }
+    }
+
+    /** Those of the open height while the chain is quiet, and otherwise those of the last commit that was followed. */
+    private Optional<ValidatorSet> presentValidators() {
+        return halt.tip().flatMap(tip -> open.above(tip.height())).or(validators::set);
+    }
+
+    /** The blocks below a row are not compared, so they have to be searched. */
+    private void beginRow(long height) {
+        next = height;
+        skipped = false;
+        unfinishedFrom = Optional.empty();
+        searches.clear();
+    }
+
+    /** Returns false if the time has run out. */
+    private boolean compareUpTo(long newest) throws IOException, InterruptedException {
+        // The commit of the newest block may still grow.
+        long end = Math.min(newest, next + AT_ONCE);
+        long began = nanoTime.getAsLong();
+        CommitSequence commits = new CommitSequence(node, next, end);
+        while (next < end && nanoTime.getAsLong() - began < COMPARE_NANOS) {
+            Commit commit;
+            try {
+                commit = commits.next();
+            } catch (IOException e) {
+                long earliest = node.earliestAbove(next).orElseThrow(() -> e);
+                next = Math.max(earliest, Math.min(newest, earliest + PRUNING_MARGIN));
+                skipped = true;
+                return true;
+            }
+            boolean conclusive = commit.isFinal() || commit.signers().containsAll(addresses());
+            if (!conclusive && newest - next <= UNFINISHED_BLOCKS) {
+                return true;
+            }
+            compare(next, commit);
+            if (conclusive) {
+                keptUpNanos = nanoTime.getAsLong();
+                unfinishedFrom = Optional.empty();
+            } else if (unfinishedFrom.isEmpty()) {
+                unfinishedFrom = Optional.of(next);
+            }
+            next++;
+            // An address that fails now and then must not be asked less and less often.
+            worked();
+        }
+        return next >= end;
+    }
+
+    private void search(WatchedKey key, OlderBlocks older) throws IOException, InterruptedException {
+        if (older.searched || !older.retry.isOver()) {
+            return;
+        }
+        Duration limit = SEARCH.multipliedBy(1L << Math.min(older.retry.failures(), 2));
+        ChainSignatures.Search search = key.signatures().search(node, key.mark(), limit, nanoTime);
+        if (key.judge(search) != VoteFinding.NOTHING) {
+            // Another member may have signed it as a leader that this one does not know of yet.
+            ledger.complete();
+            remember();
+            act(key, key.judge(search), search.highest().orElseThrow().height());
+        }
+        Optional<String> trouble = search.trouble()
+                .or(() ->
+                        search.newest() < older.rowStart - 1 ? Optional.of(behind(search.newest())) : Optional.empty());
+        older.searched = trouble.isEmpty();
+        older.warning =
+                trouble.map(why -> "chain " + chainId + ": older blocks have not been searched for signatures of "
+                        + key.address() + ", so the key's mark may be too low. The search will be retried. It failed"
+                        + " with: " + why);
+        if (!older.searched) {
+            older.retry.failed();
+            if (older.retry.failures() == 1) {
+                older.warning.ifPresent(LOG::warn);
+            }
+        } else if (older.retry.failures() > 0) {
+            LOG.info("chain {}: older blocks have now been searched for signatures of {}", chainId, key.address());
+        }
+    }
+
+    private void act(WatchedKey key, VoteFinding finding, long height) throws IOException, InterruptedException {
+        if (!keys.containsKey(key.key())) {
+            return;
+        }
+        switch (finding) {
+            case SECOND_SIGNER -> alarm(key).raise(height);
+            case ABOVE_MARK -> raise(key, height);
+            case UNPROVEN -> key.noteClaim(height);
+            case NOTHING -> {}
+        }
+    }
+
+    private void raise(WatchedKey key, long height) throws IOException, InterruptedException {
+        ledger.raise(key.key(), height);
+        LOG.warn(
+                "chain {}: the commit of block {} contains a signature from {} above the high-water mark {}, so"
+                        + " raftkms raised the mark to the end of that block's height",
+                chainId,
+                height,
+                key.address(),
+                key.mark().asMark());
+    }
+
+    private void compare(long height, Commit commit) throws IOException, InterruptedException {
+        // Its votes were signed before it was read, so the ledger is read after it.
+        remember();
+        Map<WatchedKey, CommitResult> results = new LinkedHashMap<>();
+        for (WatchedKey key : List.copyOf(keys.values())) {
+            Comparison comparison = certain(key, height, commit);
+            act(key, comparison.finding(), height);
+            results.put(key, comparison.result());
+        }
+        validators.follow(commit, addresses());
+        boolean settled = true;
+        for (Map.Entry<WatchedKey, CommitResult> one : results.entrySet()) {
+            WatchedKey key = one.getKey();
+            // An unfinished commit does not show that a vote was missed.
+            boolean tells = commit.isFinal() || commit.signers().contains(key.address());
+            if (!tells || key.count(commit, one.getValue(), validators.set())) {
+                count(height, one.getValue());
+                settled &= one.getValue() == CommitResult.IN_TIME || one.getValue() == CommitResult.FOREIGN;
+            }
+        }
+        unsettled.compared(height, settled);
+    }
+
+    /** Several nodes may show the same foreign vote. */
+    private void count(long height, CommitResult result) {
+        if (result != CommitResult.FOREIGN || foreignAt.add(height)) {
+            counts.add(chainId, result);
+        }
+        foreignAt.removeIf(one -> Math.abs(one - height) > 2 * MOST_BEHIND);
+    }
+
+    private List<String> addresses() {
+        return keys.values().stream().map(WatchedKey::address).toList();
+    }
+
+    /**
+     * Another member may have signed the vote as a leader that this one does not know of yet, or the key may have been
+     * sealed for another signer. So before an alarm, or before a mark is raised, the ledger has to be complete.
+     */
+    private Comparison certain(WatchedKey key, long height, Commit commit) throws IOException, InterruptedException {
+        Comparison first = key.compare(height, commit);
+        if (first.finding() == VoteFinding.NOTHING) {
+            return first;
+        }
+        ledger.complete();
+        remember();
+        return keys.containsKey(key.key()) ? key.compare(height, commit) : new Comparison(CommitResult.UNKNOWN);
+    }
+
+    private CopiedKeyAlarm alarm(WatchedKey key) {
+        return alarms.computeIfAbsent(
+                key.key(), id -> new CopiedKeyAlarm(key, settings.stopOnForeignSignature(), ledger));
+    }
+
+    private void worked() {
+        if (retry.failures() >= TOLD_FAILURES) {
+            LOG.info("chain {}: commits are being checked again", chainId);
+        }
+        retry.reset();
+    }
+
+    private void failed(IOException e) {
+        failedInSilence = retry.failures() > 0 && signedHeight() == signedAtFailure;
+        signedAtFailure = signedHeight();
+        retry.failed();
+        failure = e.getMessage();
+        if (retry.failures() >= BLIND_FAILURES) {
+            halt.interrupt();
+        }
+        if (retry.failures() == TOLD_FAILURES) {
+            LOG.warn("{}; trying again", notCompared(failure));
+        }
+    }
+
+    /** Why nothing is known about the chain at present. */
+    private Optional<String> trouble(int afterFailures) {
+        if (retry.failures() >= afterFailures) {
+            return Optional.of(failure);
+        }
+        if (next != NOT_BEGUN && retry.failures() == 0 && nanoTime.getAsLong() - keptUpNanos > COMMIT_PATIENCE_NANOS) {
+            return Optional.of("node " + node + ": it has newer blocks, but gives no final commit for block "
+                    + unfinishedFrom.orElse(next));
+        }
+        return halt.tip().filter(tip -> halt.progress() == Progress.NODE_BEHIND).map(tip -> behind(tip.height()));
+    }
+
+    private Advice repair() {
+        String blind = "Missed blocks and a second signer go unnoticed until RPC works. ";
+        if (!settings.usesRelays()) {
+            return Advice.of(blind + "Check the RPC node, or give the chain another rpc address");
+        }
+        return Advice.of(
+                blind + "Check that the node runs and serves RPC on localhost. If it uses another port, run `",
+                Remedy.run("chain set").with(chainId, "--relay-rpc", Placeholder.PORT),
+                "`. To sign without RPC, run `",
+                Remedy.run("chain set").with(chainId, "--no-relay-rpc"),
+                "`");
+    }
+
+    private String behind(long newest) {
+        return "node " + node + ": it is behind the chain and has no block after " + newest;
+    }
+
+    private String notCompared(String why) {
+        return "chain " + chainId + ": cannot check commits: " + why;
+    }
+
+    private Seen see() {
+        Optional<String> trouble = trouble(halt.tip().isEmpty() ? 1 : BLIND_FAILURES);
+        Optional<ValidatorSet> set = presentValidators().filter(known -> trouble.isEmpty());
+        Progress progress = trouble.isEmpty() ? halt.progress() : Progress.UNKNOWN;
+        Optional<Long> haltedAt = progress == Progress.HALTED ? Optional.of(halt.waitsAt()) : Optional.empty();
+        return new Seen(
+                halt.tip(),
+                progress,
+                haltedAt,
+                haltedAt.isPresent() && halt.isCorroborated(),
+                trouble,
+                keys.values().stream()
+                        .map(key -> key.observation(set, haltedAt))
+                        .toList());
+    }
+
+    private List<String> describe() {
+        List<String> lines = new ArrayList<>();
+        alarms.values().forEach(alarm -> alarm.line().ifPresent(lines::add));
+        keys.values().forEach(key -> key.warnings().forEach(text -> lines.add("WARNING: " + text)));
+        searches.values().forEach(older -> older.warning.ifPresent(text -> lines.add("WARNING: " + text)));
+        // If the node of a prepared chain falls silent, the chain's line in the status has the remedy.
+        boolean fellSilent =
+                keys.isEmpty() && halt.tip().isPresent() && !node.failures().isEmpty();
+        trouble(TOLD_FAILURES)
+                .filter(why -> !fellSilent)
+                .ifPresent(why -> lines.add("WARNING: " + notCompared(why) + ". " + repair()));
+        if (next != NOT_BEGUN
+                && retry.failures() == 0
+                && nanoTime.getAsLong() - allAnsweredNanos > SPARE_PATIENCE_NANOS) {
+            node.failures()
+                    .forEach(
+                            why -> lines.add("WARNING: chain " + chainId + ": one rpc address cannot be read: " + why));
+        }
+        return List.copyOf(lines);
+    }
+}

@@ -1,0 +1,111 @@
+package io.raftkms.signer.daemon.chain;
+
+import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.signer.admin.api.ChainDefinition;
+import io.raftkms.signer.admin.api.RpcAddresses;
+import io.raftkms.signer.config.ChainSettings;
+import io.raftkms.signer.marks.evidence.RpcProbe;
+import io.raftkms.signer.marks.evidence.RpcSources;
+import io.raftkms.signer.marks.plan.ChainProbe;
+import io.raftkms.signer.marks.rpc.ChainRpc;
+import io.raftkms.signer.marks.rpc.RelayedRpc;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/**
+ * Gives a member the readers of its chains, from their {@code rpc} addresses or through their relays. Thread-safe, and calls
+ * no node itself.
+ */
+public final class ChainReaders {
+    private final Supplier<List<ChainSettings>> configured;
+    private final Function<String, Optional<ChainDefinition>> definitions;
+    private final RelayedRpc relayed;
+
+    /**
+     * @param configured the member's chains, also the defined ones; a reload changes them
+     * @param definitions by chain id
+     */
+    public ChainReaders(
+            Supplier<List<ChainSettings>> configured,
+            Function<String, Optional<ChainDefinition>> definitions,
+            RelayedRpc relayed) {
+        this.configured = configured;
+        this.definitions = definitions;
+        this.relayed = relayed;
+    }
+
+    /** For chains that the cluster does not define. */
+    public static ChainReaders of(Supplier<List<ChainSettings>> configured) {
+        return new ChainReaders(configured, id -> Optional.empty(), RelayedRpc.NONE);
+    }
+
+    /** Whether the chain has an address, or a relay whose RPC is not turned off. Only a read shows whether it works. */
+    public boolean hasRpc(String chainId) {
+        return !sources(chainId).isEmpty();
+    }
+
+    /**
+     * A new reader; empty if the chain has no RPC.
+     *
+     * @param limit for one call of one node
+     * @throws IllegalArgumentException if an address is not an HTTP address
+     */
+    public Optional<ChainRpc> reader(String chainId, Duration limit) {
+        return present(chainId).map(sources -> reader(sources, limit));
+    }
+
+    /**
+     * As {@link #reader(String, Duration)}, for reads that must agree with the validator's own node. It asks the nodes
+     * behind the relays first, even if the chain has addresses.
+     */
+    public Optional<ChainRpc> ownNodeFirst(String chainId, Duration limit) {
+        return present(chainId).map(sources -> sources.ownNodeFirst(relayed, limit));
+    }
+
+    /**
+     * A probe for one decision about a key.
+     *
+     * @throws IllegalArgumentException if an address is not an HTTP address
+     */
+    public ChainProbe probe(KeyId key, RpcAddresses given, Clock clock) {
+        return new RpcProbe(key, sources(key.chainId()), given, relayed, clock, System::nanoTime);
+    }
+
+    public ChainRpc reader(RpcSources sources, Duration limit) {
+        return sources.reader(relayed, limit);
+    }
+
+    public RpcSources sources(String chainId) {
+        return configured.get().stream()
+                .filter(chain -> chain.id().equals(chainId))
+                .findFirst()
+                .map(this::sources)
+                .orElseGet(() -> RpcSources.of(chainId, Optional.empty(), Optional.empty()));
+    }
+
+    /** Of those chains that have RPC and pass the filter, in the order of the configuration. */
+    List<RpcSources> all(Predicate<ChainSettings> wanted) {
+        return configured.get().stream()
+                .filter(wanted)
+                .map(this::sources)
+                .filter(sources -> !sources.isEmpty())
+                .toList();
+    }
+
+    boolean isConfigured(String chainId) {
+        return configured.get().stream().anyMatch(chain -> chain.id().equals(chainId));
+    }
+
+    private RpcSources sources(ChainSettings chain) {
+        return RpcSources.of(chain.id(), Optional.of(chain), definitions.apply(chain.id()));
+    }
+
+    private Optional<RpcSources> present(String chainId) {
+        return Optional.of(sources(chainId)).filter(sources -> !sources.isEmpty());
+    }
+}

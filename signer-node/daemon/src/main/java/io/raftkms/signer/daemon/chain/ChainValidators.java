@@ -1,0 +1,91 @@
+package io.raftkms.signer.daemon.chain;
+
+import io.raftkms.signer.marks.evidence.RetryPause;
+import io.raftkms.signer.marks.rpc.ChainRpc;
+import io.raftkms.signer.marks.rpc.Commit;
+import io.raftkms.signer.marks.rpc.ValidatorSet;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+
+/**
+ * Follows the validator set of one chain with few calls. On a busy chain some voting power changes in every block. So a
+ * changed set is read at once only if a commit has a new key of ours, or lacks one of our keys and does not fit the known
+ * set. If it lacks one and fits, the set is read every few seconds, and otherwise once a minute.
+ */
+final class ChainValidators {
+    private static final long FRESH_NANOS = Duration.ofMinutes(1).toNanos();
+    /** Reading the set for every missed vote would take longer than a fast chain needs for a block. */
+    private static final long FRESH_IF_ABSENT_NANOS = Duration.ofSeconds(5).toNanos();
+
+    private final ChainRpc rpc;
+    private final LongSupplier nanoTime;
+    private final RetryPause retry;
+    private Optional<ValidatorSet> set = Optional.empty();
+    private String hash = "";
+    private long readNanos;
+
+    ChainValidators(ChainRpc rpc, LongSupplier nanoTime) {
+        this.rpc = rpc;
+        this.nanoTime = nanoTime;
+        this.retry = new RetryPause(nanoTime);
+    }
+
+    /** The set at the last commit that was followed; empty if it could not be read. */
+    Optional<ValidatorSet> set() {
+        return set;
+    }
+
+    /** @param own addresses for which the set has to be exact */
+    void follow(Commit commit, Collection<String> own) throws InterruptedException {
+        set = set.filter(known -> stillHolds(known, commit, own))
+                .map(known -> new ValidatorSet(commit.height(), known.powers()));
+        if (set.isEmpty() && retry.isOver()) {
+            try {
+                set = Optional.of(rpc.validators(commit));
+                hash = commit.validatorsHash();
+                readNanos = nanoTime.getAsLong();
+                retry.reset();
+            } catch (IOException unknown) {
+                retry.failed();
+            }
+        }
+    }
+
+    /**
+     * Follows the newest block, whose commit is not compared until there is another block.
+     *
+     * @param height 0 for the validators that are to make the chain's first block
+     */
+    void followNewest(long height, Collection<String> own) throws InterruptedException {
+        if (retry.isOver() && set.filter(known -> known.height() == height).isEmpty()) {
+            try {
+                if (height == 0) {
+                    set = Optional.of(rpc.nextValidators(0));
+                    hash = "";
+                    readNanos = nanoTime.getAsLong();
+                } else {
+                    follow(rpc.commit(height), own);
+                }
+            } catch (IOException unknown) {
+                retry.failed();
+            }
+        }
+    }
+
+    private boolean stillHolds(ValidatorSet known, Commit commit, Collection<String> own) {
+        if (!hash.isEmpty() && hash.equals(commit.validatorsHash())) {
+            return true;
+        }
+        long age = nanoTime.getAsLong() - readNanos;
+        if (commit.signers().containsAll(own)) {
+            return age < FRESH_NANOS && own.stream().allMatch(known::contains);
+        }
+        // A validator that leaves the set makes it smaller, or makes room for a new signer.
+        return age < FRESH_IF_ABSENT_NANOS
+                && commit.validatorCount() == known.powers().size()
+                && known.powers().keySet().containsAll(commit.signers());
+    }
+}

@@ -1,0 +1,173 @@
+package io.raftkms.signer.daemon.chain;
+
+import io.raftkms.consensus.cluster.ClusterMember;
+import io.raftkms.signer.admin.api.ChainObservation;
+import io.raftkms.signer.daemon.chain.WatchedKey.CommitResult;
+import io.raftkms.signer.daemon.metrics.MetricFamily;
+import io.raftkms.signer.daemon.metrics.MetricFamily.Series;
+import io.raftkms.signer.daemon.metrics.SignerMetrics;
+import io.raftkms.signer.marks.evidence.RpcSources;
+import io.raftkms.signer.marks.rpc.NodeRpc;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Compares the commits of each chain that has {@linkplain RpcSources RPC} with what the cluster signed: votes can be late or
+ * missing, and a vote that was not signed here reveals a copied key. Signing never waits for any of this.
+ */
+public final class CommitWatch {
+    public static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
+
+    private static final String UNUSABLE = "an rpc address cannot be used";
+
+    private final ClusterMember member;
+    private final ChainReaders configured;
+    private final LongSupplier nanoTime;
+    private final Clock clock;
+    private final Executor readers;
+    private final ChainTasks tasks;
+    private final LedgerCalls ledger;
+    private final CommitCounts counts;
+    private final Set<String> unwatched = new ConcurrentSkipListSet<>();
+    private final Map<String, ChainCommits> chains = new ConcurrentSkipListMap<>();
+
+    /** @param configured where this member's chains are read; a reload changes that */
+    public CommitWatch(ClusterMember member, ChainReaders configured, SignerMetrics metrics, LongSupplier nanoTime) {
+        this(member, configured, metrics, nanoTime, Clock.systemUTC(), ChainTasks.threads("commit-reader"));
+    }
+
+    /** @param readers runs the calls to nodes, which may take seconds */
+    CommitWatch(
+            ClusterMember member,
+            ChainReaders configured,
+            SignerMetrics metrics,
+            LongSupplier nanoTime,
+            Clock clock,
+            Executor readers) {
+        this.clock = clock;
+        this.readers = readers;
+        this.tasks = new ChainTasks("the commit check", readers);
+        this.member = member;
+        this.configured = configured;
+        this.nanoTime = nanoTime;
+        this.ledger = new LedgerCalls(member);
+        this.counts = new CommitCounts(metrics);
+    }
+
+    /** Lines for the status, each with its severity, in the order of the chains; none if nothing is wrong. */
+    public List<String> warnings() {
+        return Stream.concat(
+                        chains.values().stream().flatMap(chain -> chain.warnings().stream()),
+                        unwatched.stream()
+                                .map(id -> "WARNING: chain " + id + ": " + UNUSABLE + ", so the chain is not read"))
+                .toList();
+    }
+
+    /**
+     * What RPC shows about each chain that is read, in the order of the chains; none unless this member leads.
+     * Calls no node, and any thread may ask.
+     */
+    public List<ChainObservation> observations() {
+        return member.leadership().ready()
+                ? Stream.concat(
+                                chains.values().stream().flatMap(chain -> chain.observation().stream()),
+                                unwatched.stream()
+                                        .map(id -> new ChainObservation(
+                                                id, null, null, null, null, false, UNUSABLE, List.of())))
+                        .sorted(Comparator.comparing(ChainObservation::chainId))
+                        .toList()
+                : List.of();
+    }
+
+    /** Starts to compare what is new. Called again and again by one thread, which it holds for up to half a second. */
+    public void check() {
+        List<RpcSources> watched = configured.all(chain -> true);
+        Set<String> ids = watched.stream().map(RpcSources::chainId).collect(Collectors.toSet());
+        chains.keySet().retainAll(ids);
+        unwatched.retainAll(ids);
+        boolean leads = member.leadership().ready();
+        Map<String, ChainTasks.Task> checks = new LinkedHashMap<>();
+        for (RpcSources chain : watched) {
+            try {
+                ChainCommits commits = commits(chain);
+                if (tasks.isRunning(chain.chainId())) {
+                    commits.noteLedger();
+                }
+                checks.put(chain.chainId(), () -> commits.check(leads));
+                unwatched.remove(chain.chainId());
+            } catch (RuntimeException e) {
+                // Its message may repeat an address with a credential.
+                chains.remove(chain.chainId());
+                unwatched.add(chain.chainId());
+            }
+        }
+        if (leads) {
+            tasks.start(checks);
+        } else {
+            tasks.runHere(checks);
+        }
+    }
+
+    /** A chain whose settings have changed is read anew. */
+    private ChainCommits commits(RpcSources settings) {
+        ChainCommits known = chains.get(settings.chainId());
+        if (known != null && known.settings().equals(settings)) {
+            return known;
+        }
+        ChainCommits anew = new ChainCommits(
+                settings,
+                configured.reader(settings, NodeRpc.CALL),
+                Witnesses.of(settings, configured, readers, nanoTime),
+                ledger,
+                counts,
+                nanoTime,
+                clock);
+        chains.put(settings.chainId(), anew);
+        return anew;
+    }
+
+    /**
+     * The metric {@code raftkms_commits_total{chain,result}}. Every result of a chain exists from the beginning, so that an
+     * alert can distinguish 0 from a missing series. Safe for several threads.
+     */
+    static final class CommitCounts {
+        private final SignerMetrics metrics;
+        private final Map<Series, LongAdder> counts = new ConcurrentHashMap<>();
+
+        CommitCounts(SignerMetrics metrics) {
+            this.metrics = metrics;
+        }
+
+        void show(String chainId) {
+            for (CommitResult result : CommitResult.values()) {
+                count(chainId, result);
+            }
+        }
+
+        void add(String chainId, CommitResult result) {
+            count(chainId, result).increment();
+        }
+
+        private LongAdder count(String chainId, CommitResult result) {
+            Series series = MetricFamily.COMMITS.series(chainId, result.toString());
+            return counts.computeIfAbsent(series, added -> {
+                LongAdder count = new LongAdder();
+                metrics.gauge(added, count::sum);
+                return count;
+            });
+        }
+    }
+}

@@ -1,0 +1,278 @@
+package io.raftkms.signer.daemon.chain;
+
+import io.raftkms.signer.marks.rpc.ChainRpc;
+import io.raftkms.signer.marks.rpc.ConsensusState;
+import io.raftkms.signer.marks.rpc.HaltRule;
+import io.raftkms.signer.marks.rpc.NodeStatus;
+import io.raftkms.signer.marks.rpc.ValidatorSet;
+import java.io.IOException;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.LongSupplier;
+
+/**
+ * Applies the {@link HaltRule} for the status. The chain is <i>quiet</i> while no node shows a new block. The <i>patience</i> is five
+ * of the chain's usual block intervals, but between 10 seconds and 2 minutes. Only time that this member has watched
+ * counts, so a wrong clock cannot show a halt. A chain without any block is judged once the cluster has signed on it.
+ *
+ * <table>
+ * <caption>The first row that applies decides</caption>
+ * <tr><td>quiet for less than the patience<td>running; unknown if only an old block was seen so far
+ * <tr><td>a node has shown a higher block, or the cluster has signed above the next height<td>the node is behind
+ * <tr><td>the node has not begun the next height, as on a chain without empty blocks<td>running
+ * <tr><td>the node has been deciding the next height for half of the patience<td>halted
+ * <tr><td>{@code /consensus_state} cannot be read, and the blocks used to come regularly or the first one is missing<td>halted
+ * <tr><td>anything else<td>unknown
+ * </table>
+ *
+ * <p>A node that has lost its peers, or whose consensus has failed, shows all of this too. See {@link #isCorroborated}.
+ */
+final class HaltWatch {
+    static final Duration LEAST_PATIENCE = Duration.ofSeconds(10);
+    private static final Duration MOST_PATIENCE = Duration.ofMinutes(2);
+
+    private static final Duration ASKS_EVERY = Duration.ofSeconds(5);
+    private static final int FEWEST_INTERVALS = 5;
+    private static final int MOST_HEADERS = 21;
+    /** Blocks come regularly if no interval is longer than so many usual ones. */
+    private static final int REGULAR = 3;
+
+    enum Progress {
+        UNKNOWN,
+        RUNNING,
+        HALTED,
+        /** The nodes that answer are stuck below the chain's height, and tell nothing about the chain. */
+        NODE_BEHIND
+    }
+
+    /**
+     * The newest block.
+     *
+     * @param appearedNanos on the monotonic clock; from the header's time if the block was there before the watch began
+     */
+    record Tip(long height, long appearedNanos) {}
+
+    private final ChainRpc rpc;
+    private final LongSupplier nanoTime;
+    private final Clock clock;
+    private final TreeMap<Long, Instant> headers = new TreeMap<>();
+
+    private Optional<Tip> tip = Optional.empty();
+    private Progress progress = Progress.UNKNOWN;
+    private long quietSince;
+    private long askedAt;
+    private Optional<Long> decidingSince = Optional.empty();
+    /** The first height below the tip that was answered since the tip itself. */
+    private Optional<Long> lower = Optional.empty();
+
+    /** The highest round that was seen at the open height. */
+    private Optional<Integer> round = Optional.empty();
+
+    private Optional<Long> roundRoseAt = Optional.empty();
+    private boolean interrupted;
+    private long waitsAt;
+
+    HaltWatch(ChainRpc rpc, LongSupplier nanoTime, Clock clock) {
+        this.rpc = rpc;
+        this.nanoTime = nanoTime;
+        this.clock = clock;
+    }
+
+    Optional<Tip> tip() {
+        return tip;
+    }
+
+    Progress progress() {
+        return progress;
+    }
+
+    /**
+     * Whether there is a sign of a halt that a lone node cannot give: a second node has the same newest block, or a new
+     * round has begun recently, which takes votes of more than two thirds of the voting power. Votes that the node merely
+     * has prove nothing, since it may have received them before it got stuck.
+     */
+    boolean isCorroborated() {
+        return tip.filter(newest -> rpc.nodesAt(newest.height()) > 1).isPresent()
+                || roundRoseAt.filter(at -> !hasPassed(at, MOST_PATIENCE)).isPresent();
+    }
+
+    /** The height that the chain was deciding at the last {@link #judge}. */
+    long waitsAt() {
+        return waitsAt;
+    }
+
+    /** No node could be read for a while, so the next block that is shown may be old. */
+    void interrupt() {
+        interrupted = true;
+    }
+
+    /** Takes note of the status of a node that is not catching up. */
+    void saw(NodeStatus status) {
+        long height = status.height();
+        if (tip.isEmpty() || height > tip.get().height()) {
+            advance(status, tip.isPresent() && !interrupted);
+        } else if (height == tip.get().height()) {
+            lower = Optional.empty();
+        } else if (lower.isEmpty()) {
+            lower = Optional.of(height);
+        } else if (height > lower.get()) {
+            // The chain was restarted at a lower height, or the only node that answers works its way up.
+            headers.clear();
+            advance(status, false);
+        }
+        interrupted = false;
+    }
+
+    private void advance(NodeStatus status, boolean justNow) {
+        long now = nanoTime.getAsLong();
+        // At least zero, and short enough for nanoseconds whatever the header says.
+        Duration age = justNow
+                ? Duration.ZERO
+                : between(Duration.ZERO, Duration.between(status.time(), clock.instant()), Duration.ofDays(36_500));
+        tip = Optional.of(new Tip(status.height(), now - age.toNanos()));
+        headers.put(status.height(), status.time());
+        if (headers.size() > MOST_HEADERS) {
+            headers.pollFirstEntry();
+        }
+        lower = Optional.empty();
+        beginQuiet(age.compareTo(patience()) < 0 ? Progress.RUNNING : Progress.UNKNOWN);
+    }
+
+    private void beginQuiet(Progress known) {
+        progress = known;
+        quietSince = nanoTime.getAsLong();
+        askedAt = quietSince;
+        decidingSince = Optional.empty();
+        round = Optional.empty();
+        roundRoseAt = Optional.empty();
+    }
+
+    /**
+     * Whether the chain has been quiet for so long that {@link #judge} has something to do.
+     *
+     * @param signedHeight as for {@link #judge}
+     */
+    boolean isDue(long signedHeight) {
+        return tip.filter(newest -> newest.height() > 0 || signedHeight > 0).isPresent()
+                && hasPassed(quietSince, patience().dividedBy(2))
+                && hasPassed(askedAt, ASKS_EVERY);
+    }
+
+    /**
+     * Finds out why the chain is quiet.
+     *
+     * @param validators of the newest block or, without any, of the first one, if they could be read
+     * @param signedHeight the highest height at which this cluster has signed on the chain
+     * @return the consensus state, if it was read
+     */
+    Optional<ConsensusState> judge(Optional<ValidatorSet> validators, long signedHeight) throws InterruptedException {
+        long newest = tip.orElseThrow().height();
+        // A chain's first height need not be 1.
+        long height = newest > 0
+                ? newest
+                : validators.map(first -> first.height() - 1).orElse(0L);
+        waitsAt = height + 1;
+        askedAt = nanoTime.getAsLong();
+        if (lower.isPresent() || signedHeight - 1 > height) {
+            conclude(Progress.NODE_BEHIND);
+            return Optional.empty();
+        }
+        readHeadersBelow(newest);
+        Optional<ConsensusState> state = validators.isPresent() ? consensusState(validators.get()) : Optional.empty();
+        if (state.filter(now -> HaltRule.explainsQuiet(now, height)).isPresent()) {
+            beginQuiet(Progress.RUNNING);
+            return state;
+        }
+        state.filter(now -> now.height() == waitsAt).ifPresent(now -> sawRound(now.round()));
+        if (state.isPresent() && decidingSince.isEmpty()) {
+            decidingSince = Optional.of(askedAt);
+        }
+        if (decidingSince.isEmpty()) {
+            conclude(newest == 0 || isOverdue() ? Progress.HALTED : Progress.UNKNOWN);
+        } else if (hasPassed(decidingSince.get(), patience().dividedBy(2))) {
+            conclude(Progress.HALTED);
+        }
+        return state;
+    }
+
+    private void sawRound(int now) {
+        if (round.filter(before -> now > before).isPresent()) {
+            roundRoseAt = Optional.of(askedAt);
+        }
+        round = Optional.of(Math.max(now, round.orElse(now)));
+    }
+
+    private void conclude(Progress found) {
+        if (hasPassed(quietSince, patience())) {
+            progress = found;
+        }
+    }
+
+    /** Providers often disable the call, and a node that waits for its signer does not answer it. */
+    private Optional<ConsensusState> consensusState(ValidatorSet validators) throws InterruptedException {
+        try {
+            return Optional.of(rpc.consensusState(validators));
+        } catch (IOException unknown) {
+            return Optional.empty();
+        }
+    }
+
+    /** A member that began to lead during a halt has seen only one block. */
+    private void readHeadersBelow(long height) throws InterruptedException {
+        try {
+            for (long below = height - 1; below > 0 && headers.size() <= FEWEST_INTERVALS; below--) {
+                if (!headers.containsKey(below)) {
+                    headers.put(below, rpc.commit(below).time());
+                }
+            }
+        } catch (IOException pruned) {
+            // The headers that are known have to do.
+        }
+    }
+
+    private boolean isOverdue() {
+        List<Duration> intervals = intervals();
+        Duration usual = usual();
+        return intervals.size() >= FEWEST_INTERVALS
+                && intervals.get(intervals.size() - 1).compareTo(usual.multipliedBy(REGULAR)) <= 0
+                && hasPassed(quietSince, HaltRule.overdueAfter(usual));
+    }
+
+    private Duration patience() {
+        return between(LEAST_PATIENCE, HaltRule.overdueAfter(usual()), MOST_PATIENCE);
+    }
+
+    /** The median, so that an earlier halt does not count. */
+    private Duration usual() {
+        List<Duration> intervals = intervals();
+        return intervals.isEmpty() ? Duration.ZERO : intervals.get((intervals.size() - 1) / 2);
+    }
+
+    /** In ascending order. */
+    private List<Duration> intervals() {
+        List<Duration> intervals = new ArrayList<>();
+        headers.forEach((height, time) -> {
+            Map.Entry<Long, Instant> before = headers.lowerEntry(height);
+            if (before != null) {
+                Duration all = Duration.between(before.getValue(), time);
+                intervals.add(all.dividedBy(height - before.getKey()));
+            }
+        });
+        intervals.sort(null);
+        return intervals;
+    }
+
+    private boolean hasPassed(long sinceNanos, Duration time) {
+        return Duration.ofNanos(nanoTime.getAsLong() - sinceNanos).compareTo(time) >= 0;
+    }
+
+    private static Duration between(Duration least, Duration value, Duration most) {
+        return value.compareTo(least) < 0 ? least : value.compareTo(most) > 0 ? most : value;
+    }
+}

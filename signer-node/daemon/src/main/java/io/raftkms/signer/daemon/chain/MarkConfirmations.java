@@ -1,0 +1,269 @@
+package io.raftkms.signer.daemon.chain;
+
+import io.raftkms.consensus.cluster.ClusterMember;
+import io.raftkms.consensus.rule.DoubleSignRule;
+import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.consensus.rule.KeyState;
+import io.raftkms.consensus.rule.Reservation;
+import io.raftkms.protocol.signbytes.CanonicalMessage;
+import io.raftkms.protocol.signbytes.CanonicalMessage.CanonicalVote;
+import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.protocol.signbytes.Step;
+import io.raftkms.signer.admin.api.RpcAddresses;
+import io.raftkms.signer.daemon.chain.MarkConfirmation.Progress;
+import io.raftkms.signer.marks.evidence.RpcSources;
+import io.raftkms.signer.marks.rpc.ChainRpc;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs a {@link MarkConfirmation} for each key that awaits one, while this member leads, and decides when the validator
+ * node's own requests may confirm a mark instead. No request ever waits for a read of the chain.
+ */
+public final class MarkConfirmations {
+    /**
+     * For {@link #check}. The evidence begins with the first read after an enrolment or an election, so a block that comes
+     * before that read is one more missed block.
+     */
+    public static final Duration CHECK_INTERVAL = Duration.ofMillis(100);
+
+    /** Short beside the block time of most chains, because each block without a confirmation is a missed one. */
+    private static final Duration BETWEEN_READS = Duration.ofMillis(200);
+    /** A chain may be halted for days. */
+    private static final Duration BETWEEN_IDLE_READS = Duration.ofSeconds(1);
+
+    private static final int READS_UNTIL_IDLE = 100;
+    private static final Duration CALL = Duration.ofSeconds(3);
+    /** The longest time without a signature for which a key counts as in use. */
+    private static final Duration MOST_IN_USE = Duration.ofMinutes(10);
+    /** The same if votes have no time: ten blocks of two seconds. */
+    static final Duration UNDATED_IN_USE = Duration.ofSeconds(20);
+
+    private static final Logger LOG = LoggerFactory.getLogger(MarkConfirmations.class);
+
+    private final ClusterMember member;
+    private final ChainReaders configured;
+    private final Executor readers;
+    private final Clock clock;
+    private final LongSupplier nanoTime;
+    private final LedgerCalls ledger;
+    private final Map<KeyId, Reading> readings = new ConcurrentSkipListMap<>();
+    private final Map<KeyId, String> alarms = new ConcurrentSkipListMap<>();
+    private final Map<KeyId, SeenMark> marks = new ConcurrentSkipListMap<>();
+
+    /** A mark, and when a request for a jump first met it. */
+    private record SeenMark(HeightRoundStep mark, long sinceNanos) {}
+
+    /**
+     * @param given the addresses that an operator gave
+     * @param sources these, and those of the configuration
+     * @param term the Raft term in which this member leads
+     */
+    private record Reading(
+            MarkConfirmation confirmation,
+            RpcAddresses given,
+            RpcSources sources,
+            long term,
+            CompletableFuture<Void> ended) {}
+
+    /**
+     * @param configured where this member's chains are read; a reload changes that
+     * @param readers gives each key a thread for as long as its chain is read, and interrupts it at the end
+     */
+    public MarkConfirmations(
+            ClusterMember member, ChainReaders configured, Executor readers, Clock clock, LongSupplier nanoTime) {
+        this.member = member;
+        this.configured = configured;
+        this.readers = readers;
+        this.clock = clock;
+        this.nanoTime = nanoTime;
+        this.ledger = new LedgerCalls(member);
+    }
+
+    /** Begins to read the chains of the keys that await a confirmation. Called every {@link #CHECK_INTERVAL}; returns at once. */
+    public void check() {
+        for (KeyState state : member.ledger().keys()) {
+            if (state.pause().isEmpty()) {
+                alarms.remove(state.key());
+            }
+            if (state.awaitsConfirmation().isPresent()) {
+                reading(state.key(), RpcAddresses.NONE);
+            }
+        }
+    }
+
+    /**
+     * As {@link #check} for one key, also from addresses that an operator gave. They are used until the mark is confirmed,
+     * the key is paused, or this member stops leading.
+     *
+     * @return completes when the reading ends for one of these reasons; empty if nothing can be read
+     */
+    public Optional<CompletableFuture<Void>> confirm(KeyId key, RpcAddresses given) {
+        return reading(key, given).map(reading -> reading.ended().copy());
+    }
+
+    /** What the confirmation of a key waits for, or its alarm; empty if its chain is not being read. */
+    public Optional<String> progress(KeyId key) {
+        return Optional.ofNullable(readings.get(key))
+                .map(reading -> reading.confirmation().progress().sentence())
+                .or(() -> Optional.ofNullable(alarms.get(key)));
+    }
+
+    /** Lines for the status, each with its severity; none if nothing is wrong. */
+    public List<String> warnings() {
+        Stream<String> blocked = readings.entrySet().stream()
+                .filter(entry -> !entry.getValue().confirmation().isWithoutRpc() || needsRpc(entry.getKey()))
+                .flatMap(entry -> Stream.of(entry.getValue().confirmation().progress())
+                        .filter(progress -> progress.kind() == Progress.Kind.BLOCKED)
+                        .map(progress -> "WARNING: chain " + entry.getKey().chainId()
+                                + ": RPC cannot confirm the high-water mark: " + progress.sentence()));
+        Stream<String> copied = alarms.entrySet().stream()
+                .map(alarm -> "ALARM: " + alarm.getValue() + ". "
+                        + CopiedKeyAlarm.advice(alarm.getKey().chainId(), true));
+        return Stream.concat(copied, blocked).toList();
+    }
+
+    private boolean needsRpc(KeyId key) {
+        return member.ledger().key(key).filter(KeyState::lacksStateFile).isPresent();
+    }
+
+    /**
+     * Whether a request of a validator node counts as evidence of where its chain is. Returns at once.
+     *
+     * <p>Only a prevote completes the evidence, so only prevotes are held back: until the chain was read, and for a jump
+     * while the key is in use. The ledger ends a jump at every signature, but a stray node on a fork may make three blocks
+     * between two votes of the real one.
+     */
+    public boolean counts(KeyState state, Reservation request) {
+        long height = request.at().height();
+        boolean jump = state.doubt().isEmpty();
+        if (jump && !(member.ledger().hasConfirmations() && DoubleSignRule.beyondJumpLimit(state, height))) {
+            return false;
+        }
+        Optional<Reading> reading = reading(state.key(), RpcAddresses.NONE);
+        if (request.at().step() != Step.PREVOTE) {
+            return true;
+        }
+        return !(jump && isInUse(state))
+                && reading.map(one -> one.confirmation().admitsNode(state, height))
+                        .orElse(true);
+    }
+
+    /** The kept reservations cover some ten blocks, so their times show what a short while is on this chain. */
+    private boolean isInUse(KeyState state) {
+        List<CanonicalVote> votes = state.reservations().stream()
+                .flatMap(reserved -> CanonicalMessage.parse(reserved.signBytes()).stream())
+                .flatMap(message -> message instanceof CanonicalVote vote ? Stream.of(vote) : Stream.empty())
+                .toList();
+        if (votes.isEmpty()) {
+            return false;
+        }
+        if (!votes.stream().allMatch(CanonicalVote::dated)) {
+            return markMayMove(state);
+        }
+        List<Instant> times = votes.stream().map(CanonicalVote::timestamp).toList();
+        Instant last = times.get(times.size() - 1);
+        Duration unused = Duration.between(last, clock.instant());
+        return unused.compareTo(Duration.between(times.get(0), last)) < 0 && unused.compareTo(MOST_IN_USE) < 0;
+    }
+
+    /** Votes without a time do not show when the key was last used, so this member watches the mark itself. */
+    private boolean markMayMove(KeyState state) {
+        long now = nanoTime.getAsLong();
+        SeenMark seen = marks.merge(
+                state.key(),
+                new SeenMark(state.mark(), now),
+                (before, present) -> before.mark().equals(present.mark()) ? before : present);
+        return now - seen.sinceNanos() < UNDATED_IN_USE.toNanos();
+    }
+
+    /** The reading of a key's chain, begun now if it is due and there is an address. */
+    private synchronized Optional<Reading> reading(KeyId key, RpcAddresses more) {
+        Optional<Long> since = awaited(key);
+        if (since.isEmpty()) {
+            return Optional.empty();
+        }
+        long term = member.leadership().term();
+        Optional<Reading> running = Optional.ofNullable(readings.get(key)).filter(one -> one.term() == term);
+        RpcAddresses given = more.isEmpty() ? running.map(Reading::given).orElse(more) : more;
+        RpcSources sources = configured.sources(key.chainId()).with(given);
+        if (running.filter(one -> one.sources().equals(sources)).isPresent()) {
+            return running;
+        }
+        if (sources.isEmpty()) {
+            readings.remove(key);
+            return Optional.empty();
+        }
+        ChainRpc chain;
+        Witnesses witnesses;
+        try {
+            chain = configured.reader(sources, CALL);
+            witnesses = Witnesses.of(sources, configured, readers, nanoTime);
+        } catch (IllegalArgumentException unusable) {
+            if (!more.isEmpty()) {
+                throw unusable;
+            }
+            // The other chains are still read, and CommitWatch warns of the address.
+            readings.remove(key);
+            return Optional.empty();
+        }
+        MarkConfirmation confirmation = new MarkConfirmation(
+                key, since.get(), chain, witnesses, sources.triesUsualPort(), ledger, clock, nanoTime);
+        Reading reading = new Reading(confirmation, given, sources, term, new CompletableFuture<>());
+        readings.put(key, reading);
+        try {
+            readers.execute(() -> read(key, reading));
+        } catch (RejectedExecutionException closing) {
+            LOG.debug("chain {} is not read: the member is stopping", key.chainId());
+        }
+        return Optional.of(reading);
+    }
+
+    /** What awaits a confirmation; empty also if this member may not confirm it now. */
+    private Optional<Long> awaited(KeyId key) {
+        if (!member.leadership().ready() || !member.ledger().hasConfirmations()) {
+            return Optional.empty();
+        }
+        return member.ledger()
+                .key(key)
+                .filter(state -> !state.sealed() && !state.paused())
+                .flatMap(KeyState::awaitsConfirmation);
+    }
+
+    private void read(KeyId key, Reading reading) {
+        try {
+            int idle = 0;
+            for (Optional<Long> since = awaited(key); since.isPresent(); since = awaited(key)) {
+                if (!reading.equals(readings.get(key)) || member.leadership().term() != reading.term()) {
+                    return;
+                }
+                idle = reading.confirmation().step(since.get()) ? 0 : Math.min(idle + 1, READS_UNTIL_IDLE);
+                Progress progress = reading.confirmation().progress();
+                if (progress.kind() == Progress.Kind.ALARM) {
+                    alarms.put(key, progress.sentence());
+                } else if (awaited(key).isPresent()) {
+                    TimeUnit.NANOSECONDS.sleep(
+                            (idle < READS_UNTIL_IDLE ? BETWEEN_READS : BETWEEN_IDLE_READS).toNanos());
+                }
+            }
+        } catch (InterruptedException closing) {
+            Thread.currentThread().interrupt();
+        } finally {
+            readings.remove(key, reading);
+            reading.ended().complete(null);
+        }
+    }
+}

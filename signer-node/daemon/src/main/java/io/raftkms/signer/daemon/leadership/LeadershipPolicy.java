@@ -1,0 +1,223 @@
+package io.raftkms.signer.daemon.leadership;
+
+import io.raftkms.consensus.Leadership;
+import io.raftkms.consensus.MemberId;
+import io.raftkms.consensus.RaftRole;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Decides whether a leader transfers leadership by itself, and to whom: a pure function of the facts. A member that does
+ * not lead always stays. A leader first asks the other members for a successor, and moves when the answer comes. So a
+ * leader without a cause asks nobody.
+ *
+ * <table>
+ * <caption>The policy. If several rows are due, they ask in this order. No row waits for the answer to another.</caption>
+ * <tr><th>#<th>cause<th>applies if<th>asks<th>successor<th>moves
+ * <tr><td>1<td>{@link Cause#KEYS}<td>an enrolled key is missing here, or does not sign<td>never: {@link KeyWatch} compares
+ *     keys on every member, at once and then every 500 ms<td>signs with more keys, even if it should not lead<td>at once;
+ *     but not for 2 s after a reload has taken an enrolled key away, because the other members may be next
+ * <tr><td>2<td>{@link Cause#WITNESS}<td>this member is a witness, so nothing is signed<td>every 250 ms<td>signs with more
+ *     keys, or else could lead<td>if the successor is up to date
+ * <tr><td>3<td>{@link Cause#UNFIT}<td>its disk is full or slow, it is drained, or it has {@code never_leader}; unless row 2
+ *     applies, or another member has more keys<td>every second<td>could lead<td>if two answers in a row name the same
+ *     successor, and it is up to date
+ * <tr><td>4<td>{@link Cause#NOT_CALLED}<td>another voter cannot call this member<td>at once, then every minute<td>could
+ *     lead<td>if the successor is up to date
+ * <tr><td>5<td>{@link Cause#NO_NODE}<td>only the leader dials the validator nodes, and it reaches none<td>after its turn: 10
+ *     s, doubled after each turn up to 5 min, until it reaches a node<td>the next in the order of ids that could lead<td>at
+ *     once
+ * <tr><td>6<td>{@link Cause#REQUESTS}<td>the last minute had at least {@value #LEAST} requests, and three quarters came by
+ *     the links of one other member<td>after leading for 10 s, or for 5 min if it has tried this move before; then right
+ *     after a precommit, or at the next count 5 s later<td>that member, if it could lead<td>if the successor is up to date
+ * </table>
+ *
+ * <p>A member "could lead" if it answers, signs with as many keys, has disk space, and is neither drained nor configured
+ * with {@code never_leader}. Only a ready leader asks, except in rows 1 and 4. {@link TransferAttempts} drops a move while
+ * another is under way, and for 1 s after a failed one that has delayed signatures, doubled after each such failure
+ * up to 64 s.
+ *
+ * <p>Row 3 needs two answers because a member that is being drained transfers leadership itself, and this must not come in
+ * between. Row 4 is slow because the successor may be no better off. In row 5 only a leader can find out whether it reaches
+ * a node, and the nodes themselves may be down. Row 6 saves forwarding to another site; after a precommit, the node asks
+ * for nothing until the next height.
+ */
+final class LeadershipPolicy {
+    static final Duration WITNESS_INTERVAL = Duration.ofMillis(250);
+    static final Duration UNFIT_INTERVAL = Duration.ofSeconds(1);
+    static final Duration NOT_CALLED_INTERVAL = Duration.ofMinutes(1);
+    static final Duration FIRST_TURN = Duration.ofSeconds(10);
+    static final Duration LONGEST_TURN = Duration.ofMinutes(5);
+    static final Duration SETTLED = Duration.ofSeconds(10);
+    static final Duration CALM = Duration.ofMinutes(5);
+    static final int LEAST = 3;
+
+    private static final Decision STAY = new Decision.Stay();
+
+    /** Why leadership moves: the rows of the table. */
+    enum Cause {
+        KEYS,
+        WITNESS,
+        UNFIT,
+        NOT_CALLED,
+        NO_NODE,
+        REQUESTS
+    }
+
+    /**
+     * What is known about this member.
+     *
+     * @param against the reasons against it as leader
+     * @param sinceAsked how long ago it asked for a successor; without the causes for which it never has
+     * @param awaited the member of the last {@link Decision.AwaitPrecommit}, until the next precommit or count
+     */
+    record Facts(
+            MemberId self,
+            Leadership leadership,
+            Set<Handicap> against,
+            Map<Cause, Duration> sinceAsked,
+            WithoutNode withoutNode,
+            Optional<MemberId> awaited) {}
+
+    /**
+     * @param time how long this member has dialed in vain in its present turn as leader
+     * @param turns how many of its turns have ended since it last reached a node
+     */
+    record WithoutNode(Duration time, int turns) {}
+
+    /** What has just happened. */
+    sealed interface Event {
+        /** Time has passed. */
+        record Tick() implements Event {}
+
+        /** A precommit was answered. */
+        record Precommit() implements Event {}
+
+        /**
+         * The requests of the last minute were counted.
+         *
+         * @param busiest the member whose links brought the most
+         * @param count how many they brought
+         * @param led the time since this member became leader, or last tried to follow the requests
+         * @param movedBefore whether it has ever tried that
+         */
+        record Counted(MemberId busiest, int count, int all, Duration led, boolean movedBefore) implements Event {
+            boolean isEnough() {
+                return all >= LEAST;
+            }
+
+            boolean hasThreeQuarters() {
+                return 4 * count >= 3 * all;
+            }
+        }
+
+        /**
+         * The other members have answered, and one of them fits the cause.
+         *
+         * @param upToDate whether it has nearly everything that is committed
+         * @param repeated whether the answer before named it too, and it was up to date then
+         */
+        record Found(Cause cause, MemberId successor, boolean upToDate, boolean repeated) implements Event {}
+    }
+
+    /** What the member does next. */
+    sealed interface Decision {
+        record Stay() implements Decision {}
+
+        /** Stay, and report the next precommit. */
+        record AwaitPrecommit(MemberId busiest) implements Decision {}
+
+        /**
+         * Stay, and look for a successor.
+         *
+         * @param only the one member to ask; empty for all
+         */
+        record Ask(Cause cause, Optional<MemberId> only) implements Decision {}
+
+        record Move(MemberId to, Cause cause) implements Decision {}
+    }
+
+    private LeadershipPolicy() {}
+
+    static Decision decide(Facts facts, Event event) {
+        if (facts.leadership().role() != RaftRole.LEADER) {
+            return STAY;
+        }
+        if (event instanceof Event.Found found) {
+            return moves(facts, found) ? new Decision.Move(found.successor(), found.cause()) : STAY;
+        }
+        if (event instanceof Event.Tick) {
+            for (Cause cause : Cause.values()) {
+                if (isDue(facts, cause)) {
+                    return new Decision.Ask(cause, Optional.empty());
+                }
+            }
+            return STAY;
+        }
+        return followRequests(facts, event);
+    }
+
+    /** The columns "applies if" and "asks", for the rows that only wait for time to pass. */
+    private static boolean isDue(Facts facts, Cause cause) {
+        boolean ready = facts.leadership().ready();
+        Set<Handicap> against = facts.against();
+        return switch (cause) {
+            case WITNESS -> ready && against.contains(Handicap.WITNESS) && hasWaited(facts, cause, WITNESS_INTERVAL);
+            case UNFIT -> ready && isUnfit(against) && hasWaited(facts, cause, UNFIT_INTERVAL);
+            case NOT_CALLED -> against.contains(Handicap.NOT_CALLED) && hasWaited(facts, cause, NOT_CALLED_INTERVAL);
+            case NO_NODE -> ready && isTurnOver(facts.withoutNode());
+            case KEYS, REQUESTS -> false;
+        };
+    }
+
+    /** The same columns for row 6, after a count or a precommit. */
+    private static Decision followRequests(Facts facts, Event event) {
+        if (!facts.leadership().ready() || facts.against().contains(Handicap.WITNESS)) {
+            return STAY;
+        }
+        if (event instanceof Event.Counted counted) {
+            Optional<MemberId> busiest = Optional.of(counted.busiest());
+            if (!counted.isEnough()
+                    || !counted.hasThreeQuarters()
+                    || counted.busiest().equals(facts.self())
+                    || counted.led().compareTo(counted.movedBefore() ? CALM : SETTLED) < 0) {
+                return STAY;
+            }
+            if (!busiest.equals(facts.awaited())) {
+                return new Decision.AwaitPrecommit(counted.busiest());
+            }
+        }
+        return facts.awaited().isPresent() ? new Decision.Ask(Cause.REQUESTS, facts.awaited()) : STAY;
+    }
+
+    /** The column "moves". */
+    private static boolean moves(Facts facts, Event.Found found) {
+        return switch (found.cause()) {
+            case KEYS, NO_NODE -> true;
+            case WITNESS, NOT_CALLED, REQUESTS -> found.upToDate();
+            case UNFIT ->
+                found.upToDate() && found.repeated() && !facts.against().isEmpty();
+        };
+    }
+
+    /** With fewer keys, leadership must go to the member that has more, not to any that has as many. */
+    private static boolean isUnfit(Set<Handicap> against) {
+        return !against.contains(Handicap.KEYS)
+                && !against.contains(Handicap.WITNESS)
+                && against.stream().anyMatch(reason -> reason != Handicap.NOT_CALLED);
+    }
+
+    private static boolean hasWaited(Facts facts, Cause cause, Duration interval) {
+        return facts.sinceAsked().getOrDefault(cause, interval).compareTo(interval) >= 0;
+    }
+
+    private static boolean isTurnOver(WithoutNode without) {
+        Duration turn = FIRST_TURN;
+        for (int i = 0; i < without.turns() && turn.compareTo(LONGEST_TURN) < 0; i++) {
+            turn = turn.multipliedBy(2);
+        }
+        return without.time().compareTo(turn) >= 0 || without.time().compareTo(LONGEST_TURN) >= 0;
+    }
+}

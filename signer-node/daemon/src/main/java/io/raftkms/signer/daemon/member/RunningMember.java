@@ -1,0 +1,165 @@
+package io.raftkms.signer.daemon.member;
+
+import io.raftkms.consensus.FailStop;
+import io.raftkms.consensus.MemberFaultException;
+import io.raftkms.consensus.cluster.ClusterMember;
+import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.signer.admin.api.ReloadReport;
+import io.raftkms.signer.config.Configuration;
+import io.raftkms.signer.config.LogSettings;
+import io.raftkms.signer.daemon.definitions.Definitions;
+import io.raftkms.signer.daemon.metrics.SignerMetrics;
+import io.raftkms.signer.home.OwnProgram;
+import io.raftkms.signer.signing.SigningPhase;
+import io.raftkms.signer.signing.keys.KeyFaultException;
+import io.raftkms.signer.signing.leader.Rehearsal;
+import java.security.SecureRandom;
+import java.time.Clock;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+
+/**
+ * A running member. Its constructor is the whole start: each step makes some parts from the parts before it. {@link
+ * #close} closes them in reverse order.
+ */
+public final class RunningMember implements AutoCloseable {
+    private final OpenParts open;
+    private final MemberParts parts;
+    private final MemberReload reload;
+    private final AtomicBoolean closed = new AtomicBoolean();
+    private volatile boolean started;
+
+    /**
+     * Starts a member and returns as soon as it serves requests, even if there is no leader yet.
+     *
+     * @param version of the program, for reports
+     * @param failStop ends the process after a fatal fault
+     * @param logLevel applies the log level of a reloaded configuration
+     * @throws MemberFaultException if its files, ports or TLS material cannot be used
+     * @throws KeyFaultException if a key cannot be used
+     * @throws CommandException if the admin side cannot be opened
+     */
+    public static RunningMember start(
+            Configuration configuration,
+            String version,
+            FailStop failStop,
+            Clock clock,
+            SecureRandom random,
+            Consumer<LogSettings> logLevel)
+            throws MemberFaultException, KeyFaultException {
+        WarmUp.Amount warmUp =
+                configuration.warmUp() && !OwnProgram.isNative() ? WarmUp.Amount.STANDARD : WarmUp.Amount.NONE;
+        return start(configuration, version, failStop, clock, random, logLevel, warmUp);
+    }
+
+    static RunningMember start(
+            Configuration configuration,
+            String version,
+            FailStop failStop,
+            Clock clock,
+            SecureRandom random,
+            Consumer<LogSettings> logLevel,
+            WarmUp.Amount warmUp)
+            throws MemberFaultException, KeyFaultException {
+        Startup startup =
+                new Startup(configuration, version, failStop, clock, random, new SignerMetrics(), new OpenParts());
+        try {
+            return new RunningMember(startup, logLevel, warmUp);
+        } catch (MemberFaultException | KeyFaultException | RuntimeException failed) {
+            startup.open().close();
+            throw failed;
+        }
+    }
+
+    private RunningMember(Startup startup, Consumer<LogSettings> logLevel, WarmUp.Amount warmUp)
+            throws MemberFaultException, KeyFaultException {
+        open = startup.open();
+        ClockWatch.awaitValidCertificate(startup.configuration(), startup.clock());
+        HomeOwner.ifRootRuns(startup.configuration()).ifPresent(open::onClose);
+
+        KeyParts loaded = KeyParts.load(startup);
+        MemberKeys keys = loaded.keys();
+        ClusterParts cluster = ClusterParts.join(startup, keys);
+        cluster.peers().serve(new Welcomes(cluster.member(), startup.configuration()));
+        HealthParts health = HealthParts.watch(startup, keys, cluster);
+        SigningParts signing = SigningParts.start(startup, keys, cluster);
+        followPauses(startup, cluster, health, signing);
+        LinkParts links = LinkParts.prepare(startup, keys, cluster, health, signing);
+        PlacementParts placement = PlacementParts.start(keys, cluster, health, signing, links.links());
+        ChainParts chains = ChainParts.prepare(startup, keys, cluster, signing);
+        parts = new MemberParts(keys, cluster, health, signing, links, placement, chains);
+
+        StatusParts status = StatusParts.publish(startup, parts);
+        ChainUpdates updates = new ChainUpdates(loaded, parts, startup.metrics());
+        reload = new MemberReload(startup.configuration(), loaded, parts, updates, logLevel);
+        AdminSide.open(
+                startup,
+                parts,
+                status,
+                StoredKeyCommands.serve(startup, loaded, parts, updates, this::reload),
+                this::reload);
+
+        links.dial(startup, cluster);
+        updates.start(open);
+        if (!startup.configuration().isKeyless()) {
+            placement.watchKeysAndLinks(cluster);
+            chains.watch(startup, cluster);
+            open.add(new WarmUp(cluster.member(), new Rehearsal(startup.random()), warmUp));
+        }
+        cluster.definitions().start();
+        started = true;
+    }
+
+    /** Measures each fsync. Garbage is collected in the pause after a precommit, which a follower sees only as an fsync. */
+    private static void followPauses(Startup startup, ClusterParts cluster, HealthParts health, SigningParts signing) {
+        Optional<QuietCollections> collections = QuietCollections.Eden.ofThisProcess()
+                .map(eden ->
+                        new QuietCollections(eden, () -> signing.signatures().waiting() == 0, cluster.ticks()));
+        Runnable pauseBegins = () -> collections.ifPresent(QuietCollections::pauseBegins);
+        signing.origins().onPrecommitAnswered(pauseBegins);
+        cluster.member().onFsync(nanos -> {
+            startup.metrics().took(SigningPhase.FSYNC, nanos);
+            health.disk().fsyncTook(nanos);
+            if (!cluster.member().leadership().ready()) {
+                pauseBegins.run();
+            }
+        });
+    }
+
+    public Definitions definitions() {
+        return parts.cluster().definitions();
+    }
+
+    public ClusterMember member() {
+        return parts.cluster().member();
+    }
+
+    /**
+     * Applies the changed configuration, keys and TLS files. Blocks until the links that changed have ended.
+     *
+     * @throws CommandException with every reason why they cannot be used; nothing has changed then
+     */
+    public ReloadReport reload() {
+        if (!started || closed.get()) {
+            throw new CommandException(MessageCode.RELOAD_NOT_NOW, "the member is starting or stopping");
+        }
+        return reload.reload();
+    }
+
+    /**
+     * Shuts down in order. First leadership moves, while everything still works. Then outstanding requests end, idle
+     * links are reset, Raft closes, and finally the ports close. Idempotent.
+     */
+    @Override
+    public void close() {
+        if (closed.compareAndSet(false, true)) {
+            try {
+                parts.placement().transfer().beforeStop(parts.health().successors());
+            } finally {
+                open.close();
+            }
+        }
+    }
+}

@@ -1,0 +1,72 @@
+package io.raftkms.signer.daemon.member;
+
+import io.raftkms.consensus.storage.RaftSpace;
+import io.raftkms.signer.config.ClusterSettings;
+import io.raftkms.signer.daemon.authority.MemberSuccession;
+import io.raftkms.signer.daemon.leadership.Handicap;
+import io.raftkms.signer.daemon.metrics.MetricFamily;
+import io.raftkms.signer.daemon.metrics.SignerMetrics;
+import io.raftkms.signer.daemon.status.AnswersView;
+import io.raftkms.signer.daemon.status.ClusterView;
+import io.raftkms.signer.daemon.status.ReadinessLog;
+import io.raftkms.signer.home.authority.AuthorityChange;
+import io.raftkms.signer.home.authority.AuthorityFile;
+import java.util.List;
+
+/** The views of the whole cluster that this member shows, and its gauges. */
+record StatusParts(ClusterView view, AnswersView answers) {
+    /** From here on, the peer port answers every call but forwarded commands. */
+    static StatusParts publish(Startup startup, MemberParts parts) {
+        ClusterParts cluster = parts.cluster();
+        LinkParts links = parts.links();
+        LocalFacts facts = new LocalFacts(startup, parts);
+        facts.watchKeyFiles();
+        ClusterView view = new ClusterView(
+                cluster.member(),
+                cluster.settings().clusterId(),
+                facts::read,
+                parts.keys()::ids,
+                () -> parts.health().candidacy().hasReason(Handicap.KEYS),
+                cluster.leaderless(),
+                cluster.joiner(),
+                startup.configuration().cluster().map(ClusterSettings::members).orElse(List.of()),
+                facts::enrollingCommand);
+        AnswersView answers = new AnswersView(cluster.member(), links.recent());
+        cluster.peers()
+                .serve(new PeerCallHandler.Served(
+                        parts.signing().leader(), view, answers, links.relayed(), links.relays()));
+        new ReadinessLog(view::recent).start(cluster.checks());
+        new MemberSuccession(
+                        cluster.member().certificates(),
+                        new AuthorityFile(cluster.settings().tls().ca()),
+                        () -> AuthorityChange.of(view.recent(), List.of()))
+                .start(cluster.checks());
+        addGauges(startup, parts, view);
+        return new StatusParts(view, answers);
+    }
+
+    private static void addGauges(Startup startup, MemberParts parts, ClusterView view) {
+        ClusterParts cluster = parts.cluster();
+        HealthParts health = parts.health();
+        ClusterLeaderWatch leaderWatch = parts.links().leaderWatch();
+        SignerMetrics metrics = startup.metrics();
+        MemberGauges gauges = new MemberGauges(metrics);
+        gauges.ofProcess(startup.version(), startup.clock());
+        gauges.ofMember(cluster.member());
+        gauges.ofFollowers(cluster.member()::status);
+        gauges.ofKeys(cluster.member(), parts.keys()::ids);
+        gauges.ofLinks(parts.links().links()::status);
+        gauges.ofStatus(view::recent);
+        gauges.ofTolerance(view::recent);
+        gauges.ofShares(cluster.member(), cluster.shares().status()::facts);
+        gauges.ofDisk(health.disk()::space);
+        gauges.ofRaftSpace(() -> RaftSpace.of(cluster.data()), cluster.checks());
+        cluster.audit().ifPresent(gauges::ofAudit);
+        metrics.gauge(MetricFamily.REQUESTS_HELD.series(), parts.signing().signatures()::waiting);
+        metrics.gauge(MetricFamily.LEADER_CHANGES.series(), leaderWatch::leaderChanges);
+        metrics.gauge(MetricFamily.LEADERLESS.series(), leaderWatch::leaderlessSeconds);
+        metrics.gauge(MetricFamily.CERTIFICATE_LEFT.series(), health.certificates()::ownSecondsLeft);
+        metrics.gauge(MetricFamily.CA_LEFT.series(), health.certificates()::authoritySecondsLeft);
+        metrics.gauge(MetricFamily.DRAINED.series(), () -> health.drain().drained() ? 1 : 0);
+    }
+}

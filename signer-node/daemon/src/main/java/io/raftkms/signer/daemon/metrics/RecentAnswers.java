@@ -1,0 +1,84 @@
+package io.raftkms.signer.daemon.metrics;
+
+import io.raftkms.protocol.privval.PrivvalRequest;
+import io.raftkms.signer.admin.api.AnswerHistory;
+import io.raftkms.signer.signing.leader.ClusterSignatureService.HoldLimits;
+import io.raftkms.signer.signing.link.LinkEvents;
+import io.raftkms.signer.signing.link.LinkSettings.LinkId;
+import io.raftkms.signer.signing.link.RequestOutcome;
+import io.raftkms.signer.signing.reason.Reason;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+
+/** Records when this member's links answered votes and proposals; a drill measures gaps with it. */
+public final class RecentAnswers implements LinkEvents {
+    /** Enough for some ten seconds of the fastest load, and for hours of an ordinary chain. */
+    static final int KEPT = 512;
+
+    /** A relay's hold, less a margin for the request's travel time, which this member cannot measure. */
+    private static final Duration RELAY_STILL_WAITS = HoldLimits.HOLD.minusMillis(500);
+
+    private final LongSupplier nanoTime;
+    private final AnswerHistory history;
+    private final Deque<Answer> answers = new ArrayDeque<>();
+    private long count;
+
+    /**
+     * One answer to a request, or the end of a request without one.
+     *
+     * @param number position among the answers since this start of the member, from 1
+     * @param endNanos on the monotonic clock
+     * @param took time from the complete request to the answer
+     * @param signed false if the request got no answer
+     */
+    public record Answer(long number, long endNanos, Duration took, boolean signed) {}
+
+    /** @param nanoTime a monotonic clock */
+    public RecentAnswers(LongSupplier nanoTime) {
+        this.nanoTime = nanoTime;
+        this.history = new AnswerHistory(nanoTime);
+    }
+
+    @Override
+    public void answered(
+            LinkId link, PrivvalRequest request, RequestOutcome outcome, Optional<Reason> why, Duration took) {
+        if (!(request instanceof PrivvalRequest.Sign) || isSpare(link, outcome, took)) {
+            return;
+        }
+        history.add(link.chainId(), outcome, took);
+        boolean unanswered = outcome == RequestOutcome.SILENT || outcome == RequestOutcome.DROPPED;
+        if (unanswered || outcome == RequestOutcome.SIGNED) {
+            add(took, !unanswered);
+        }
+    }
+
+    /**
+     * A relay sends a slow request to several members, and cancels the other calls at the first answer. The member that
+     * answered first counts the request. A relay also cancels its calls when its hold expires, so an answer that is
+     * dropped that late counts as a lost vote.
+     */
+    private static boolean isSpare(LinkId link, RequestOutcome outcome, Duration took) {
+        return outcome == RequestOutcome.DROPPED && link.relay().isPresent() && took.compareTo(RELAY_STILL_WAITS) < 0;
+    }
+
+    private synchronized void add(Duration took, boolean signed) {
+        count++;
+        answers.addLast(new Answer(count, nanoTime.getAsLong(), took, signed));
+        if (answers.size() > KEPT) {
+            answers.removeFirst();
+        }
+    }
+
+    /** The same answers and the refused ones: counts, and times of the last minutes. */
+    public AnswerHistory history() {
+        return history;
+    }
+
+    public synchronized List<Answer> latest() {
+        return List.copyOf(answers);
+    }
+}

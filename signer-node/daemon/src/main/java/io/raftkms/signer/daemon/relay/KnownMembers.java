@@ -1,0 +1,594 @@
+package io.raftkms.signer.daemon.relay;
+
+import io.raftkms.consensus.MemberId;
+import io.raftkms.consensus.message.Remedy;
+import io.raftkms.consensus.names.SocketAddressText;
+import io.raftkms.consensus.peer.MemberReply;
+import io.raftkms.consensus.peer.RelayChannel;
+import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.protocol.ConsensusPublicKey;
+import io.raftkms.protocol.files.ConsensusAddress;
+import io.raftkms.protocol.network.Network;
+import io.raftkms.signer.admin.api.AdminJson;
+import io.raftkms.signer.admin.report.FromRelay;
+import io.raftkms.signer.admin.report.RelayChain;
+import io.raftkms.signer.admin.report.RelayKey;
+import io.raftkms.signer.admin.report.ToRelay;
+import io.raftkms.signer.config.RelayConfiguration;
+import io.raftkms.signer.config.ValidatorSettings;
+import io.raftkms.signer.home.relay.SavedMembers;
+import io.raftkms.signer.signing.leader.RelayTarget;
+import io.raftkms.signer.signing.leader.RelayTargets;
+import io.raftkms.signer.signing.link.LinkSettings.LinkId;
+import io.raftkms.signer.signing.reason.Reason;
+import io.raftkms.signer.signing.reason.ReasonCode;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What a relay knows about the cluster. It asks every member once a second, and so learns who answers and how fast,
+ * who leads, which keys, chains and networks there are, and who the members are now.
+ *
+ * <table>
+ * <caption>The order in which members are asked for a signature</caption>
+ * <tr><td>a member that may lead and is much nearer than the leader. It passes requests on, and so leadership moves to
+ *     it</td></tr>
+ * <tr><td>the leader</td></tr>
+ * <tr><td>the other members that answer and have the key, the nearest first</td></tr>
+ * <tr><td>all others: they may be back by now</td></tr>
+ * </table>
+ */
+public final class KnownMembers implements RelayTargets, AutoCloseable {
+    static final Duration PAUSE = Duration.ofSeconds(1);
+    /** While there is no leader or no answer, a change has to be noticed sooner. */
+    static final Duration SHORT_PAUSE = Duration.ofMillis(200);
+
+    /** After its first answer from any member, the relay has this long to reach the others before it reports them. */
+    static final Duration SETTLE = Duration.ofSeconds(5);
+
+    private static final Duration ANSWER = Duration.ofSeconds(1);
+    /** As for the links of members: half the round trip, and at least this much less. */
+    private static final Duration NEARER_BY = Duration.ofMillis(5);
+    /** The shortest of so many round trips counts, since a busy process only ever makes them longer. */
+    private static final int ROUND_TRIPS = 8;
+    /** The first round trips include the TLS handshake. */
+    private static final int LEAST_ROUND_TRIPS = 3;
+
+    private static final String CHOOSE_KEY =
+            ". In the [[validator]] table of relay.toml, set key to the address of the node's key";
+    private static final String NEW_ID =
+            ". If the chain has a new id, set that id in relay.toml. Then issue a certificate for the new id with" + " "
+                    + Remedy.named("cluster relay renew");
+
+    public static final Logger LOG = LoggerFactory.getLogger(KnownMembers.class);
+
+    private final RelayConfiguration configuration;
+    private final SavedMembers saved;
+    private final Function<SocketAddressText, RelayChannel> dial;
+    private final ScheduledExecutorService timer;
+    private final LongSupplier nanoTime;
+    private final Map<SocketAddressText, Contact> contacts = new LinkedHashMap<>();
+    private final Map<LinkId, ConsensusPublicKey> keys = new HashMap<>();
+    /** By chain id, as the members say; a chain that is absent has {@link Network#stock}. */
+    private final Map<String, Network> networks = new HashMap<>();
+
+    private Supplier<FromRelay> report;
+    private Runnable keysChanged = () -> {};
+    private Consumer<List<RelayChain>> chainsChanged;
+    private Consumer<Set<SocketAddressText>> askingChanged = members -> {};
+    private Consumer<Map<String, Network>> networksChanged = all -> {};
+    /** The networks that the links have by now. */
+    private Map<String, Network> linked = Map.of();
+
+    private Set<SocketAddressText> asking = Set.of();
+    private List<RelayChain> chains = List.of();
+    private List<ValidatorSettings> validators = List.of();
+    private List<SocketAddressText> voters;
+    private OptionalLong firstAnswerNanos = OptionalLong.empty();
+    private boolean closed;
+
+    /**
+     * @param dial opens the connection to a peer port
+     * @param timer has one thread; not shut down here
+     * @param nanoTime a monotonic clock
+     */
+    KnownMembers(
+            RelayConfiguration configuration,
+            SavedMembers saved,
+            Function<SocketAddressText, RelayChannel> dial,
+            ScheduledExecutorService timer,
+            LongSupplier nanoTime) {
+        this.configuration = configuration;
+        this.saved = saved;
+        this.dial = dial;
+        this.timer = timer;
+        this.nanoTime = nanoTime;
+        this.voters =
+                saved.read().orElse(configuration.members()).stream().distinct().toList();
+    }
+
+    /**
+     * Begins to ask the members.
+     *
+     * @param own what the relay tells them
+     * @param onKeyChange is called when {@link #publicKey} has another answer; must return at once
+     * @param known the defined chains that the relay knows already
+     * @param onChainChange is called with all defined chains when they have changed; must return at once
+     */
+    synchronized void start(
+            Supplier<FromRelay> own,
+            Runnable onKeyChange,
+            List<RelayChain> known,
+            Consumer<List<RelayChain>> onChainChange) {
+        chains = known;
+        chainsChanged = onChainChange;
+        report = own;
+        keysChanged = onKeyChange;
+        connect();
+    }
+
+    /** @param listener is called with the members that have questions for the nodes' RPC; must return at once */
+    synchronized void onAskingChange(Consumer<Set<SocketAddressText>> listener) {
+        askingChanged = listener;
+    }
+
+    /** @param listener is called with the networks by chain id; must return at once, and lead to {@link #linked} */
+    synchronized void onNetworkChange(Consumer<Map<String, Network>> listener) {
+        networksChanged = listener;
+    }
+
+    /** The links have these networks now. Until then their chains have no key, so that no node is served wrongly. */
+    synchronized void linked(Map<String, Network> all) {
+        linked = all;
+        keysChanged.run();
+    }
+
+    /** Sets the nodes for which keys are learnt. A node that is gone, or names another key, loses its key. */
+    synchronized void serve(List<ValidatorSettings> nodes) {
+        Map<LinkId, Optional<String>> named = new HashMap<>();
+        nodes.forEach(node -> named.put(linkOf(node), node.key()));
+        boolean lost = keys.entrySet()
+                .removeIf(known ->
+                        !named.containsKey(known.getKey()) || !isNamed(known.getValue(), named.get(known.getKey())));
+        validators = nodes;
+        learnKeys();
+        if (lost) {
+            keysChanged.run();
+        }
+    }
+
+    private static boolean isNamed(ConsensusPublicKey key, Optional<String> address) {
+        return address.isEmpty()
+                || address.get().equals(ConsensusAddress.of(key).hex());
+    }
+
+    /** Members in relay.toml are always asked, so that an operator can point a relay to a cluster that it has lost. */
+    private void connect() {
+        Set<SocketAddressText> wanted = new LinkedHashSet<>(voters);
+        wanted.addAll(configuration.members());
+        for (SocketAddressText address : List.copyOf(contacts.keySet())) {
+            if (!wanted.contains(address)) {
+                contacts.remove(address).channel.close();
+            }
+        }
+        for (SocketAddressText address : wanted) {
+            if (!contacts.containsKey(address)) {
+                Contact contact = new Contact(address, dial.apply(address));
+                contact.heardNanos = nanoTime.getAsLong();
+                contacts.put(address, contact);
+                askAfter(contact, Duration.ZERO);
+            }
+        }
+    }
+
+    private void askAfter(Contact contact, Duration pause) {
+        contact.next = timer.schedule(() -> ask(contact), pause.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    private void ask(Contact contact) {
+        byte[] own = AdminJson.bytes(report.get());
+        long askedNanos = nanoTime.getAsLong();
+        contact.channel
+                .status(own, ANSWER)
+                .thenApply(reply -> Map.entry(reply.member(), ToRelay.read(reply.bytes())))
+                .whenComplete(
+                        (answer, failure) -> answered(contact, answer, failure, nanoTime.getAsLong() - askedNanos));
+    }
+
+    /** Asks every member for its report on removed members and renewed certificates. */
+    List<CompletableFuture<MemberReply>> askForTrust(Duration deadline) {
+        List<RelayChannel> channels;
+        synchronized (this) {
+            channels =
+                    contacts.values().stream().map(contact -> contact.channel).toList();
+        }
+        return channels.stream().map(channel -> channel.trust(deadline)).toList();
+    }
+
+    /** @param answer the member that the certificate names, and what it said; null with a failure */
+    private synchronized void answered(
+            Contact contact, Map.Entry<MemberId, ToRelay> answer, Throwable failure, long tookNanos) {
+        if (closed || contacts.get(contact.address) != contact) {
+            return;
+        }
+        ToRelay said = failure == null ? answer.getValue() : null;
+        Optional<String> trouble =
+                failure != null ? Optional.of(RelayChannel.whyFailed(failure)) : Optional.ofNullable(said.refusal());
+        if (trouble.isPresent() && !trouble.equals(contact.trouble) && voters.contains(contact.address)) {
+            LOG.warn("member at {}: {}", contact.address, trouble.get());
+        } else if (trouble.isEmpty() && contact.said.isEmpty()) {
+            LOG.info("member {} at {} answers", said.member(), contact.address);
+        }
+        contact.trouble = trouble;
+        contact.said = trouble.isEmpty() ? Optional.of(said) : Optional.empty();
+        contact.keys = contact.said.stream()
+                .flatMap(usable -> usable.keys().stream())
+                .collect(Collectors.groupingBy(RelayKey::chainId));
+        contact.overtaken = false;
+        if (trouble.isEmpty()) {
+            if (firstAnswerNanos.isEmpty()) {
+                firstAnswerNanos = OptionalLong.of(nanoTime.getAsLong());
+            }
+            contact.member = answer.getKey();
+            contact.measured(tookNanos);
+            learnKeys();
+            learnMembers();
+            learnChains();
+        }
+        if (failure == null) {
+            contact.heardNanos = nanoTime.getAsLong();
+            // One late answer must not end the reads that are under way.
+            contact.asksRpc = said.asksRpc();
+            learnWhoAsks();
+        }
+        askAfter(contact, failure == null && (said.hearsLeader() || trouble.isPresent()) ? PAUSE : SHORT_PAUSE);
+    }
+
+    private void learnWhoAsks() {
+        Set<SocketAddressText> now = contacts.values().stream()
+                .filter(contact -> contact.asksRpc)
+                .map(contact -> contact.address)
+                .collect(Collectors.toUnmodifiableSet());
+        if (!now.equals(asking)) {
+            asking = now;
+            askingChanged.accept(now);
+        }
+    }
+
+    /** The members that answer, the leader first, then by their round trip. */
+    private Stream<Contact> answering() {
+        return contacts.values().stream()
+                .filter(Contact::answers)
+                .sorted(Comparator.comparing((Contact one) -> !one.leads()).thenComparing(Contact::roundTripNanos));
+    }
+
+    /** A link keeps its key while no member names another one, so that a node can start while the cluster is away. */
+    private void learnKeys() {
+        boolean changed = false;
+        boolean otherNetwork = false;
+        for (ValidatorSettings validator : validators) {
+            otherNetwork |= learnNetwork(validator.chainId());
+            List<RelayKey> fitting = fitting(validator);
+            if (fitting.size() == 1) {
+                ConsensusPublicKey key = fitting.get(0).id().publicKey();
+                if (!key.equals(keys.put(linkOf(validator), key))) {
+                    LOG.info(
+                            "[{}] the validator's address is {}",
+                            linkOf(validator),
+                            ConsensusAddress.of(key).hex());
+                    changed = true;
+                }
+            }
+        }
+        if (otherNetwork && !closed) {
+            networksChanged.accept(Map.copyOf(networks));
+        }
+        if (changed) {
+            keysChanged.run();
+        }
+    }
+
+    /**
+     * Any member's word counts at first, and later only the leader's: one that lags behind must not change a link. Members
+     * of an older release name no network, and decide by themselves whether they sign raw bytes.
+     *
+     * @return whether the chain's links need another network
+     */
+    private boolean learnNetwork(String chainId) {
+        boolean known = networks.containsKey(chainId);
+        List<RelayKey> said = answering()
+                .filter(contact -> !known || contact.leads())
+                .flatMap(contact -> contact.keysOn(chainId).stream())
+                .toList();
+        Optional<Network> now = said.stream()
+                .flatMap(key -> Stream.ofNullable(key.network()))
+                .findFirst()
+                .flatMap(Network::named)
+                .or(() -> known || said.isEmpty() ? Optional.empty() : Optional.of(Network.ofRawBytes()));
+        Network before = networks.getOrDefault(chainId, Network.stock());
+        now.ifPresent(network -> networks.put(chainId, network));
+        return !now.orElse(before).equals(before);
+    }
+
+    /**
+     * The leader's word counts. Without it, only what all members say that hear a leader. To remove or change a chain,
+     * they must also be a majority: one that lags behind must not take a link away.
+     */
+    private void learnChains() {
+        List<Contact> sources = answering()
+                .filter(contact -> contact.said
+                        .filter(said -> said.hearsLeader() && said.chains() != null)
+                        .isPresent())
+                .toList();
+        List<ToRelay> informed =
+                sources.stream().map(contact -> contact.said.orElseThrow()).toList();
+        if (informed.isEmpty() || informed.get(0).chains().equals(chains)) {
+            return;
+        }
+        ToRelay first = informed.get(0);
+        boolean agree = informed.stream().allMatch(said -> said.chains().equals(first.chains()));
+        boolean onlyAdds = Set.copyOf(first.chains()).containsAll(chains);
+        // relay.toml can name a member under a second address.
+        long votes = sources.stream()
+                .filter(contact -> voters.contains(contact.address))
+                .count();
+        if (first.leads() || (agree && (onlyAdds || votes >= majority()))) {
+            chains = first.chains();
+            chainsChanged.accept(chains);
+        }
+    }
+
+    /** The keys that a node may mean: the enrolled ones if there are any, else those of the first member that has some. */
+    private List<RelayKey> fitting(ValidatorSettings validator) {
+        List<List<RelayKey>> byMember = answering()
+                .map(contact -> contact.keysOn(validator.chainId()).stream()
+                        .filter(key -> isNamed(key.id().publicKey(), validator.key()))
+                        .toList())
+                .filter(own -> !own.isEmpty())
+                .toList();
+        Map<String, RelayKey> enrolled = new LinkedHashMap<>();
+        byMember.stream()
+                .flatMap(List::stream)
+                .filter(RelayKey::enrolled)
+                .forEach(key -> enrolled.putIfAbsent(key.publicKey(), key));
+        return enrolled.isEmpty() ? byMember.stream().findFirst().orElse(List.of()) : List.copyOf(enrolled.values());
+    }
+
+    public static LinkId linkOf(ValidatorSettings validator) {
+        return new LinkId(validator.chainId(), validator.address().toString());
+    }
+
+    private void learnMembers() {
+        Map<MemberId, ToRelay> answers = new LinkedHashMap<>();
+        answering().forEach(contact -> answers.putIfAbsent(contact.member, contact.said.orElseThrow()));
+        List<SocketAddressText> newest = VoterAddresses.next(
+                voters,
+                configuration.members(),
+                answers.values(),
+                address -> Duration.ofNanos(nanoTime.getAsLong() - contacts.get(address).heardNanos));
+        if (!Set.copyOf(newest).equals(Set.copyOf(voters))) {
+            LOG.info("the members are now {}", newest);
+            voters = newest;
+            saved.write(newest);
+            connect();
+        }
+    }
+
+    @Override
+    public synchronized List<RelayTarget> inOrder(KeyId key) {
+        List<Contact> able = answering()
+                .filter(contact -> !contact.overtaken && contact.has(key))
+                .toList();
+        Set<RelayTarget> order = new LinkedHashSet<>();
+        able.stream()
+                .filter(one -> able.get(0).leads() && one.isMuchNearerThan(able.get(0)))
+                .findFirst()
+                .ifPresent(order::add);
+        order.addAll(able);
+        answering().forEach(order::add);
+        order.addAll(contacts.values());
+        return List.copyOf(order);
+    }
+
+    @Override
+    public synchronized int majority() {
+        return voters.size() / 2 + 1;
+    }
+
+    @Override
+    public synchronized Optional<ConsensusPublicKey> publicKey(String chainId, String validator) {
+        boolean fits =
+                networks.getOrDefault(chainId, Network.stock()).equals(linked.getOrDefault(chainId, Network.stock()));
+        return Optional.ofNullable(keys.get(new LinkId(chainId, validator))).filter(key -> fits);
+    }
+
+    @Override
+    public synchronized List<ConsensusPublicKey> definedKeys(String chainId) {
+        return chains.stream()
+                .filter(chain -> chain.id().equals(chainId))
+                .findFirst()
+                .map(RelayChain::keys)
+                .orElse(List.of());
+    }
+
+    /** Asks all members now, and that member for no signature first until it has answered. */
+    @Override
+    public void overtaken(RelayTarget first) {
+        timer.execute(() -> {
+            synchronized (this) {
+                for (Contact contact : contacts.values()) {
+                    contact.overtaken |= contact == first;
+                    // A question that is under way cannot be cancelled, and schedules the next one itself.
+                    if (contact.next.cancel(false)) {
+                        askAfter(contact, Duration.ZERO);
+                    }
+                }
+            }
+        });
+    }
+
+    synchronized long answeringCount() {
+        return answering().count();
+    }
+
+    /** Why no vote of any chain would be signed now; empty if a member answers that has a leader. */
+    synchronized Optional<Reason> whyNoCluster() {
+        if (answering().findAny().isEmpty()) {
+            return Optional.of(ReasonCode.MEMBERS_UNREACHABLE.because(": " + String.join("; ", unreachable())));
+        }
+        return answering().anyMatch(contact -> contact.said.orElseThrow().hearsLeader())
+                ? Optional.empty()
+                : Optional.of(ReasonCode.NO_LEADER.because("is known to the reachable members"));
+    }
+
+    /** Why the members that answer would not sign for a node, as far as its key is the cause. */
+    synchronized Optional<Reason> whyKeyDoesNotSign(ValidatorSettings validator) {
+        return whyNoKey(validator)
+                .or(() -> fitting(validator).stream().findFirst().flatMap(RelayKey::reason));
+    }
+
+    /** What only the relay can know, one sentence each. */
+    synchronized List<String> warnings() {
+        return warnings(unreachable());
+    }
+
+    /**
+     * The warnings that the members are told. A relay's first reports would otherwise carry the refusals from before its
+     * admission.
+     */
+    synchronized List<String> warningsForMembers() {
+        boolean settled = firstAnswerNanos.stream().anyMatch(first -> nanoTime.getAsLong() - first >= SETTLE.toNanos());
+        return warnings(settled ? unreachable() : List.of());
+    }
+
+    private List<String> warnings(List<String> unreachable) {
+        return Stream.concat(
+                        unreachable.stream().map(one -> "no answer from the member at " + one),
+                        validators.stream()
+                                .flatMap(one -> whyNoKey(one).map(why -> why.sentence() + advice(one, why)).stream()))
+                .distinct()
+                .toList();
+    }
+
+    /** For a defined chain there is nothing to change on the relay. */
+    private String advice(ValidatorSettings validator, Reason why) {
+        if (chains.stream().anyMatch(chain -> chain.id().equals(validator.chainId()))) {
+            return "";
+        }
+        return why.code() == ReasonCode.SEVERAL_KEYS ? CHOOSE_KEY : NEW_ID;
+    }
+
+    private List<String> unreachable() {
+        return voters.stream()
+                .map(contacts::get)
+                .filter(contact -> contact != null && contact.trouble.isPresent())
+                .map(contact -> contact.address + " (" + contact.trouble.orElseThrow() + ")")
+                .toList();
+    }
+
+    /** Empty also while no member answers: nothing is known then. */
+    private Optional<Reason> whyNoKey(ValidatorSettings validator) {
+        int fitting = fitting(validator).size();
+        if (fitting == 1 || answering().findAny().isEmpty()) {
+            return Optional.empty();
+        }
+        String key = validator.key().map(address -> "key " + address).orElse("a key");
+        return Optional.of(
+                fitting == 0
+                        ? ReasonCode.KEY_NOT_CONFIGURED.because(key, validator.chainId())
+                        : ReasonCode.SEVERAL_KEYS.because(validator.chainId(), fitting));
+    }
+
+    @Override
+    public synchronized void close() {
+        closed = true;
+        contacts.values().forEach(contact -> contact.channel.close());
+    }
+
+    /** One member, and what it said last. Changes under the lock of the enclosing object. */
+    private static final class Contact implements RelayTarget {
+        private final SocketAddressText address;
+        private final RelayChannel channel;
+        private final Deque<Long> roundTrips = new ArrayDeque<>();
+        private volatile Optional<ToRelay> said = Optional.empty();
+        private Optional<String> trouble = Optional.empty();
+        private Map<String, List<RelayKey>> keys = Map.of();
+        /** From the certificate of the last answer. Another member may take over the address. */
+        private MemberId member;
+
+        private long heardNanos;
+        private boolean overtaken;
+        private boolean asksRpc;
+        private Future<?> next;
+
+        Contact(SocketAddressText address, RelayChannel channel) {
+            this.address = address;
+            this.channel = channel;
+        }
+
+        @Override
+        public boolean answers() {
+            return said.isPresent();
+        }
+
+        @Override
+        public CompletableFuture<byte[]> sign(byte[] request, Duration deadline) {
+            return channel.sign(request, deadline);
+        }
+
+        boolean leads() {
+            return said.filter(ToRelay::leads).isPresent();
+        }
+
+        boolean has(KeyId key) {
+            String hex = key.publicKey().hex();
+            return keysOn(key.chainId()).stream()
+                    .anyMatch(one -> one.publicKey().equals(hex));
+        }
+
+        List<RelayKey> keysOn(String chainId) {
+            return keys.getOrDefault(chainId, List.of());
+        }
+
+        void measured(long nanos) {
+            roundTrips.addLast(nanos);
+            if (roundTrips.size() > ROUND_TRIPS) {
+                roundTrips.removeFirst();
+            }
+        }
+
+        long roundTripNanos() {
+            return Collections.min(roundTrips);
+        }
+
+        boolean isMuchNearerThan(Contact leader) {
+            return said.orElseThrow().mayLead()
+                    && leader.roundTrips.size() >= LEAST_ROUND_TRIPS
+                    && 2 * roundTripNanos() < leader.roundTripNanos()
+                    && leader.roundTripNanos() - roundTripNanos() >= NEARER_BY.toNanos();
+        }
+    }
+}

@@ -1,0 +1,114 @@
+package io.raftkms.signer.daemon.rotation;
+
+import io.raftkms.consensus.ledger.Command;
+import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.protocol.files.ConsensusAddress;
+import io.raftkms.signer.marks.rpc.ChainRpc;
+import io.raftkms.signer.marks.rpc.ValidatorSet;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/**
+ * Reads from a chain whether one rotation is due. Thread-safe.
+ *
+ * <table>
+ * <caption>The validator set of the next block</caption>
+ * <tr><th>old key<th>new key<th>the rotation
+ * <tr><td>any<td>absent<td>is not due
+ * <tr><td>present<td>present<td>is not due: anybody can create a validator with a public key that is in a transaction
+ * <tr><td>absent<td>present<td>is due, if the last commit is of this chain
+ * </table>
+ */
+final class PendingRotation {
+    /** How long an RPC node may need for a block that the validator node already has. */
+    private static final Duration LAG = Duration.ofMillis(250);
+
+    private static final long LAG_CHECK_MILLIS = 25;
+
+    private final KeyId old;
+    private final KeyId next;
+    private final Supplier<Optional<ChainRpc>> reader;
+    private final LongSupplier nanoTime;
+    private volatile Optional<String> obstacle = Optional.empty();
+
+    /** @param reader empty if the chain has no RPC */
+    PendingRotation(KeyId old, KeyId next, Supplier<Optional<ChainRpc>> reader, LongSupplier nanoTime) {
+        this.old = old;
+        this.next = next;
+        this.reader = reader;
+        this.nanoTime = nanoTime;
+    }
+
+    KeyId old() {
+        return old;
+    }
+
+    KeyId next() {
+        return next;
+    }
+
+    /**
+     * The log entry, if the rotation is due. Blocks.
+     *
+     * @param reached the height of the old key's mark
+     * @param afterBlock whether the validator node has probably just finished that height
+     */
+    Optional<Command.Rotate> due(long reached, boolean afterBlock) throws InterruptedException {
+        try {
+            ChainRpc chain = reader.get().orElseThrow(() -> new IOException("the chain has no rpc address"));
+            ValidatorSet set = newestSet(chain, reached, afterBlock ? LAG : Duration.ZERO);
+            if (set.contains(address(next)) && set.contains(address(old))) {
+                obstacle = Optional.of("both keys are in the validator set, so another validator may have registered"
+                        + " the new public key. The cluster signs only with the old key as long as that key is in"
+                        + " the set, so the chain gets no vote for the new key's power");
+                return Optional.empty();
+            }
+            Optional<Command.Rotate> due = Optional.empty();
+            if (set.contains(address(next))) {
+                boolean used = chain.commit(set.height() - 1).signers().contains(address(next));
+                due = Optional.of(new Command.Rotate(old, next.publicKey(), used));
+            }
+            obstacle = Optional.empty();
+            return due;
+        } catch (IOException e) {
+            obstacle = Optional.of(
+                    "the validator set cannot be read, so the cluster would miss the key change: " + e.getMessage());
+            return Optional.empty();
+        }
+    }
+
+    /** The set above the reached height if any node has it in time; the chain may still be deciding that height. */
+    private ValidatorSet newestSet(ChainRpc chain, long reached, Duration patience)
+            throws IOException, InterruptedException {
+        long deadline = nanoTime.getAsLong() + patience.toNanos();
+        ValidatorSet set = chain.nextValidators(reached);
+        while (set.height() == reached) {
+            try {
+                return chain.nextValidators(reached + 1);
+            } catch (IOException notYet) {
+                if (nanoTime.getAsLong() - deadline >= 0) {
+                    break;
+                }
+                TimeUnit.MILLISECONDS.sleep(LAG_CHECK_MILLIS);
+            }
+        }
+        return set;
+    }
+
+    void refused(String reason) {
+        obstacle = Optional.of("the chain has changed keys, but the ledger refused the rotation: " + reason);
+    }
+
+    /** What the last read has shown to be in the way. */
+    Optional<String> warning() {
+        return obstacle.map(why -> "chain " + old.chainId() + ", pending key rotation: " + why);
+    }
+
+    static String address(KeyId key) {
+        return ConsensusAddress.of(key.publicKey()).hex();
+    }
+}

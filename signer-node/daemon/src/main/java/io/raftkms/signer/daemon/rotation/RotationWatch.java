@@ -1,0 +1,264 @@
+package io.raftkms.signer.daemon.rotation;
+
+import io.raftkms.consensus.PlainCause;
+import io.raftkms.consensus.cluster.ClusterMember;
+import io.raftkms.consensus.ledger.Command;
+import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.protocol.ConsensusPublicKey;
+import io.raftkms.signer.admin.api.ChainDefinition;
+import io.raftkms.signer.admin.report.DefinedChain;
+import io.raftkms.signer.marks.rpc.ChainRpc;
+import io.raftkms.signer.signing.leader.RotationState;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Completes the pending rotations of this member's chains. Thread-safe.
+ *
+ * <table>
+ * <caption>When the chain is read</caption>
+ * <tr><th>occasion<th>by<th>the rotation is written
+ * <tr><td>the node asks for its public key, which it does after every block<td>the member that is asked<td>at once, and the
+ *     node waits for it
+ * <tr><td>every two seconds<td>the leader, and members whose last read was slow or had a warning<td>if two reads in a row
+ *     find it due: the RPC node may be ahead of the validator node, which still needs the old key
+ * </table>
+ *
+ * <p>The node cannot go on while it waits. So after one slow read it no longer waits, until a periodic read is fast again.
+ * After the log entry, the chain's definition is replaced by one that names only the new key.
+ */
+public final class RotationWatch {
+    public static final Duration CHECK_INTERVAL = Duration.ofSeconds(2);
+
+    private static final Duration READ = Duration.ofSeconds(1);
+    /** Together with {@link #READ}, less than a relay waits for the answer. */
+    private static final Duration COMMIT = Duration.ofMillis(1500);
+    /** For each chain. A relay must not be able to start threads without a limit. */
+    private static final int MOST_READS = 8;
+
+    private static final Logger LOG = LoggerFactory.getLogger(RotationWatch.class);
+
+    private final ClusterMember member;
+    private final Supplier<Map<String, ChainDefinition>> rotating;
+    private final Function<String, Optional<ChainRpc>> readers;
+    private final RotationEntries entries;
+    private final Consumer<String> redefine;
+    private final Executor threads;
+    private final LongSupplier nanoTime;
+    private final Map<String, Watched> watched = new ConcurrentHashMap<>();
+
+    /** One pending rotation on this member. */
+    private static final class Watched {
+        final PendingRotation rotation;
+        final Semaphore reads = new Semaphore(MOST_READS);
+        final AtomicBoolean checking = new AtomicBoolean();
+        volatile boolean slow;
+        volatile boolean wasDue;
+
+        Watched(PendingRotation rotation) {
+            this.rotation = rotation;
+        }
+
+        Optional<String> warning() {
+            return rotation.warning()
+                    .or(() -> slow
+                            ? Optional.of(
+                                    "chain " + rotation.old().chainId() + ", pending key rotation: RPC is slow, so"
+                                            + " the validator would miss a few blocks at the key change")
+                            : Optional.empty());
+        }
+    }
+
+    /**
+     * @param rotating by chain id, the definitions that have a pending rotation
+     * @param readers by chain id; empty if the chain has no RPC
+     * @param redefine replaces the definition of a chain by the one in effect; blocks, and may throw
+     * @param threads must not make one task wait for another
+     */
+    public RotationWatch(
+            ClusterMember member,
+            Supplier<Map<String, ChainDefinition>> rotating,
+            Function<String, Optional<ChainRpc>> readers,
+            RotationEntries entries,
+            Consumer<String> redefine,
+            Executor threads,
+            LongSupplier nanoTime) {
+        this.member = member;
+        this.rotating = rotating;
+        this.readers = readers;
+        this.entries = entries;
+        this.redefine = redefine;
+        this.threads = threads;
+        this.nanoTime = nanoTime;
+    }
+
+    /** See {@link LinkKeys#nextKey}. */
+    public Optional<ConsensusPublicKey> nextKey(String chainId) {
+        return find(chainId).map(one -> one.rotation.next().publicKey());
+    }
+
+    /** See {@link LinkKeys#followRotation}. */
+    public CompletableFuture<RotationState> follow(KeyId next) {
+        Optional<Watched> found =
+                find(next.chainId()).filter(one -> one.rotation.next().equals(next));
+        if (found.map(this::isDone).orElseGet(() -> DefinedChain.isTakenOver(member.ledger(), next))) {
+            return CompletableFuture.completedFuture(RotationState.DONE);
+        }
+        Watched one = found.orElse(null);
+        if (one == null || one.slow || !signs(one) || !one.reads.tryAcquire()) {
+            return CompletableFuture.completedFuture(RotationState.NOT_DUE);
+        }
+        CompletableFuture<Boolean> readInTime = new CompletableFuture<>();
+        CompletableFuture<RotationState> state = new CompletableFuture<>();
+        run(
+                one,
+                () -> {
+                    Optional<Command.Rotate> due = one.rotation.due(reached(one), true);
+                    readInTime.complete(true);
+                    state.complete(due.isPresent() ? rotate(one, due.get()) : RotationState.NOT_DUE);
+                    redefineIfDone(one);
+                },
+                () -> {
+                    one.reads.release();
+                    readInTime.complete(true);
+                    state.complete(RotationState.NOT_DUE);
+                });
+        return readInTime
+                .completeOnTimeout(false, READ.toNanos(), TimeUnit.NANOSECONDS)
+                .thenCompose(inTime -> {
+                    if (inTime) {
+                        return state;
+                    }
+                    one.slow = true;
+                    return CompletableFuture.completedFuture(RotationState.NOT_DUE);
+                });
+    }
+
+    /** Must be called every {@link #CHECK_INTERVAL}. Does not wait. */
+    public void check() {
+        Set<String> pending = rotating.get().keySet();
+        watched.keySet().retainAll(pending);
+        for (String chainId : pending) {
+            find(chainId)
+                    .filter(one -> member.leadership().ready() || one.warning().isPresent())
+                    .filter(one -> one.checking.compareAndSet(false, true))
+                    .ifPresent(one -> run(one, () -> check(one), () -> one.checking.set(false)));
+        }
+    }
+
+    private void check(Watched one) throws InterruptedException {
+        if (signs(one)) {
+            long began = nanoTime.getAsLong();
+            Optional<Command.Rotate> due = one.rotation.due(reached(one), false);
+            one.slow = nanoTime.getAsLong() - began > READ.toNanos() / 2;
+            if (due.isPresent() && one.wasDue) {
+                rotate(one, due.get());
+            }
+            one.wasDue = due.isPresent();
+        }
+        redefineIfDone(one);
+    }
+
+    /** One sentence for each rotation that has something in its way. */
+    public List<String> warnings() {
+        return rotating.get().keySet().stream()
+                .sorted()
+                .flatMap(chainId -> find(chainId).stream())
+                .filter(this::signs)
+                .flatMap(one -> one.warning().stream())
+                .toList();
+    }
+
+    private RotationState rotate(Watched one, Command.Rotate command) throws InterruptedException {
+        try {
+            if (!entries.commit(command, COMMIT)) {
+                return RotationState.DUE;
+            }
+        } catch (RotationEntries.RefusedException e) {
+            one.rotation.refused(e.getMessage());
+            return RotationState.NOT_DUE;
+        }
+        LOG.info(
+                "chain {}: the chain has changed keys; {} is sealed, and {} now signs",
+                command.key().chainId(),
+                PendingRotation.address(command.key()),
+                PendingRotation.address(command.successorId()));
+        return RotationState.DONE;
+    }
+
+    private void redefineIfDone(Watched one) {
+        if (isDone(one)) {
+            redefine.accept(one.rotation.old().chainId());
+        }
+    }
+
+    private boolean isDone(Watched one) {
+        return member.ledger()
+                .hasRotated(one.rotation.old(), one.rotation.next().publicKey());
+    }
+
+    private long reached(Watched one) {
+        return member.ledger().key(one.rotation.old()).orElseThrow().mark().height();
+    }
+
+    /** Whether the old key signs here. */
+    private boolean signs(Watched one) {
+        return member.caughtUp() && DefinedChain.isTakenOver(member.ledger(), one.rotation.old());
+    }
+
+    private Optional<Watched> find(String chainId) {
+        return Optional.ofNullable(rotating.get().get(chainId)).map(chain -> {
+            KeyId old = chain.key();
+            KeyId next = chain.rotated().orElseThrow().key();
+            return watched.compute(
+                    chainId,
+                    (id, known) -> known != null
+                                    && known.rotation.old().equals(old)
+                                    && known.rotation.next().equals(next)
+                            ? known
+                            : new Watched(new PendingRotation(old, next, () -> readers.apply(id), nanoTime)));
+        });
+    }
+
+    private interface Task {
+        void run() throws InterruptedException;
+    }
+
+    /** @param always runs afterwards, also if the task fails or cannot start */
+    private void run(Watched one, Task task, Runnable always) {
+        try {
+            threads.execute(() -> {
+                try {
+                    task.run();
+                } catch (InterruptedException closing) {
+                    Thread.currentThread().interrupt();
+                } catch (RuntimeException e) {
+                    LOG.warn(
+                            "chain {}: a step of the key rotation failed, and will run again: {}",
+                            one.rotation.old().chainId(),
+                            PlainCause.of(e));
+                } finally {
+                    always.run();
+                }
+            });
+        } catch (RejectedExecutionException closing) {
+            always.run();
+        }
+    }
+}

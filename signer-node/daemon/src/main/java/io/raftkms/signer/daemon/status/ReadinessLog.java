@@ -1,0 +1,89 @@
+package io.raftkms.signer.daemon.status;
+
+import io.raftkms.signer.admin.report.ChainState;
+import io.raftkms.signer.admin.report.ChainStatus;
+import io.raftkms.signer.admin.report.ClusterReport;
+import io.raftkms.signer.admin.report.NotReady;
+import io.raftkms.signer.daemon.PeriodicCheck;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Logs the first line of {@code cluster status} when it has changed, and while that line is READY, each chain whose state
+ * has changed. A cause that is gone at the next check, as in a failover, is not logged; one whose details change, such as
+ * the height that was refused last, is the same.
+ */
+public final class ReadinessLog {
+    private static final Logger LOG = LoggerFactory.getLogger(ReadinessLog.class);
+    private static final Duration CHECK_INTERVAL = Duration.ofSeconds(2);
+
+    private final Supplier<ClusterReport> status;
+    private final Change<Optional<String>> firstLine = new Change<>(Optional.empty());
+    private final Map<String, Change<ChainState>> chains = new HashMap<>();
+
+    public ReadinessLog(Supplier<ClusterReport> status) {
+        this.status = status;
+    }
+
+    public void start(ScheduledExecutorService scheduler) {
+        PeriodicCheck.start(scheduler, CHECK_INTERVAL, "the readiness check", this::check);
+    }
+
+    private void check() {
+        ClusterReport report = status.get();
+        Optional<NotReady> unready = report.unready();
+        if (firstLine.isNews(unready.map(NotReady::headline))) {
+            unready.ifPresentOrElse(cause -> LOG.warn("{}", cause.line()), () -> LOG.info("READY"));
+        }
+        if (unready.isEmpty()) {
+            List<ChainStatus> now = report.chains();
+            chains.keySet().retainAll(now.stream().map(ChainStatus::chainId).collect(Collectors.toSet()));
+            now.forEach(this::check);
+        }
+    }
+
+    private void check(ChainStatus chain) {
+        // The links log what happens to their nodes.
+        boolean known = chain.chainState() == ChainState.WAITING_FOR_NODE
+                || !chain.chainState().expected();
+        if (known
+                || !chains.computeIfAbsent(chain.chainId(), id -> new Change<>(ChainState.SIGNING))
+                        .isNews(chain.chainState())) {
+            return;
+        }
+        if (chain.signs()) {
+            LOG.info("{}", chain.sentence());
+        } else {
+            LOG.warn("{}", chain.sentence());
+        }
+    }
+
+    /** Follows a value that is checked again and again. */
+    private static final class Change<T> {
+        private T last;
+        private T told;
+
+        Change(T usual) {
+            last = usual;
+            told = usual;
+        }
+
+        /** True once for each new value that has lasted for two checks. */
+        boolean isNews(T now) {
+            boolean news = now.equals(last) && !now.equals(told);
+            last = now;
+            if (news) {
+                told = now;
+            }
+            return news;
+        }
+    }
+}

@@ -1,0 +1,382 @@
+package io.raftkms.signer.daemon.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import io.raftkms.consensus.ledger.Answer;
+import io.raftkms.consensus.ledger.Command;
+import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.rule.Enrolment;
+import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.consensus.rule.KeyState;
+import io.raftkms.consensus.rule.KnownVersions;
+import io.raftkms.protocol.ConsensusPublicKey;
+import io.raftkms.protocol.KeyType;
+import io.raftkms.protocol.files.StateFile.PrivValidatorStateFile;
+import io.raftkms.protocol.signbytes.BlockId;
+import io.raftkms.protocol.signbytes.CanonicalMessage.CanonicalVote;
+import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.protocol.signbytes.Step;
+import io.raftkms.signer.FakeMember;
+import io.raftkms.signer.RecordedKey;
+import io.raftkms.signer.admin.api.AdminJson;
+import io.raftkms.signer.admin.api.ChainKey;
+import io.raftkms.signer.admin.api.EnrolRequest;
+import io.raftkms.signer.admin.api.EnrolmentReport;
+import io.raftkms.signer.admin.api.ImportRequest;
+import io.raftkms.signer.admin.api.LedgerReport;
+import io.raftkms.signer.admin.api.ResumeRequest;
+import io.raftkms.signer.admin.report.MemberFacts;
+import io.raftkms.signer.admin.report.MemberPlace;
+import io.raftkms.signer.daemon.status.ClusterView;
+import io.raftkms.signer.marks.origin.FirstMarks;
+import io.raftkms.signer.marks.origin.HomeOrigin;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class LedgerCommandsTest {
+    private static final KeyId FIRST = new KeyId("chain-1", new RecordedKey(1).publicKey());
+    private static final KeyId SECOND = new KeyId("chain-1", new RecordedKey(2).publicKey());
+    private static final KeyId OTHER_CHAIN = new KeyId("chain-2", new RecordedKey(1).publicKey());
+
+    private static final KeyId ML_DSA = new KeyId(
+            "chain-1",
+            new ConsensusPublicKey(
+                    KeyType.ML_DSA_65, ByteString.copyFrom(new byte[KeyType.ML_DSA_65.publicKeyBytes()])));
+
+    private final FakeMember member = new FakeMember();
+    private final LedgerCommands commands = commands(FIRST, OTHER_CHAIN);
+
+    @BeforeEach
+    void lead() {
+        member.lead(1);
+        member.commitAtOnce();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "5,,,5,2147483647,PRECOMMIT",
+        "5,0,proposal,5,0,PROPOSAL",
+        "5,1,prevote,5,1,PREVOTE",
+        "9223372036854775807,2147483647,precommit,9223372036854775807,2147483647,PRECOMMIT"
+    })
+    void floorIsWhereTheOperatorSaid(Long height, Integer round, String step, long h, int r, Step s) {
+        commands.enrol(new EnrolRequest("chain-1", null, null, height, round, step))
+                .join();
+
+        assertThat(enrolment()).isEqualTo(new Enrolment.Floor(new HeightRoundStep(h, r, s), Optional.empty()));
+    }
+
+    @Test
+    void newChainBeginsAtItsInitialHeight() {
+        commands.enrol(new EnrolRequest("chain-1", null, 7L, null, null, null)).join();
+
+        assertThat(enrolment()).isEqualTo(new Enrolment.NewChain(7));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "1,5,,",
+        "1,,0,",
+        "1,,,prevote",
+        ",,,",
+        ",,1,prevote",
+        ",5,1,",
+        ",5,,prevote",
+        ",5,1,none",
+        ",5,1,PREVOTE",
+        ",5,-1,prevote",
+        ",0,,",
+        ",-1,,",
+        "0,,,",
+        "-5,,,"
+    })
+    void doubtfulRequestIsRefusedAndNothingIsEnrolled(Long initial, Long height, Integer round, String step) {
+        EnrolRequest request = new EnrolRequest("chain-1", null, initial, height, round, step);
+
+        assertThatThrownBy(() -> commands.enrol(request)).satisfies(failed -> assertCode(failed, MessageCode.USAGE));
+        assertThat(member.submitted).isEmpty();
+    }
+
+    @Test
+    void chainWithTwoKeysNeedsTheKeyNamed() {
+        LedgerCommands two = commands(FIRST, SECOND);
+        String hex = SECOND.publicKey().hex();
+
+        assertThatThrownBy(() -> two.enrol(new EnrolRequest("chain-1", null, 1L, null, null, null)))
+                .satisfies(failed -> assertCode(failed, MessageCode.USAGE))
+                .hasMessageContaining("--public-key");
+        two.enrol(new EnrolRequest("chain-1", hex.toUpperCase(Locale.ROOT), 1L, null, null, null))
+                .join();
+
+        assertThat(((Command.Enrol) member.lastSubmitted().command()).key()).isEqualTo(SECOND);
+    }
+
+    @Test
+    void firstStateFileMayHaveAVoteWithoutATime() {
+        answerVersions(4, 4);
+        ByteString vote = new CanonicalVote(Step.PREVOTE.messageType(), 5, 0, BlockId.NIL, Instant.EPOCH, "chain-1")
+                .undated()
+                .signBytes();
+        ByteString signature = new RecordedKey(1).sign(vote, Duration.ZERO).join();
+        byte[] file = "{\"height\":\"5\",\"round\":0,\"step\":2,\"signature\":\"%s\",\"signbytes\":\"%s\"}"
+                .formatted(
+                        Base64.getEncoder().encodeToString(signature.toByteArray()),
+                        HexFormat.of().withUpperCase().formatHex(vote.toByteArray()))
+                .getBytes(StandardCharsets.UTF_8);
+
+        commands.importState(new ImportRequest("chain-1", null, file, false, false, false))
+                .join();
+
+        assertThat(member.ledger().key(FIRST).map(KeyState::enrolment))
+                .contains(new Enrolment.Floor(new HeightRoundStep(5, 0, Step.PREVOTE), Optional.of(vote)));
+    }
+
+    /** A new cluster needs no extra step for such a key. */
+    @Test
+    void firstKeyOfANewTypeUpgradesTheLedgerBeforeIt() {
+        answerVersions(2, 2);
+
+        EnrolmentReport report = commands(ML_DSA).enrol(newChain()).join();
+
+        assertThat(report.done()).isTrue();
+        assertThat(report.note()).contains("cannot be downgraded");
+        assertThat(member.submitted)
+                .extracting(FakeMember.Submitted::command)
+                .containsExactly(new Command.FinalizeUpgrade(2), new Command.Enrol(ML_DSA, new Enrolment.NewChain(1)));
+    }
+
+    @Test
+    void keyThatAMemberCouldNotReadIsRefused() {
+        answerVersions(2, 1);
+
+        assertThatThrownBy(commands(ML_DSA).enrol(newChain())::join)
+                .satisfies(failed -> assertCode(failed.getCause(), MessageCode.UPGRADE_REFUSED))
+                .hasMessageContaining("member c supports only versions up to 1");
+        assertThat(member.submitted).isEmpty();
+    }
+
+    @Test
+    void otherCommandsOnAKeyOfANewTypeUpgradeNothing() {
+        answerVersions(2, 2);
+
+        assertThat(commands(ML_DSA).submit(new Command.Seal(ML_DSA)).join()).isInstanceOf(Answer.Refused.class);
+        assertThat(member.submitted).isEmpty();
+    }
+
+    /** From the upgrade on, members cannot go back to an older release: not while other keys sign. */
+    @Test
+    void whereKeysAreEnrolledTheOperatorUpgradesTheLedger() {
+        answerVersions(2, 2);
+        LedgerCommands both = commands(OTHER_CHAIN, ML_DSA);
+        both.enrol(new EnrolRequest("chain-2", null, 1L, null, null, null)).join();
+        int before = member.submitted.size();
+
+        assertThatThrownBy(() -> both.enrol(newChain()))
+                .satisfies(failed -> assertCode(failed, MessageCode.ENROLMENT_REFUSED))
+                .satisfies(failed -> assertThat(((CommandException) failed)
+                                .failures()
+                                .get(0)
+                                .toDo()
+                                .orElseThrow())
+                        .contains("raftkms cluster finalize-upgrade"));
+        assertThatThrownBy(
+                        () -> both.importState(new ImportRequest("chain-1", null, state("12", 3), true, false, false)))
+                .satisfies(failed -> assertCode(failed, MessageCode.ENROLMENT_REFUSED));
+        assertThat(member.submitted).hasSize(before);
+
+        member.commit(new Command.FinalizeUpgrade(2));
+        assertThat(both.enrol(newChain()).join().done()).isTrue();
+    }
+
+    @Test
+    void unknownOutcomeIsReportedAsSuch() {
+        FakeMember silent = new FakeMember();
+        silent.lead(1);
+        silent.answerFirstRelease();
+        CompletableFuture<EnrolmentReport> report =
+                commands(silent, FIRST).enrol(new EnrolRequest("chain-1", null, 1L, null, null, null));
+
+        silent.lastSubmitted().lose("no commit within 1 s");
+
+        assertThatThrownBy(report::join)
+                .isInstanceOf(CompletionException.class)
+                .satisfies(failed -> assertCode(failed.getCause(), MessageCode.OUTCOME_UNKNOWN))
+                .hasMessageContaining("no commit within 1 s");
+    }
+
+    @Test
+    void dryRunOfAnImportShowsTheFloorOnAnyMemberAndChangesNothing() {
+        member.follow(FakeMember.B, 2);
+
+        EnrolmentReport report = commands.importState(
+                        new ImportRequest("chain-1", null, state("12", 3), true, false, false))
+                .join();
+
+        assertThat(report.done()).isFalse();
+        assertThat(report.mark()).isEqualTo(new LedgerReport.Mark(12, 0, "precommit"));
+        assertThat(report.note()).contains("only the position, without the last signature");
+        assertThat(member.submitted).isEmpty();
+    }
+
+    @Test
+    void importIsForTheLeader() {
+        member.follow(FakeMember.B, 2);
+
+        assertThatThrownBy(() ->
+                        commands.importState(new ImportRequest("chain-1", null, state("12", 3), false, false, false)))
+                .satisfies(failed -> assertCode(failed, MessageCode.NOT_THE_LEADER));
+    }
+
+    @Test
+    void importEnrolsWithAFloorAtTheFilesPosition() {
+        commands.importState(new ImportRequest("chain-1", null, state("12", 2), false, false, false))
+                .join();
+
+        assertThat(enrolment())
+                .isEqualTo(new Enrolment.Floor(new HeightRoundStep(12, 0, Step.PREVOTE), Optional.empty()));
+    }
+
+    @Test
+    void stateFileOfHeightZeroIsRefused() {
+        assertThatThrownBy(() ->
+                        commands.importState(new ImportRequest("chain-1", null, state("0", 0), true, false, false)))
+                .satisfies(failed -> assertCode(failed, MessageCode.IMPORT_HEIGHT_ZERO))
+                .hasMessageContaining("the file's height is 0");
+    }
+
+    /** Incomplete files, as a crash leaves them. */
+    @ParameterizedTest
+    @ValueSource(strings = {"", "\0\0\0\0\0\0\0\0", "{\"height\":\"7712\",\"round\":\"0\",\"st"})
+    void withoutAWholeStateFileTheWayOnIsNamed(String content) {
+        byte[] file = content.getBytes(StandardCharsets.UTF_8);
+
+        assertThatThrownBy(() -> commands.importState(new ImportRequest("chain-1", null, file, false, false, false)))
+                .satisfies(failed -> assertCode(failed, MessageCode.STATE_FILE_DAMAGED));
+        assertThat(List.of(MessageCode.STATE_FILE_DAMAGED, MessageCode.IMPORT_HEIGHT_ZERO))
+                .allSatisfy(code ->
+                        assertThat(code.toDo()).contains("`raftkms state init --chain-id CHAIN_ID --height H`"));
+        assertThat(member.submitted).isEmpty();
+    }
+
+    @Test
+    void stateFileOfAnotherValidatorEnrolsNothing() {
+        byte[] foreign = new PrivValidatorStateFile(
+                        new HeightRoundStep(12, 0, Step.PRECOMMIT),
+                        Optional.of(new PrivValidatorStateFile.Signed(
+                                ByteString.copyFromUtf8("any bytes"), ByteString.copyFrom(new byte[64]))))
+                .encode();
+
+        assertThatThrownBy(() -> commands.importState(new ImportRequest("chain-1", null, foreign, false, false, false)))
+                .satisfies(failed -> assertCode(failed, MessageCode.IMPORT_FOREIGN))
+                .hasMessageContaining("not created by key");
+        assertThat(member.submitted).isEmpty();
+    }
+
+    @Test
+    void keysOfAnotherClusterAreOnlyTakenOverAsTheHomeSays(@TempDir Path home) throws Exception {
+        ChainKey key = new ChainKey("chain-1", FIRST.publicKey().hex());
+        Files.writeString(
+                home.resolve(HomeOrigin.FILE),
+                HomeOrigin.of(HomeOrigin.GROW, "cluster", List.of(key)).text());
+        LedgerCommands grown = commands(member, () -> FirstMarks.of(home), FIRST);
+
+        assertThatThrownBy(() -> grown.enrol(newChain()))
+                .satisfies(failed -> assertCode(failed, MessageCode.ENROLMENT_ELSEWHERE));
+        assertThatThrownBy(() ->
+                        grown.importState(new ImportRequest("chain-1", null, state("12", 3), false, false, false)))
+                .satisfies(failed -> assertCode(failed, MessageCode.ENROLMENT_ELSEWHERE));
+        assertThat(member.submitted).isEmpty();
+
+        grown.importState(new ImportRequest("chain-1", null, state("0", 0), false, false, false, "cluster"))
+                .join();
+        assertThat(enrolment()).as("a key that never signed").isEqualTo(new Enrolment.NewChain(1));
+        assertThat(grown.enrol(newChain()).join().already()).isTrue();
+    }
+
+    @Test
+    void resumptionOfAllChainsLeavesThePauseOfARecovery() {
+        Enrolment floor = new Enrolment.Floor(HeightRoundStep.endOf(5), Optional.empty());
+        member.commit(new Command.FinalizeUpgrade(KnownVersions.newest()));
+        member.commit(new Command.Enrol(FIRST, floor, true, true));
+        member.commit(new Command.Enrol(OTHER_CHAIN, floor, true));
+
+        commands.resume(new ResumeRequest(null, null)).join();
+
+        assertThat(member.ledger().keys())
+                .filteredOn(KeyState::paused)
+                .extracting(KeyState::key)
+                .containsExactly(FIRST);
+    }
+
+    @Test
+    void importWithoutAFileIsRefused() {
+        assertThatThrownBy(() -> commands.importState(new ImportRequest("chain-1", null, null, false, false, false)))
+                .satisfies(failed -> assertCode(failed, MessageCode.USAGE));
+    }
+
+    private void answerVersions(int b, int c) {
+        member.answerStatus(FakeMember.B, factsOfVersion(b));
+        member.answerStatus(FakeMember.C, factsOfVersion(c));
+    }
+
+    private static byte[] factsOfVersion(int version) {
+        MemberPlace place = new MemberPlace(false, 0, version, List.of());
+        return AdminJson.bytes(new MemberFacts("1", List.of(), List.of(), null, place, null));
+    }
+
+    private static EnrolRequest newChain() {
+        return new EnrolRequest("chain-1", null, 1L, null, null, null);
+    }
+
+    private Enrolment enrolment() {
+        return ((Command.Enrol) member.lastSubmitted().command()).enrolment();
+    }
+
+    private LedgerCommands commands(KeyId... keys) {
+        return commands(member, keys);
+    }
+
+    private static LedgerCommands commands(FakeMember of, KeyId... keys) {
+        return commands(of, () -> FirstMarks.ANY, keys);
+    }
+
+    private static LedgerCommands commands(FakeMember of, Supplier<FirstMarks> marks, KeyId... keys) {
+        ClusterView view = new ClusterView(
+                of,
+                "cluster",
+                () -> new MemberFacts("1", List.of(), List.of()),
+                () -> List.of(keys),
+                () -> true,
+                Duration.ofMillis(1500));
+        return new LedgerCommands(of, view, () -> List.of(keys), Planning.withoutRpc(of, marks));
+    }
+
+    private static byte[] state(String height, int step) {
+        return ("{\"height\":\"" + height + "\",\"round\":0,\"step\":" + step + "}").getBytes(StandardCharsets.UTF_8);
+    }
+
+    private static void assertCode(Throwable failed, MessageCode code) {
+        assertThat(failed).isInstanceOf(CommandException.class);
+        assertThat(((CommandException) failed).failures().get(0).code()).isEqualTo(code);
+    }
+}

@@ -1,0 +1,119 @@
+package io.raftkms.signer.home;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The runtime of this program, either a Java virtual machine or a native program, and the command line to start it
+ * again.
+ */
+public final class OwnProgram {
+    /**
+     * Index of starttime, in clock ticks since boot, among the fields of {@code /proc/PID/stat} after the command's
+     * name; see proc(5).
+     */
+    private static final int START_TIME = 19;
+
+    /** Set by the launcher, since only the launcher knows the options for a member's Java. */
+    private static final String FLAGS = "raftkms.member.flags";
+
+    /**
+     * Also set by the launcher: the option that names the class archive, or nothing. It is separate because a path may
+     * contain spaces.
+     */
+    private static final String ARCHIVE = "raftkms.member.archive";
+
+    /** Set by the image builder in programs that it compiles ahead of time. */
+    private static final String COMPILED = "org.graalvm.nativeimage.imagecode";
+
+    private OwnProgram() {}
+
+    public static String runtime() {
+        return (isNative() ? "native program, Java " : "Java ") + Runtime.version();
+    }
+
+    /**
+     * Whether the program was compiled ahead of time. Such a program does not get faster with use, so it needs no
+     * warm-up.
+     */
+    public static boolean isNative() {
+        return System.getProperty(COMPILED) != null;
+    }
+
+    /**
+     * The command line of {@code raftkms start}, with the class path, the native libraries and the Java runtime of this
+     * process.
+     */
+    public static List<String> start(Path configuration) {
+        return start(configuration, List.of());
+    }
+
+    /**
+     * Likewise.
+     *
+     * @param properties system properties, as {@code -Dname=value}
+     */
+    public static List<String> start(Path configuration, List<String> properties) {
+        return command("start", configuration, properties);
+    }
+
+    /** Likewise, for {@code raftkms relay}. */
+    public static List<String> relay(Path configuration) {
+        return command("relay", configuration, List.of());
+    }
+
+    private static List<String> command(String name, Path configuration, List<String> properties) {
+        List<String> command = new ArrayList<>();
+        if (isNative()) {
+            command.add(ProcessHandle.current().info().command().orElseThrow());
+            command.addAll(flags());
+            command.addAll(properties);
+            // The path where the distribution has its native libraries.
+            command.add("-Djava.library.path=" + System.getProperty("java.library.path", ""));
+        } else {
+            command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+            command.addAll(flags());
+            command.addAll(properties);
+            String archive = System.getProperty(ARCHIVE, "");
+            if (!archive.isEmpty()) {
+                command.add(archive);
+            }
+            command.addAll(List.of("-cp", System.getProperty("java.class.path"), "io.raftkms.signer.Main"));
+        }
+        command.addAll(List.of(name, "-c", configuration.toString()));
+        return command;
+    }
+
+    /**
+     * Without the launcher, a member runs with the default options of its runtime, and with a heap so small that three
+     * members fit on one machine.
+     */
+    private static List<String> flags() {
+        String flags = System.getProperty(FLAGS, isNative() ? "-Xmx128m" : "-Xmx256m");
+        return List.of(flags.strip().split(" +"));
+    }
+
+    /**
+     * When a process of this host started, as counted by the kernel. Together with the process id it identifies one
+     * process, even if a process in a container has the same id. It is not a time of day, which changes when the clock
+     * is set.
+     *
+     * @return empty if there is no such process
+     */
+    public static Optional<String> startOf(long pid) {
+        try {
+            String stat = Files.readString(Path.of("/proc", Long.toString(pid), "stat"));
+            // The name stands in parentheses, and may contain parentheses itself.
+            String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ");
+            return Optional.of("ticks " + fields[START_TIME]);
+        } catch (IOException noProc) {
+            return ProcessHandle.of(pid)
+                    .flatMap(process -> process.info().startInstant())
+                    .map(start -> "second " + start.getEpochSecond());
+        }
+    }
+}

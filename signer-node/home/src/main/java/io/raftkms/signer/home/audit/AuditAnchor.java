@@ -1,0 +1,41 @@
+package io.raftkms.signer.home.audit;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.Optional;
+
+/**
+ * The head of a chain, kept outside of the chain: one line, {@code SEQ:HASH}. A chain that was cut off at its end is
+ * consistent in itself; only a comparison with the anchor shows the cut. The anchor is replaced each second without an
+ * fsync, after the chain has had one, so it is never ahead of the chain.
+ */
+public final class AuditAnchor {
+    private static final int MAX_BYTES = 256;
+
+    private AuditAnchor() {}
+
+    public static void write(Path file, AuditHead head) throws IOException {
+        Path next = file.resolveSibling(".new-" + file.getFileName());
+        Files.writeString(next, head + "\n", StandardCharsets.US_ASCII);
+        Files.move(next, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+    }
+
+    /**
+     * Reads the anchor; empty if there is no file.
+     *
+     * @throws IllegalArgumentException if the file holds something else
+     */
+    public static Optional<AuditHead> read(Path file) throws IOException {
+        try (var in = Files.newInputStream(file)) {
+            String text = new String(in.readNBytes(MAX_BYTES), StandardCharsets.US_ASCII);
+            // After a power failure the file can be there without its content.
+            return text.isBlank() ? Optional.empty() : Optional.of(AuditHead.parse(text));
+        } catch (NoSuchFileException e) {
+            return Optional.empty();
+        }
+    }
+}

@@ -1,0 +1,304 @@
+package io.raftkms.signer.home.audit;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.raftkms.signer.home.audit.AuditLine.AuditFile;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Reads a whole chain and finds every line that does not belong there.
+ *
+ * <table>
+ * <caption>Changes, and what reveals them</caption>
+ * <tr><td>a changed byte</td><td>the line's own hash</td></tr>
+ * <tr><td>a line changed together with its hash</td><td>the next line, which names the former hash</td></tr>
+ * <tr><td>lines removed, added or swapped</td><td>numbers, and the hash of the line before</td></tr>
+ * <tr><td>a file cut off or removed, except for the last one</td><td>the next file's first line; the oldest file may be
+ *     missing if a later line says that retention removed it</td></tr>
+ * <tr><td>a torn line</td><td>allowed if the next opening line describes it, byte for byte</td></tr>
+ * <tr><td>the end cut off after a whole line, or everything rewritten from some line to the end</td><td>only a head
+ *     that was kept elsewhere</td></tr>
+ * </table>
+ */
+public final class AuditVerification {
+    static final int MAX_FINDINGS = 50;
+
+    private final Path directory;
+    private final List<AuditHead> heads;
+    private final List<AuditFinding> findings = new ArrayList<>();
+    private final List<AuditFinding> gaps = new ArrayList<>();
+    private final List<String> notes = new ArrayList<>();
+
+    private AuditLine last;
+    private AuditHead retired = AuditHead.NONE;
+    private AuditHead start = AuditHead.NONE;
+    private AuditFinding startFinding;
+    private Optional<TornLine> torn = Optional.empty();
+    private AuditFinding tornAt;
+    private String member = "";
+    private long expected = -1;
+    private boolean unread;
+    private long lines;
+    private long firstSeq;
+    private String file = "";
+    private long number;
+    private int matchedHeads;
+
+    private AuditVerification(Path directory, List<AuditHead> heads) {
+        this.directory = directory;
+        this.heads = heads;
+    }
+
+    /**
+     * Checks all files of a directory.
+     *
+     * @param heads heads that were kept elsewhere: the chain must contain each of them
+     */
+    public static AuditVerdict of(Path directory, List<AuditHead> heads) throws IOException {
+        return new AuditVerification(directory, heads).run();
+    }
+
+    private AuditVerdict run() throws IOException {
+        List<AuditFile> files = AuditFile.in(directory);
+        for (AuditFile next : files) {
+            read(next);
+        }
+        end(files);
+        AuditHead head = last == null ? AuditHead.NONE : last.head();
+        return new AuditVerdict(
+                findings.isEmpty(),
+                directory.toString(),
+                files.size(),
+                lines,
+                firstSeq,
+                head.toString(),
+                last == null ? -1 : last.upto(),
+                findings,
+                gaps,
+                notes);
+    }
+
+    private void read(AuditFile next) throws IOException {
+        file = next.name();
+        number = 0;
+        next.forEachLine(line -> {
+            number = line.number();
+            if (line.complete()) {
+                read(next, line.bytes());
+            } else {
+                tornAt = new AuditFinding(file, number, "the file ends in the middle of this line");
+                torn = Optional.of(TornLine.of(next, line.bytes()));
+            }
+        });
+        if (number == 0) {
+            found("the file is empty");
+        }
+    }
+
+    private void read(AuditFile of, byte[] bytes) {
+        AuditLine line;
+        try {
+            line = AuditLine.parse(bytes);
+        } catch (AuditFormatException e) {
+            found("the line was changed: " + e.getMessage());
+            expected = expected < 0 ? -1 : expected + 1;
+            unread = true;
+            return;
+        }
+        if (number == 1) {
+            begin(of, line);
+        }
+        follow(line);
+        unread = false;
+        expected = line.head().seq() + 1;
+        last = line;
+        lines++;
+        interpret(line);
+    }
+
+    private void begin(AuditFile of, AuditLine line) {
+        if (line.head().seq() != of.firstSeq()) {
+            found("it has number " + line.head().seq() + ", but the file name says " + of.firstSeq());
+        }
+        JsonNode told = line.fields().path("torn");
+        boolean tells = line.kind().equals("opened") && told.isObject();
+        boolean fits = tells && torn.isPresent() && isOf(told, torn.get());
+        if (torn.isPresent() && !fits) {
+            findings(tornAt);
+        }
+        if (tells && !fits) {
+            found("it reports a partly written line in " + told.path("file").asText()
+                    + ", but that line is missing or was changed");
+        }
+        torn = Optional.empty();
+    }
+
+    private static boolean isOf(JsonNode told, TornLine found) {
+        return told.path("file").asText().equals(found.file())
+                && told.path("bytes").asInt() == found.bytes()
+                && told.path("sha256").asText().equals(found.sha256());
+    }
+
+    private void follow(AuditLine line) {
+        long seq = line.head().seq();
+        if (expected < 0) {
+            first(line);
+        } else if (seq > expected) {
+            found("lines " + expected + " to " + (seq - 1) + " are missing before it");
+        } else if (seq < expected) {
+            found("it has number " + seq + " instead of " + expected + ": lines were added, repeated or swapped");
+        } else if (!unread && !line.prev().equals(last.head().hash())) {
+            found("it does not follow the line before it: that line was replaced and given a new hash");
+        }
+    }
+
+    private void first(AuditLine line) {
+        firstSeq = line.head().seq();
+        start = new AuditHead(Math.max(0, firstSeq - 1), line.prev());
+        if (firstSeq == 1 && !start.equals(AuditHead.NONE)) {
+            found("the first line refers to a line before it");
+        }
+        startFinding = new AuditFinding(
+                file,
+                number,
+                "the audit log begins with number " + firstSeq
+                        + ", but has no record that the member deleted the earlier lines");
+    }
+
+    /** Evaluates lines that describe the chain itself. */
+    private void interpret(AuditLine line) {
+        JsonNode fields = line.fields();
+        switch (line.kind()) {
+            case "opened" -> {
+                String of = fields.path("member").asText();
+                if (!member.isEmpty() && !member.equals(of)) {
+                    found("it belongs to member " + of + ", but the previous lines belong to " + member);
+                }
+                member = of;
+                if (fields.has("damage")) {
+                    gap("the member itself found damage: "
+                            + fields.path("damage").asText());
+                }
+            }
+            case "retired" -> {
+                String hash = fields.path("last_hash").asText();
+                long seq = fields.path("last_seq").asLong(-1);
+                if (seq >= 0 && hash.matches("[0-9a-f]{64}")) {
+                    retired = new AuditHead(seq, hash);
+                }
+            }
+            case "gap" ->
+                gap(
+                        fields.path("why").asText().equals("snapshot")
+                                ? "log entries " + fields.path("from_index").asLong() + " to "
+                                        + fields.path("to_index").asLong()
+                                        + " were received as a snapshot, without their decisions"
+                                : "up to " + fields.path("events").asLong() + " events before it were lost");
+            default -> {}
+        }
+        for (AuditHead head : heads) {
+            if (head.seq() == line.head().seq()) {
+                matchedHeads++;
+                if (!head.equals(line.head())) {
+                    found("it does not match the saved head " + head + ": the audit log was rewritten up to this line");
+                }
+            }
+        }
+    }
+
+    private void end(List<AuditFile> files) {
+        if (files.isEmpty()) {
+            findings(new AuditFinding(directory.toString(), 0, "there is no audit file"));
+            return;
+        }
+        if (torn.isPresent()) {
+            findings(new AuditFinding(
+                    tornAt.file(),
+                    tornAt.line(),
+                    tornAt.what() + ": the file was truncated, or the member crashed and has not restarted"));
+        }
+        if (start.seq() > 0 && !start.equals(retired)) {
+            findings(startFinding);
+        }
+        AuditHead end = last == null ? AuditHead.NONE : last.head();
+        for (AuditHead head : heads) {
+            if (head.seq() > end.seq()) {
+                findings(new AuditFinding(
+                        file,
+                        number,
+                        "the audit log ends with number " + end.seq() + ", but the saved head has number " + head.seq()
+                                + ": the last " + (head.seq() - end.seq()) + " lines are missing"));
+            } else if (head.seq() < firstSeq) {
+                notes.add("the head " + head + " is older than the first line and cannot be compared");
+            }
+        }
+        if (matchedHeads == 0) {
+            notes.add("no saved head matches a line of this audit log, so this check cannot detect whether the"
+                    + " last lines were removed or rewritten");
+        }
+    }
+
+    private void found(String what) {
+        findings(new AuditFinding(file, number, what));
+    }
+
+    private void findings(AuditFinding finding) {
+        if (findings.size() < MAX_FINDINGS) {
+            findings.add(finding);
+        }
+    }
+
+    private void gap(String what) {
+        if (gaps.size() < MAX_FINDINGS) {
+            gaps.add(new AuditFinding(file, number, what));
+        }
+    }
+
+    /**
+     * The result of checking a chain.
+     *
+     * @param intact whether the check found nothing wrong
+     * @param lines number of lines that could be read
+     * @param firstSeq number of the first line
+     * @param head the last line, as {@code SEQ:HASH}
+     * @param upto the highest log index that the chain covers
+     * @param findings at most {@value AuditVerification#MAX_FINDINGS}
+     * @param gaps what is missing according to the chain itself
+     * @param notes what this check could not verify
+     */
+    public record AuditVerdict(
+            boolean intact,
+            String directory,
+            int files,
+            long lines,
+            long firstSeq,
+            String head,
+            long upto,
+            List<AuditFinding> findings,
+            List<AuditFinding> gaps,
+            List<String> notes) {
+        public AuditVerdict {
+            findings = List.copyOf(findings);
+            gaps = List.copyOf(gaps);
+            notes = List.copyOf(notes);
+        }
+    }
+
+    /**
+     * Something that never appears in a chain as the audit writes it.
+     *
+     * @param file name of the file
+     * @param line number of the line, from 1; 0 for the file as a whole
+     * @param what what was found there
+     */
+    public record AuditFinding(String file, long line, String what) {
+        /** As {@code audit-….jsonl line 7: …}. */
+        @Override
+        public String toString() {
+            return file + (line > 0 ? " line " + line : "") + ": " + what;
+        }
+    }
+}

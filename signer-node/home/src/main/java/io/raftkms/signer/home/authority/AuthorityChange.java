@@ -1,0 +1,118 @@
+package io.raftkms.signer.home.authority;
+
+import io.raftkms.consensus.tls.MemberCertificates.CertificateFacts;
+import io.raftkms.signer.admin.report.AuthorityFacts;
+import io.raftkms.signer.admin.report.ClusterReport;
+import io.raftkms.signer.admin.report.RelayReport;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * How far the members and relays have come with a change of the CA, by their own reports. Pure.
+ *
+ * <table>
+ * <caption>The steps of a change</caption>
+ * <tr><th>step<th>taken by<th>allowed when
+ * <tr><td>a host also trusts the new CA<td>the operator, on that host<td>always
+ * <tr><td>a relay presents a certificate of the new CA<td>the operator, on that host<td>every member accepts it
+ * <tr><td>a member presents a certificate of the new CA<td>the operator, on that host<td>{@link #notReadyFor} is empty
+ * <tr><td>a member removes the old CA<td>{@link MemberSuccession}<td>{@link #stillNeeding} is empty
+ * <tr><td>a relay removes the old CA<td>{@link RelaySuccession}<td>it reaches every member without the old CA
+ * </table>
+ */
+public record AuthorityChange(List<Host> hosts) {
+    /**
+     * A member, or one copy of a relay.
+     *
+     * @param facts its last report; empty if there is none, or if it runs an older release
+     * @param answers whether the report is current
+     */
+    public record Host(String name, boolean relay, Optional<AuthorityFacts> facts, boolean answers) {
+        /** False if the host may have changed since its last report, or has none. */
+        public boolean isKnown() {
+            return answers && facts.isPresent();
+        }
+
+        public boolean trusts(CertificateFacts authority) {
+            return reports(facts -> facts.trusted().contains(authority.fingerprint()));
+        }
+
+        public String title() {
+            return (relay ? "relay " : "member ") + name;
+        }
+
+        private boolean reports(Predicate<AuthorityFacts> condition) {
+            return facts.filter(condition).isPresent();
+        }
+    }
+
+    /** @param admitted the names of the relays that may connect, whether a member has heard them or not */
+    public static AuthorityChange of(ClusterReport report, Collection<String> admitted) {
+        List<Host> hosts = new ArrayList<>();
+        for (ClusterReport.Member member : report.members()) {
+            Optional<AuthorityFacts> facts = Optional.ofNullable(member.facts())
+                    .map(all -> all.certificate())
+                    .map(certificate -> certificate.authorities());
+            hosts.add(new Host(member.name(), false, facts, member.facts() != null));
+        }
+        List<RelayReport> relays = report.relays();
+        relays.forEach(relay ->
+                hosts.add(new Host(relay.name(), true, Optional.ofNullable(relay.authorities()), relay.reachable())));
+        admitted.stream()
+                .filter(name -> relays.stream().noneMatch(relay -> relay.name().equals(name)))
+                .forEach(name -> hosts.add(new Host(name, true, Optional.empty(), false)));
+        return new AuthorityChange(List.copyOf(hosts));
+    }
+
+    /**
+     * Whether one CA is a successor of the other. The CAs of a cluster have the same subject, and a successor begins
+     * later. So a CA with another subject, which an operator has added by hand, is never removed.
+     */
+    public static boolean replaces(CertificateFacts successor, CertificateFacts other) {
+        return successor.subject().equals(other.subject()) && successor.from().isAfter(other.from());
+    }
+
+    /** Those of the CAs that the successor replaces. */
+    public static List<CertificateFacts> replacedBy(CertificateFacts successor, List<CertificateFacts> authorities) {
+        return authorities.stream().filter(other -> replaces(successor, other)).toList();
+    }
+
+    /**
+     * The hosts that may be cut off if a member changes from one CA to the next. A relay with a certificate of the
+     * present CA counts too: members forget a relay that is stopped for long, and would then remove the CA that it needs.
+     */
+    public List<Host> notReadyFor(CertificateFacts next, CertificateFacts present) {
+        return hosts.stream()
+                .filter(host -> !host.reports(facts -> facts.trusted().contains(next.fingerprint())
+                        && !(host.relay()
+                                && replaces(next, present)
+                                && present.fingerprint().equals(facts.issuer()))))
+                .toList();
+    }
+
+    /** The hosts whose own certificate may come from one of these CAs. */
+    public List<Host> stillNeeding(List<CertificateFacts> old) {
+        return hosts.stream()
+                .filter(host -> !host.reports(facts -> old.stream()
+                        .noneMatch(authority -> authority.fingerprint().equals(facts.issuer()))))
+                .toList();
+    }
+
+    /** Whether every member has a certificate from this CA, so that hosts are removing its predecessors. */
+    public boolean allMembersUse(CertificateFacts authority) {
+        return hosts.stream()
+                .allMatch(host -> host.relay()
+                        || host.reports(facts -> authority.fingerprint().equals(facts.issuer())));
+    }
+
+    /** The hosts that report a CA besides this one. */
+    public List<Host> trustingMoreThan(CertificateFacts authority) {
+        return hosts.stream()
+                .filter(host ->
+                        host.reports(facts -> !List.of(authority.fingerprint()).containsAll(facts.trusted())))
+                .toList();
+    }
+}

@@ -1,0 +1,74 @@
+package io.raftkms.signer.home.definitions;
+
+import io.raftkms.consensus.MemberId;
+import io.raftkms.consensus.ledger.Definition;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Decides whether a member accepts a definition from the log.
+ *
+ * <table>
+ * <caption>Each of these refuses it</caption>
+ * <tr><th>finding<th>protects against
+ * <tr><td>it is kept under another name than it states<td>a definition that was moved to another chain
+ * <tr><td>it is of another cluster, or no CA of this cluster has issued the certificate to its signer<td>forgery
+ * <tr><td>its signer is a witness, a listener or no member, or the certificate is revoked<td>a member that may not define
+ * <tr><td>its number is above the index of its log entry<td>a number that no later definition could exceed
+ * <tr><td>it differs from the accepted definition, and its number is not higher<td>a replay
+ * <tr><td>it is based on an older definition than the accepted one<td>a replay through a member that missed a change
+ * </table>
+ *
+ * @param revoked serial numbers of certificates, in hex
+ */
+public record DefinitionTrust(
+        String clusterId, Set<MemberId> voters, List<X509Certificate> authorities, Set<String> revoked) {
+    /** Why the definition in this entry is not accepted in the place of the accepted one; empty if it is. */
+    public Optional<String> refusal(Definition entry, SignedDefinition offered, Optional<SignedDefinition> accepted) {
+        DefinitionStatement statement = offered.statement();
+        if (!statement.name().equals(entry.name())) {
+            return Optional.of("it defines " + statement.name());
+        }
+        if (statement.number() > entry.index()) {
+            return Optional.of("its number is above the index of its log entry");
+        }
+        return distrust(offered).or(() -> accepted.flatMap(known -> whyOutdated(statement, known.statement())));
+    }
+
+    private static Optional<String> whyOutdated(DefinitionStatement offered, DefinitionStatement known) {
+        if (offered.isSameAs(known)) {
+            return Optional.empty();
+        }
+        if (offered.number() <= known.number()) {
+            return Optional.of(
+                    "its number " + offered.number() + " is not above this member's current number " + known.number());
+        }
+        return offered.basedOn() < known.number()
+                ? Optional.of("the member that wrote it had not seen definition number " + known.number()
+                        + ", which this member has accepted")
+                : Optional.empty();
+    }
+
+    /** Why the signature does not count, or no longer counts; empty if it counts. */
+    public Optional<String> distrust(SignedDefinition definition) {
+        DefinitionStatement statement = definition.statement();
+        if (!statement.clusterId().equals(clusterId)) {
+            return Optional.of("it belongs to a different cluster");
+        }
+        if (voters.stream()
+                .noneMatch(voter -> !voter.isWitness() && voter.toString().equals(statement.member()))) {
+            return Optional.of("its signer is not a voter with keys");
+        }
+        if (revoked.contains(definition.envelope().signer().getSerialNumber().toString(16))) {
+            return Optional.of("the certificate of its signer is revoked");
+        }
+        try {
+            definition.envelope().requireBy(clusterId, statement.member(), statement.madeAt(), authorities);
+            return Optional.empty();
+        } catch (IllegalArgumentException e) {
+            return Optional.of("its certificate was not issued to its signer by this cluster's CA");
+        }
+    }
+}

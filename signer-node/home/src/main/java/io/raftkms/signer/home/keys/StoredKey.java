@@ -1,0 +1,136 @@
+package io.raftkms.signer.home.keys;
+
+import io.raftkms.consensus.message.CommandException.Failure;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.protocol.ConsensusPublicKey;
+import io.raftkms.protocol.files.ConsensusAddress;
+import io.raftkms.protocol.files.EncryptedKeyFile;
+import io.raftkms.protocol.files.FileFormatException;
+import io.raftkms.protocol.files.FileKind;
+import io.raftkms.protocol.files.SecretSeed;
+import io.raftkms.protocol.files.ShareFile;
+import io.raftkms.protocol.files.SoftsignFormat;
+import io.raftkms.protocol.files.SoftsignKey;
+import io.raftkms.signer.config.KeySettings;
+import io.raftkms.signer.config.KeySettings.SoftsignSettings;
+import io.raftkms.signer.config.KeySettings.ThresholdSettings;
+import io.raftkms.signer.signing.keys.KeyFaultException;
+import io.raftkms.signer.signing.keys.SecretFile;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/**
+ * One file of the {@link KeyInventory}: a whole key or a share. It contains no secret.
+ *
+ * @param settings how the file is opened: {@link SoftsignSettings} or {@link ThresholdSettings}
+ * @param address of the key; empty if neither the file, nor its name, nor an earlier reading shows it
+ * @param publicKey empty if it is not known
+ * @param threshold 0 for a whole key, and if the file cannot be read
+ * @param index of the share; 0 for a whole key, for a share file without a share, and if the file cannot be read
+ * @param fault why a start could not open the file; a passphrase is not tried
+ */
+public record StoredKey(
+        KeyOrigin origin,
+        KeySettings settings,
+        Optional<String> address,
+        Optional<ConsensusPublicKey> publicKey,
+        boolean encrypted,
+        int threshold,
+        int index,
+        Optional<Failure> fault) {
+
+    public boolean isPushed() {
+        return origin == KeyOrigin.PUSHED;
+    }
+
+    public boolean isConfigured() {
+        return origin == KeyOrigin.CONFIGURED;
+    }
+
+    public boolean isShare() {
+        return settings instanceof ThresholdSettings;
+    }
+
+    public Path path() {
+        return settings instanceof ThresholdSettings share ? share.path() : ((SoftsignSettings) settings).path();
+    }
+
+    public Optional<Path> passphraseFile() {
+        return settings instanceof ThresholdSettings share
+                ? share.passphraseFile()
+                : ((SoftsignSettings) settings).passphraseFile();
+    }
+
+    public boolean isOf(String keyAddress) {
+        return address.filter(keyAddress::equals).isPresent();
+    }
+
+    public boolean isMissing() {
+        return fault.filter(one -> one.code() == MessageCode.KEY_MISSING).isPresent();
+    }
+
+    /** Whether the file can be read, and has a key or a share. */
+    public boolean hasSecret() {
+        return fault.isEmpty() && (!isShare() || index > 0);
+    }
+
+    /**
+     * Reads a file without a passphrase. A fault becomes part of the result.
+     *
+     * @param expected the address that the file's name or an earlier reading shows
+     */
+    public static StoredKey read(
+            KeyOrigin origin, KeySettings settings, Optional<String> expected, SecretFile secrets) {
+        StoredKey unread = new StoredKey(origin, settings, expected, Optional.empty(), false, 0, 0, Optional.empty());
+        StoredKey found = unread;
+        try {
+            found = secrets.readUnchecked(
+                    unread.path(), unread.isShare() ? FileKind.KEY_SHARE : FileKind.CONSENSUS_KEY, unread::parsed);
+            if (origin == KeyOrigin.PUSHED && !found.address.equals(expected)) {
+                return unread.with(Failure.of(
+                        MessageCode.KEY_DAMAGED, "the key in " + unread.path() + " does not match the file name"));
+            }
+            secrets.requirePrivate(unread.path());
+            return found;
+        } catch (KeyFaultException e) {
+            return found.with(e.failure());
+        }
+    }
+
+    private StoredKey parsed(byte[] content) throws FileFormatException {
+        if (settings instanceof SoftsignSettings whole) {
+            return parsedWhole(whole, content);
+        }
+        ShareFile file = ShareFile.parse(content);
+        if (file.salt().isEmpty()) {
+            file.shares(Optional.empty());
+        }
+        return of(settings, Optional.of(file.publicKey()), file.salt().isPresent(), file.threshold(), file.index());
+    }
+
+    private StoredKey parsedWhole(SoftsignSettings whole, byte[] content) throws FileFormatException {
+        if (EncryptedKeyFile.isEncryptedKey(content)) {
+            return of(whole, EncryptedKeyFile.parse(content).publicKey().or(whole::publicKey), true, 0, 0);
+        }
+        // The name of a pushed file does not show the type of its key, on which the format depends.
+        SoftsignFormat format = origin != KeyOrigin.PUSHED
+                ? whole.format()
+                : content.length > 0 && content[0] == '{' ? SoftsignFormat.JSON : SoftsignFormat.BASE64;
+        try (SecretSeed seed = SoftsignKey.parse(format, content)) {
+            KeySettings opening = new SoftsignSettings(
+                    whole.name(), whole.chainIds(), format, whole.path(), whole.passphraseFile(), whole.publicKey());
+            return of(opening, Optional.of(seed.publicKey()), false, 0, 0);
+        }
+    }
+
+    private StoredKey of(
+            KeySettings opening, Optional<ConsensusPublicKey> key, boolean isEncrypted, int needed, int own) {
+        Optional<String> shown = key.map(one -> ConsensusAddress.of(one).hex())
+                .or(() -> address.filter(named -> origin == KeyOrigin.PUSHED));
+        return new StoredKey(origin, opening, shown, key, isEncrypted, needed, own, Optional.empty());
+    }
+
+    private StoredKey with(Failure failure) {
+        return new StoredKey(origin, settings, address, publicKey, encrypted, threshold, index, Optional.of(failure));
+    }
+}

@@ -1,0 +1,236 @@
+package io.raftkms.signer.lab.demo;
+
+import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.protocol.files.PrivValidatorKeyFile;
+import io.raftkms.protocol.files.SecretSeed;
+import io.raftkms.signer.admin.api.EnrolRequest;
+import io.raftkms.signer.admin.calls.AdminClient;
+import io.raftkms.signer.admin.calls.AdminRoute;
+import io.raftkms.signer.admin.report.ClusterReport;
+import io.raftkms.signer.config.ConfigurationFile;
+import io.raftkms.signer.config.ConfigurationReading;
+import io.raftkms.signer.home.OwnProgram;
+import io.raftkms.signer.operator.host.MemberProcess;
+import io.raftkms.signer.signing.keys.KeyFaultException;
+import io.raftkms.signer.signing.keys.ProcessGroups;
+import io.raftkms.signer.signing.keys.SecretFile;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/** The three members of a demo: child processes, each with a log file next to its home. */
+public final class DemoCluster implements AutoCloseable {
+    static final List<String> NAMES = List.of("a", "b", "c");
+    private static final long READY_SECONDS = 120;
+    private static final long CHECK_MILLIS = 200;
+    private static final Set<MessageCode> LEADERSHIP_MOVED =
+            Set.of(MessageCode.NOT_THE_LEADER, MessageCode.NO_LEADER, MessageCode.OUTCOME_UNKNOWN);
+
+    private final Path directory;
+    private final Map<String, MemberProcess> members = new LinkedHashMap<>();
+
+    private DemoCluster(Path directory) {
+        this.directory = directory;
+    }
+
+    /**
+     * Makes homes with direct links, a throw-away key, and the chain in their files; starts nothing.
+     *
+     * @param base an empty directory
+     * @param clusterInit runs a raftkms command with these arguments
+     * @param members as {@code --member} takes them
+     * @param validatorPort port of the validator node on loopback
+     */
+    static DemoCluster create(
+            Path base,
+            Consumer<List<String>> clusterInit,
+            SecureRandom random,
+            String chainId,
+            List<String> members,
+            int validatorPort)
+            throws IOException {
+        return create(base, clusterInit, random, chainId, members, "127.0.0.1:" + validatorPort);
+    }
+
+    /** Likewise, for a validator node at {@code HOST:PORT}. */
+    static DemoCluster create(
+            Path base,
+            Consumer<List<String>> clusterInit,
+            SecureRandom random,
+            String chainId,
+            List<String> members,
+            String validator)
+            throws IOException {
+        return create(
+                base,
+                clusterInit,
+                members,
+                List.of(
+                        "--chain-id",
+                        chainId,
+                        "--validator",
+                        "tcp://" + validator,
+                        "--key",
+                        newKey(base, random).toString()));
+    }
+
+    /** @param options for {@code cluster init}; without any, the cluster has no chain */
+    static DemoCluster create(
+            Path base, Consumer<List<String>> clusterInit, List<String> members, List<String> options) {
+        Path directory = base.resolve("cluster");
+        List<String> arguments = new ArrayList<>(List.of("cluster", "init", "--out", directory.toString()));
+        members.forEach(member -> arguments.addAll(List.of("--member", member)));
+        arguments.addAll(options);
+        clusterInit.accept(arguments);
+        return new DemoCluster(directory);
+    }
+
+    /** Writes a throw-away key into this directory, and returns its file. */
+    static Path newKey(Path base, SecureRandom random) throws IOException {
+        Path keyFile = base.resolve("priv_validator_key.json");
+        try (SecretSeed seed = SecretSeed.random(random)) {
+            byte[] content = new PrivValidatorKeyFile(seed.ed25519PublicKey(), seed).encode();
+            new SecretFile(ProcessGroups.ofThisProcess()).create(keyFile, content);
+        } catch (KeyFaultException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+        return keyFile;
+    }
+
+    public void start() throws IOException {
+        for (String name : NAMES) {
+            start(name, OwnProgram.start(home(name)));
+        }
+    }
+
+    /**
+     * Starts one member; the others can be started later.
+     *
+     * @param command runs {@code raftkms start} with its {@link #home}
+     */
+    void start(String name, List<String> command) throws IOException {
+        members.put(name, launch(name, command));
+    }
+
+    /** Starts a process, whose log is beside those of the members. The caller stops it. */
+    MemberProcess launch(String name, List<String> command) throws IOException {
+        PrintWriter log = new PrintWriter(
+                Files.newBufferedWriter(
+                        directory.resolve(name + ".log"),
+                        StandardCharsets.UTF_8,
+                        StandardOpenOption.CREATE,
+                        StandardOpenOption.APPEND),
+                true);
+        return MemberProcess.start(name, command, log::println);
+    }
+
+    /** Stops one member in the regular way; it can be started again. */
+    void stop(String name) {
+        members.remove(name).close();
+    }
+
+    /** The configuration file of a member. */
+    Path home(String name) {
+        return directory.resolve(name).resolve("raftkms.toml");
+    }
+
+    /**
+     * Waits for a leader and enrols the key there.
+     *
+     * @return the leader's name
+     * @throws CommandException if no member leads in time
+     */
+    public String enrol(String chainId) throws InterruptedException {
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(READY_SECONDS);
+        while (true) {
+            String leader = awaitLeader();
+            try (AdminClient client = client(leader)) {
+                client.call(AdminRoute.INIT, new EnrolRequest(chainId, null, 1L, null, null, null));
+                return leader;
+            } catch (CommandException failed) {
+                // Three members that start on one busy machine may hold more than one election. Repeating an equal
+                // enrolment is harmless.
+                if (!LEADERSHIP_MOVED.contains(failed.failures().get(0).code()) || System.nanoTime() - deadline > 0) {
+                    throw failed;
+                }
+            }
+        }
+    }
+
+    /** Waits for a leader and returns its name; asks all members that run. */
+    public String awaitLeader() throws InterruptedException {
+        return await("no leader was elected", report -> true);
+    }
+
+    /**
+     * Waits until the leader's report meets a condition, and returns the leader's name.
+     *
+     * @param otherwise what went wrong if the time runs out
+     */
+    String await(String otherwise, Predicate<ClusterReport> condition) throws InterruptedException {
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(READY_SECONDS);
+        while (System.nanoTime() - deadline < 0) {
+            for (String name : members.keySet()) {
+                requireAlive(name);
+                if (report(name)
+                        .filter(report -> name.equals(report.leader()) && condition.test(report))
+                        .isPresent()) {
+                    return name;
+                }
+            }
+            TimeUnit.MILLISECONDS.sleep(CHECK_MILLIS);
+        }
+        throw new CommandException(
+                MessageCode.NO_LEADER, otherwise + " within " + READY_SECONDS + " s; see " + directory + "/*.log");
+    }
+
+    private void requireAlive(String name) {
+        if (!members.get(name).isAlive()) {
+            throw new CommandException(
+                    MessageCode.NO_LEADER, "member " + name + " exited; see " + directory.resolve(name + ".log"));
+        }
+    }
+
+    public String killLeader() throws InterruptedException {
+        String leader = awaitLeader();
+        members.get(leader).kill();
+        return leader;
+    }
+
+    /** The cluster as this member sees it; empty if the member does not answer. */
+    Optional<ClusterReport> report(String name) {
+        try (AdminClient client = client(name)) {
+            return Optional.of(client.get(AdminRoute.STATUS));
+        } catch (CommandException notYet) {
+            return Optional.empty();
+        }
+    }
+
+    private AdminClient client(String name) {
+        ConfigurationReading reading = ConfigurationFile.read(home(name));
+        if (reading instanceof ConfigurationReading.Valid valid) {
+            return new AdminClient(valid.configuration().admin().socket());
+        }
+        throw new IllegalStateException("the demo wrote an invalid configuration: " + home(name));
+    }
+
+    @Override
+    public void close() {
+        members.values().forEach(MemberProcess::terminate);
+        members.values().forEach(MemberProcess::close);
+    }
+}

@@ -1,0 +1,427 @@
+package io.raftkms.signer.lab.drill;
+
+import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Remedy;
+import io.raftkms.signer.admin.api.AdminRequest;
+import io.raftkms.signer.admin.api.AnswersReport;
+import io.raftkms.signer.admin.api.ProcessReport;
+import io.raftkms.signer.admin.api.TransferRequest;
+import io.raftkms.signer.admin.calls.AdminClient;
+import io.raftkms.signer.admin.calls.AdminRoute;
+import io.raftkms.signer.admin.report.ClusterReport;
+import io.raftkms.signer.admin.report.Tolerance;
+import io.raftkms.signer.home.OwnProgram;
+import io.raftkms.signer.lab.drill.DrillCommand.DrillReport;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+
+/** Takes leadership away in rounds, and measures each round by the answers that members gave to validator nodes. */
+final class FailoverDrill {
+    private static final Duration CHECK_INTERVAL = Duration.ofMillis(50);
+    private static final Duration BY_HAND = Duration.ofMinutes(5);
+    private static final Duration USUAL = Duration.ofMinutes(1);
+    /**
+     * After a recovery, a round goes on until this many votes are signed, so that the requests that waited longest are
+     * answered, too.
+     */
+    private static final int SETTLED = 3;
+
+    private static final Duration SETTLING = Duration.ofSeconds(2);
+
+    private final LocalMembers members;
+    private final Settings settings;
+    private final PrintWriter err;
+    private final AnswerLog log = new AnswerLog();
+
+    /**
+     * @param recover how long a round may take until every member is ready and a vote was signed
+     * @param late answers that take longer than this count as late
+     */
+    record Settings(FailoverKind kind, Duration recover, Duration late) {}
+
+    FailoverDrill(LocalMembers members, Settings settings, PrintWriter err) {
+        this.members = members;
+        this.settings = settings;
+        this.err = err;
+    }
+
+    /**
+     * Makes sure that every member is ready and that there are enough members; returns the state of the cluster.
+     *
+     * @throws CommandException {@code DRILL_REFUSED}
+     */
+    ClusterReport requireReady() {
+        requireEveryMemberReady();
+        ClusterReport report = members.status()
+                .orElseThrow(() -> new CommandException(MessageCode.DRILL_REFUSED, "no member is reachable anymore"));
+        long needed = settings.kind() == FailoverKind.KILL ? 3 : 2;
+        if (report.voters().size() < needed) {
+            throw new CommandException(
+                    MessageCode.DRILL_REFUSED,
+                    "a cluster of " + report.voters().size() + " is too small to elect a different leader after a "
+                            + settings.kind(),
+                    "Run the drill on a cluster of three or more members.");
+        }
+        if (report.members().stream().filter(ClusterReport.Member::witness).count() + 1
+                >= report.voters().size()) {
+            throw new CommandException(
+                    MessageCode.DRILL_REFUSED,
+                    "only one voting member holds the key, so no other member could take over signing",
+                    "Add a second member that holds the key: " + Remedy.named("cluster add"));
+        }
+        Tolerance tolerance = new Tolerance(report);
+        if (settings.kind() == FailoverKind.KILL
+                && !report.tolerance().neededAlways().isEmpty()) {
+            throw new CommandException(
+                    MessageCode.DRILL_REFUSED,
+                    "signing would stop while the leader is down: "
+                            + tolerance.tightest().sentence(),
+                    "Give another member a key share, or use --kind transfer.");
+        }
+        return report;
+    }
+
+    /** @throws CommandException {@code DRILL_REFUSED} */
+    void requireEveryMemberReady() {
+        Optional<String> lacking = members.notReady();
+        if (lacking.isPresent()) {
+            throw new CommandException(MessageCode.DRILL_REFUSED, lacking.get());
+        }
+    }
+
+    /** How many votes and proposals were signed in the last minute. */
+    long signedLastMinute() {
+        check();
+        return log.signedSince(System.nanoTime() - USUAL.toNanos());
+    }
+
+    /** Waits until this many votes have been signed from now on. */
+    boolean awaitSigned(long count, Duration limit) throws InterruptedException {
+        long began = System.nanoTime();
+        while (log.signedSince(began) < count) {
+            if (System.nanoTime() - began > limit.toNanos()) {
+                return false;
+            }
+            pause();
+            check();
+        }
+        return true;
+    }
+
+    /** Waits for the members between rounds, when one may be busy for a moment. */
+    private ClusterReport awaitReady() throws InterruptedException {
+        long until = System.nanoTime() + settings.recover().toNanos();
+        while (members.notReady().isPresent() && System.nanoTime() - until < 0) {
+            pause();
+        }
+        return requireReady();
+    }
+
+    DrillReport.Round round(int number) throws InterruptedException {
+        ClusterReport before = number == 1 ? requireReady() : awaitReady();
+        check();
+        long now = System.nanoTime();
+        Duration usual = log.longestGap(now - USUAL.toNanos(), now);
+        say("round " + number + ": " + settings.kind() + " of " + before.leader());
+        long began = System.nanoTime();
+        boolean byHand = !trigger(before);
+        return watch(number, before, byHand ? awaitByHand(before) : began, usual, byHand);
+    }
+
+    /**
+     * Takes leadership away. If the leader is on another host, a member here passes the command on.
+     *
+     * @return false if only a person on the leader's host can do it
+     */
+    private boolean trigger(ClusterReport before) {
+        Optional<AdminClient> leader = members.client(before.leader());
+        if (leader.isEmpty() && settings.kind() == FailoverKind.KILL) {
+            return false;
+        }
+        AdminClient asked = leader.or(() -> members.client(before.self())).orElseThrow();
+        try {
+            switch (settings.kind()) {
+                case TRANSFER -> asked.call(AdminRoute.TRANSFER, new TransferRequest(null));
+                case STEP_DOWN -> asked.call(AdminRoute.STEP_DOWN, new AdminRequest());
+                case KILL -> kill(asked.get(AdminRoute.PROCESS));
+            }
+            return true;
+        } catch (CommandException failed) {
+            if (leader.isEmpty() && failed.failures().get(0).code() == MessageCode.NOT_THE_LEADER) {
+                return false;
+            }
+            throw failed;
+        }
+    }
+
+    /**
+     * Kills only the process that the member reported. The member may run in a container with process ids of its own,
+     * so its id can belong to another process here.
+     */
+    private static void kill(ProcessReport named) {
+        ProcessHandle process = OwnProgram.startOf(named.pid())
+                .filter(start -> start.equals(named.start()))
+                .flatMap(start -> ProcessHandle.of(named.pid()))
+                .orElseThrow(() -> new CommandException(
+                        MessageCode.DRILL_REFUSED,
+                        "member " + named.member() + " is not visible as process " + named.pid()
+                                + " on this host; it runs in a container or as a different user",
+                        "Run the drill in the member's container or as the member's user, or use --kind step-down."));
+        if (process.pid() == ProcessHandle.current().pid()) {
+            throw new CommandException(
+                    MessageCode.DRILL_REFUSED, "member " + named.member() + " runs in the same process as the drill");
+        }
+        if (!process.destroyForcibly()) {
+            throw new CommandException(
+                    MessageCode.DRILL_REFUSED,
+                    "process " + named.pid() + " of member " + named.member() + " cannot be killed by this user",
+                    "Run the drill as the member's user or as root.");
+        }
+    }
+
+    /** Waits until a person has taken leadership away; returns when the leader was last seen leading. */
+    private long awaitByHand(ClusterReport before) throws InterruptedException {
+        say(before.leader() + " is the leader and runs on another host. Run this command on that host within "
+                + BY_HAND.toMinutes() + " minutes:");
+        say("  " + settings.kind().commandFor("raftkms.toml"));
+        long until = System.nanoTime() + BY_HAND.toNanos();
+        long seen = System.nanoTime();
+        while (System.nanoTime() - until < 0) {
+            long asked = System.nanoTime();
+            check();
+            Optional<ClusterReport> report = members.status();
+            if (report.isEmpty()
+                    || report.get().leader() == null
+                    || report.get().term() != before.term()) {
+                return seen;
+            }
+            seen = asked;
+            pause();
+        }
+        throw new CommandException(
+                MessageCode.DRILL_NOT_DONE,
+                before.leader() + " is still the leader after " + BY_HAND.toMinutes() + " minutes");
+    }
+
+    private DrillReport.Round watch(int number, ClusterReport before, long began, Duration usual, boolean byHand)
+            throws InterruptedException {
+        Long leaderAfter = null;
+        Long recovered = null;
+        String leader = null;
+        long ledSince = began;
+        while (recovered == null
+                && System.nanoTime() - began < settings.recover().toNanos()) {
+            check();
+            Optional<ClusterReport> report =
+                    members.status().filter(seen -> seen.leader() != null && seen.term() != before.term());
+            if (leaderAfter == null && report.isPresent()) {
+                leader = report.get().leader();
+                ledSince = System.nanoTime();
+                leaderAfter = millisSince(began);
+                say(leader + " became the leader after " + leaderAfter + " ms");
+            }
+            if (leaderAfter != null
+                    && log.signedSince(ledSince) > 0
+                    && members.notReady().isEmpty()) {
+                recovered = millisSince(began);
+                leader = report.map(ClusterReport::leader).orElse(leader);
+            } else {
+                pause();
+            }
+        }
+        settle(ledSince);
+        return result(number, before.leader(), leader, byHand, leaderAfter, recovered, usual, began);
+    }
+
+    private void settle(long ledSince) throws InterruptedException {
+        long until = System.nanoTime() + SETTLING.toNanos();
+        while (log.signedSince(ledSince) < SETTLED && System.nanoTime() - until < 0) {
+            pause();
+            check();
+        }
+    }
+
+    private DrillReport.Round result(
+            int number,
+            String from,
+            String to,
+            boolean byHand,
+            Long leaderAfter,
+            Long recovered,
+            Duration usual,
+            long began) {
+        List<AnswerLog.Seen> since = log.since(began);
+        return new DrillReport.Round(
+                number,
+                from,
+                to,
+                byHand,
+                leaderAfter,
+                log.longestGap(began, System.nanoTime()).toMillis(),
+                usual.toMillis(),
+                since.stream()
+                        .filter(AnswerLog.Seen::signed)
+                        .mapToLong(one -> one.took().toMillis())
+                        .max()
+                        .orElse(0),
+                since.stream()
+                        .filter(one -> one.signed() && one.took().compareTo(settings.late()) > 0)
+                        .count(),
+                since.stream().filter(one -> !one.signed()).count(),
+                recovered);
+    }
+
+    /** Why the cluster has not recovered, and what to do about it. */
+    String advice() {
+        return members.notReady()
+                .map(lacking -> lacking
+                        + (settings.kind() == FailoverKind.KILL
+                                ? "; the service manager should have restarted the killed member. Check"
+                                        + " that member's host, and start the member with systemctl start raftkms or "
+                                        + Remedy.named("start")
+                                : "; check the members' logs and " + Remedy.named("status")))
+                .orElse("all members are ready now; check that the validator node is requesting votes");
+    }
+
+    private void check() {
+        members.answers().ifPresent(report -> log.add(report, System.nanoTime()));
+    }
+
+    private static long millisSince(long began) {
+        return Duration.ofNanos(System.nanoTime() - began).toMillis();
+    }
+
+    private static void pause() throws InterruptedException {
+        TimeUnit.NANOSECONDS.sleep(CHECK_INTERVAL.toNanos());
+    }
+
+    private void say(String line) {
+        err.println(line);
+        err.flush();
+    }
+
+    /** How a drill takes leadership away. */
+    enum FailoverKind {
+        /** Leadership is handed to another member while the leader goes on serving. */
+        TRANSFER("transfer", "transfer leadership to another member, as in planned maintenance"),
+        /** The leader steps down without naming a successor, so there is an election. */
+        STEP_DOWN("step-down", "make the leader step down, which triggers an election while all members keep running"),
+        /** The leader's process is killed. */
+        KILL("kill", "kill the leader with SIGKILL; the service manager must restart it");
+
+        private final String word;
+        private final String meaning;
+
+        FailoverKind(String word, String meaning) {
+            this.word = word;
+            this.meaning = meaning;
+        }
+
+        static Optional<FailoverKind> named(String word) {
+            return Arrays.stream(values())
+                    .filter(kind -> kind.word.equals(word))
+                    .findFirst();
+        }
+
+        static String words() {
+            return Arrays.stream(values()).map(FailoverKind::toString).collect(Collectors.joining(", "));
+        }
+
+        /** What the drill does, phrased as an instruction to a person. */
+        String meaning() {
+            return meaning;
+        }
+
+        /** The command that does the same on the leader's own host. */
+        String commandFor(String configuration) {
+            return switch (this) {
+                case TRANSFER ->
+                    Remedy.run("cluster transfer").at(configuration).toString();
+                case STEP_DOWN ->
+                    Remedy.run("drill failover")
+                            .with("--kind", "step-down", "--rounds", 1)
+                            .at(configuration)
+                            .toString();
+                case KILL -> "systemctl kill --signal=KILL raftkms      (or kill -9 the member's process)";
+            };
+        }
+
+        @Override
+        public String toString() {
+            return word;
+        }
+    }
+
+    /**
+     * The answers of all members in order of time, collected from their reports and converted to the clock of this process.
+     */
+    static final class AnswerLog {
+        private final Set<String> known = new HashSet<>();
+        private final List<Seen> seen = new ArrayList<>();
+
+        /**
+         * One answer.
+         *
+         * @param endNanos when the answer was given, on this process' {@link System#nanoTime()}
+         */
+        record Seen(long endNanos, Duration took, boolean signed) {}
+
+        /**
+         * Adds the answers of a report that are not known yet.
+         *
+         * @param arrivedNanos when the report arrived
+         */
+        void add(AnswersReport report, long arrivedNanos) {
+            for (AnswersReport.Member member : report.members()) {
+                for (AnswersReport.Answer answer : member.answers()) {
+                    if (known.add(member.start() + "/" + answer.number())) {
+                        seen.add(new Seen(
+                                arrivedNanos - TimeUnit.MICROSECONDS.toNanos(answer.ageMicros()),
+                                Duration.ofNanos(TimeUnit.MICROSECONDS.toNanos(answer.tookMicros())),
+                                answer.signed()));
+                    }
+                }
+            }
+            seen.sort(Comparator.comparingLong(Seen::endNanos));
+        }
+
+        /** How many votes and proposals were signed after this instant. */
+        long signedSince(long nanos) {
+            return seen.stream()
+                    .filter(one -> one.signed() && one.endNanos() - nanos > 0)
+                    .count();
+        }
+
+        /** The longest time between two consecutive signatures, the later of which was given between the two instants. */
+        Duration longestGap(long fromNanos, long toNanos) {
+            long longest = 0;
+            Seen before = null;
+            for (Seen one : seen) {
+                if (!one.signed()) {
+                    continue;
+                }
+                boolean within = one.endNanos() - fromNanos > 0 && one.endNanos() - toNanos <= 0;
+                if (before != null && within) {
+                    longest = Math.max(longest, one.endNanos() - before.endNanos());
+                }
+                before = one;
+            }
+            return Duration.ofNanos(longest);
+        }
+
+        /** The answers that were given after this instant. */
+        List<Seen> since(long nanos) {
+            return seen.stream().filter(one -> one.endNanos() - nanos > 0).toList();
+        }
+    }
+}

@@ -1,0 +1,274 @@
+package io.raftkms.signer.marks.origin;
+
+import io.raftkms.consensus.message.Advice;
+import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Placeholder;
+import io.raftkms.consensus.message.Remedy;
+import io.raftkms.consensus.rule.Enrolment;
+import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.protocol.signbytes.Step;
+import io.raftkms.signer.admin.api.ChainKey;
+import io.raftkms.signer.admin.api.RecoveryFile;
+import io.raftkms.signer.admin.report.HandedOverMarks;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * Where the first mark of a key must come from in a home, for a key that the ledger does not have yet. Every text that
+ * names a command for it asks here, and every enrolment is checked here.
+ *
+ * <table>
+ * <caption>The first row that applies</caption>
+ * <tr><th>home<th>command<th>refused
+ * <tr><td>a file about it cannot be read<td>none<td>everything
+ * <tr><td>made by {@code cluster recover} for this key<td>{@code state recover}<td>import, init
+ * <tr><td>made by {@code cluster grow} for this key<td>{@code state import} of what was handed over<td>other files, init
+ * <tr><td>has sealed the key, and lost its data<td>{@code state import} of the next signer's file<td>its own export, init
+ * <tr><td>has signed with the key, and lost its data<td>{@code state init --height}<td>marks that it may have passed
+ * <tr><td>any other<td>{@code chain take-over}<td>nothing
+ * </table>
+ */
+public final class FirstMarks {
+    /** For members whose home is not known. */
+    public static final FirstMarks ANY =
+            new FirstMarks(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
+
+    /** How to choose a first mark without a state file. A margin above the newest block could keep a chain halted. */
+    public static final String ABOVE =
+            "where H is the chain's latest height, at least three blocks after the last signer was stopped";
+
+    /** Advice for a key that has signed before, when no file says up to which height. */
+    public static final String WITHOUT_STATE_FILE = Remedy.named("state init --height H") + ", " + ABOVE;
+
+    private final Optional<Path> home;
+    private final Optional<HomeOrigin> origin;
+    private final Optional<SignedHeights> signed;
+    private final Optional<String> unreadable;
+
+    private FirstMarks(
+            Optional<Path> home,
+            Optional<HomeOrigin> origin,
+            Optional<SignedHeights> signed,
+            Optional<String> unreadable) {
+        this.home = home;
+        this.origin = origin;
+        this.signed = signed;
+        this.unreadable = unreadable;
+    }
+
+    /** Reads what the home says; never fails. */
+    public static FirstMarks of(Path home) {
+        String file = HomeOrigin.FILE;
+        try {
+            Optional<HomeOrigin> origin = HomeOrigin.in(home);
+            file = SignedHeights.FILE;
+            return new FirstMarks(Optional.of(home), origin, Optional.of(SignedHeights.in(home)), Optional.empty());
+        } catch (IOException e) {
+            return new FirstMarks(
+                    Optional.of(home),
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.of(home.resolve(file) + " cannot be read: " + e.getMessage()));
+        }
+    }
+
+    /** The command that enrols the key, and what to know about its files. */
+    public Advice advice(KeyId key) {
+        String chain = key.chainId();
+        if (unreadable.isPresent()) {
+            return Advice.of("fix this first: " + unreadable.get());
+        }
+        if (madeFor(key, HomeOrigin.RECOVER)) {
+            return Advice.of(Remedy.run("state recover").chain(chain));
+        }
+        if (madeFor(key, HomeOrigin.GROW)) {
+            return HandedOverMarks.afterGrowth(key);
+        }
+        if (isHandedOver(key)) {
+            return Advice.of(
+                    "stop this member permanently, because the key was handed to another signer or cluster. To take"
+                            + " the key back, stop that signer and import its newest state file: ",
+                    Remedy.run("state import")
+                            .chain(chain)
+                            .with(Placeholder.STATE_FILE)
+                            .asOptional());
+        }
+        OptionalLong upTo = signedUpTo(key);
+        if (upTo.isEmpty()) {
+            return Advice.of(Remedy.run("chain take-over").with(chain));
+        }
+        // The recorded height can be ahead of the chain, and a lower mark is refused.
+        return Advice.of(
+                Remedy.run("state init").chain(chain).with("--height", Placeholder.HEIGHT),
+                ", with the chain's latest height, at least three blocks after the last signer was stopped."
+                        + " If the chain's height is below " + upTo.getAsLong() + ", use --height " + upTo.getAsLong());
+    }
+
+    /** The sentence of {@link #advice}. */
+    public String command(KeyId key) {
+        return advice(key).sentence();
+    }
+
+    /** The keys of the lost cluster, if {@code cluster recover} made this home. */
+    public List<ChainKey> recovered() {
+        return keysOf(HomeOrigin.RECOVER);
+    }
+
+    /** Those of the {@link #recovered} keys that signed in the lost cluster: neither sealed, nor only the next key. */
+    public List<ChainKey> awaited() {
+        if (recovered().isEmpty()) {
+            return List.of();
+        }
+        try {
+            return RecoveryFile.read(home.orElseThrow().resolve(RecoveryFile.NAME)).keys().stream()
+                    .filter(old -> !old.sealed())
+                    .map(old -> new ChainKey(old.chainId(), old.publicKey()))
+                    .filter(recovered()::contains)
+                    .toList();
+        } catch (IOException | CommandException unknown) {
+            return recovered();
+        }
+    }
+
+    /** The keys of the single member, if {@code cluster grow} made this home. */
+    public List<ChainKey> grown() {
+        return keysOf(HomeOrigin.GROW);
+    }
+
+    private List<ChainKey> keysOf(String by) {
+        return origin.filter(made -> made.madeBy().equals(by))
+                .map(HomeOrigin::keys)
+                .orElse(List.of());
+    }
+
+    /**
+     * Checks an enrolment with values from the operator.
+     *
+     * @throws CommandException {@code ENROLMENT_ELSEWHERE}, naming the right command
+     */
+    public void requireInit(KeyId key, Enrolment enrolment) {
+        requireReadable();
+        if (madeFor(key, HomeOrigin.RECOVER) || madeFor(key, HomeOrigin.GROW)) {
+            throw handedOver(key);
+        }
+        if (isHandedOver(key)) {
+            throw sealedHere(key);
+        }
+        requireAbove(key, enrolment.mark());
+    }
+
+    /**
+     * Checks an enrolment from a state file.
+     *
+     * @param at the file's position
+     * @param handedOverTo the cluster for which {@code cluster grow} wrote the file, if it did
+     * @throws CommandException {@code ENROLMENT_ELSEWHERE}, naming the right command
+     */
+    public void requireFile(KeyId key, HeightRoundStep at, Optional<String> handedOverTo) {
+        requireReadable();
+        boolean fromGrowth = madeFor(key, HomeOrigin.GROW) && handedOverTo.equals(origin.map(HomeOrigin::clusterId));
+        if (madeFor(key, HomeOrigin.RECOVER) || (madeFor(key, HomeOrigin.GROW) && !fromGrowth)) {
+            throw handedOver(key);
+        }
+        if (isHandedOver(key) && !isAfterTheSeal(key, at)) {
+            throw sealedHere(key);
+        }
+        requireAbove(key, at);
+    }
+
+    /** False if any key of the chain has signed here or in the cluster before: a file of an older signer is outdated. */
+    public boolean acceptsStateFilesOf(String chainId) {
+        return unreadable.isEmpty()
+                && signed.filter(heights -> heights.hasSignedOn(chainId)).isEmpty()
+                && origin.stream()
+                        .flatMap(made -> made.keys().stream())
+                        .noneMatch(key -> key.chainId().equals(chainId));
+    }
+
+    /** Whether {@code cluster recover} created the home for this key. */
+    public boolean isRecovered(KeyId key) {
+        return madeFor(key, HomeOrigin.RECOVER);
+    }
+
+    /** Whether the key was sealed in the lost cluster. Also true if the recovery file cannot be read. */
+    public boolean mayHaveMovedOut(KeyId key) {
+        try {
+            return home.isPresent()
+                    && RecoveryFile.read(home.get().resolve(RecoveryFile.NAME)).keys().stream()
+                            .anyMatch(old -> old.sealed()
+                                    && old.chainId().equals(key.chainId())
+                                    && old.publicKey().equals(key.publicKey().hex()));
+        } catch (IOException | CommandException e) {
+            return true;
+        }
+    }
+
+    /** Whether {@code cluster grow} made this home for the key. */
+    public boolean isGrown(KeyId key) {
+        return madeFor(key, HomeOrigin.GROW);
+    }
+
+    private boolean madeFor(KeyId key, String by) {
+        return keysOf(by).contains(new ChainKey(key.chainId(), key.publicKey().hex()));
+    }
+
+    private boolean isHandedOver(KeyId key) {
+        return signed.filter(heights -> heights.isHandedOver(key)).isPresent();
+    }
+
+    /** The export for tmkms can name the first proposal of the next height, although nobody has signed there. */
+    private boolean isAfterTheSeal(KeyId key, HeightRoundStep at) {
+        long sealed = signedUpTo(key).orElseThrow();
+        return at.height() > sealed && !at.equals(new HeightRoundStep(sealed + 1, 0, Step.PROPOSAL));
+    }
+
+    private OptionalLong signedUpTo(KeyId key) {
+        return signed.map(heights -> heights.of(key)).orElse(OptionalLong.empty());
+    }
+
+    private void requireReadable() {
+        unreadable.ifPresent(why -> {
+            throw new CommandException(
+                    MessageCode.ENROLMENT_ELSEWHERE,
+                    why + ", so raftkms cannot tell where to get the key's mark",
+                    "fix the file, or copy " + HomeOrigin.FILE + " from the home directory of another member");
+        });
+    }
+
+    private CommandException handedOver(KeyId key) {
+        return new CommandException(
+                MessageCode.ENROLMENT_ELSEWHERE,
+                "the key of chain " + key.chainId() + " has signed in an earlier cluster, from which "
+                        + origin.orElseThrow().madeBy()
+                        + " created this cluster. The mark must come from the earlier cluster, because any other"
+                        + " mark could be too low",
+                Advice.of("run ", advice(key)));
+    }
+
+    private CommandException sealedHere(KeyId key) {
+        return new CommandException(
+                MessageCode.ENROLMENT_ELSEWHERE,
+                "the key of chain " + key.chainId() + " was handed to another signer or cluster (" + SignedHeights.FILE
+                        + "), which may have signed at any height since then",
+                advice(key));
+    }
+
+    private void requireAbove(KeyId key, HeightRoundStep mark) {
+        OptionalLong height = signedUpTo(key);
+        // Above a mark within a height, that height can still be signed.
+        long closed = mark.equals(HeightRoundStep.endOf(mark.height())) ? mark.height() : mark.height() - 1;
+        if (height.isPresent() && closed < height.getAsLong()) {
+            throw new CommandException(
+                    MessageCode.ENROLMENT_ELSEWHERE,
+                    "this member may have signed on chain " + key.chainId() + " up to height " + height.getAsLong()
+                            + " before it lost its data (" + SignedHeights.FILE + "). If the key started at height "
+                            + (closed + 1) + ", it could double-sign",
+                    Advice.of("run ", advice(key)));
+        }
+    }
+}

@@ -1,0 +1,154 @@
+package io.raftkms.signer.marks.plan;
+
+import io.raftkms.consensus.message.Advice;
+import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Remedy;
+import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.consensus.rule.KeyState;
+import io.raftkms.protocol.files.ConsensusAddress;
+import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.signer.marks.rpc.ChainSignatures;
+import io.raftkms.signer.marks.rpc.NodeStatus;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * Compares a mark with what the chain shows. Only something that was found refuses a mark. A chain that cannot be read
+ * refuses nothing and proves nothing. Commands without a running member call these rules directly.
+ */
+public final class ChainGuards {
+    private final KeyId key;
+    private final String address;
+    private final ChainProbe chain;
+    private final Instant asked;
+
+    /** @param halted false if the chain runs, but would halt below the mark */
+    public record HaltWarning(String text, boolean halted) {}
+
+    /** @param asked what the chain lacked before this moment proves nothing */
+    public ChainGuards(KeyId key, ChainProbe chain, Instant asked) {
+        this.key = key;
+        this.address = ConsensusAddress.of(key.publicKey()).hex();
+        this.chain = chain;
+        this.asked = asked;
+    }
+
+    /**
+     * Refuses a mark below a signature in a commit.
+     *
+     * @param mark the highest position that the mark and this cluster's own signatures account for
+     * @param next what to do once no other signer runs
+     * @return a note if the commits could not be searched
+     * @throws CommandException {@code MARK_BELOW_SIGNATURE}
+     */
+    public Optional<String> requireNoSignatureAbove(HeightRoundStep mark, Function<ChainProbe.Signature, Advice> next) {
+        Evidence<ChainProbe.Signature> evidence = chain.signatureAbove(mark).asOf(asked);
+        evidence.found()
+                .filter(signed -> isAbove(SeenVote.found(signed.at(), signed.onlyClaimed()), Authorship.FOREIGN, mark))
+                .ifPresent(signed -> {
+                    throw belowSignature(
+                            "the commit of block " + signed.at().height() + " on chain " + key.chainId()
+                                    + " contains a signature from " + address
+                                    + ChainSignatures.caveat(signed.onlyClaimed()) + " at node " + signed.node(),
+                            mark,
+                            next.apply(signed));
+                });
+        return trouble(evidence)
+                .map(why ->
+                        "could not check for signatures from " + address + " on chain " + key.chainId() + ": " + why);
+    }
+
+    /**
+     * Refuses a mark below a vote at the height that is being decided. After a lowering, the ledger itself may hold that
+     * vote.
+     */
+    void requireNotAbove(Optional<OpenVotes.Vote> highest, KeyState state, Function<HeightRoundStep, Advice> next) {
+        highest.filter(vote -> isAbove(
+                        SeenVote.found(vote.at(), true),
+                        state.recent().at(vote.at()).isPresent() ? Authorship.OWN : Authorship.FOREIGN,
+                        state.reached()))
+                .ifPresent(vote -> {
+                    throw belowSignature(
+                            "node " + vote.node() + " of chain " + key.chainId() + " has a vote by " + address + " at "
+                                    + vote.at(),
+                            state.reached(),
+                            vote.trusted()
+                                    ? next.apply(vote.at())
+                                    : Advice.of(next.apply(vote.at()), "\n", MarkAdvice.distrust(key.chainId())));
+                });
+    }
+
+    /** Why the trusted nodes do not show that there is no further vote at the height that is being decided. */
+    Optional<String> whyVotesAreUnread() {
+        OpenVotes votes = chain.openVotes();
+        return votes.trouble()
+                .or(() -> new Evidence.Absent<>(votes.readAt()).asOf(asked).trouble())
+                .filter(why -> chain.hasRpc());
+    }
+
+    private static boolean isAbove(SeenVote vote, Authorship author, HeightRoundStep mark) {
+        return SecondSignerRule.judge(vote, author, SecondSignerRule.Facts.beforeSigning(mark, Optional.empty()))
+                == VoteFinding.ABOVE_MARK;
+    }
+
+    private CommandException belowSignature(String found, HeightRoundStep mark, Advice next) {
+        String start =
+                mark.equals(HeightRoundStep.ZERO) ? "start as if it had never signed" : "sign above " + mark.asMark();
+        return new CommandException(
+                MessageCode.MARK_BELOW_SIGNATURE,
+                found + ", but the key would " + start + ", and could double-sign at that height; nothing was changed",
+                Advice.of("stop every other signer of the key; then ", next)
+                        .after(Remedy.stopOtherSigner(key.chainId())));
+    }
+
+    /** Warns of a mark that closes the height at which the chain is halted, or would halt without this key. */
+    public Optional<HaltWarning> haltBelow(HeightRoundStep mark) {
+        if (height().filter(newest -> newest + 1 < mark.nextHeight()).isEmpty()) {
+            return Optional.empty();
+        }
+        return chain.halt()
+                .found()
+                .map(halt -> new HaltWarning(describe(halt), true))
+                .or(() -> chain.validators()
+                        .found()
+                        .filter(set -> set.needs(List.of(address)))
+                        .map(set -> new HaltWarning(
+                                "this validator has a third of the voting power or more, so chain "
+                                        + key.chainId() + " cannot reach " + mark.asMark()
+                                        + " without its votes. If you set this mark, the chain halts.",
+                                false)));
+    }
+
+    private String describe(ChainProbe.Halt halt) {
+        if (halt.doubt().isPresent()) {
+            return "chain " + key.chainId() + " may be halted: " + halt.doubt().get()
+                    + ". With this mark the key never votes at the next height.";
+        }
+        String power = chain.validators()
+                .found()
+                .map(set -> ", and this validator has " + Math.round(set.share(List.of(address)) * 100)
+                        + " % of the voting power")
+                .orElse("");
+        return "chain " + key.chainId() + " is halted at height " + halt.waitsAt() + power
+                + ". With this mark the key never votes at that height. If the chain needs this validator's vote,"
+                + " the chain stays halted.";
+    }
+
+    /** The newest block of a node that follows the chain. */
+    Optional<Long> height() {
+        return chain.status().found().filter(status -> !status.catchingUp()).map(NodeStatus::height);
+    }
+
+    /** The height at which a node's votes prove the chain to be halted. */
+    Optional<Long> haltedAt() {
+        return chain.halt().found().filter(halt -> halt.doubt().isEmpty()).map(ChainProbe.Halt::waitsAt);
+    }
+
+    /** A chain without RPC needs no note. */
+    private Optional<String> trouble(Evidence<?> evidence) {
+        return evidence.trouble().filter(why -> chain.hasRpc());
+    }
+}

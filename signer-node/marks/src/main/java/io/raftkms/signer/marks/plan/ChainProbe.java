@@ -1,0 +1,60 @@
+package io.raftkms.signer.marks.plan;
+
+import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.signer.marks.rpc.NodeStatus;
+import io.raftkms.signer.marks.rpc.ValidatorSet;
+import java.util.Optional;
+
+/**
+ * What one chain shows about one key. Some answers take seconds, so a rule asks only for those that it needs. A probe
+ * serves one decision, and repeats its first answer to each question.
+ */
+public interface ChainProbe {
+    /** Whether there is a node to read. Without one, every answer is unreadable. */
+    boolean hasRpc();
+
+    /** Whether the chain's settings name no RPC address, so that the leader reads the chain through a relay. */
+    boolean usesRelays();
+
+    /** Whether the operator has named nodes for this decision. */
+    boolean hasGivenNodes();
+
+    /** The newest block, which is old if the node is catching up. */
+    Evidence<NodeStatus> status();
+
+    /** The validators of the newest block. */
+    Evidence<ValidatorSet> validators();
+
+    /**
+     * The key's highest signature above the mark in a commit of any known node. A repeated answer may be below a mark that
+     * has risen.
+     */
+    Evidence<Signature> signatureAbove(HeightRoundStep mark);
+
+    /** The key's last votes at the height that is being decided, as each known node shows them. */
+    OpenVotes openVotes();
+
+    /** Why the chain may not go on without the key; absent if recent commits have enough other votes. */
+    Evidence<String> dependence();
+
+    /** Whether the chain has reached this height, and its newest block is recent. Waits for no block. */
+    boolean isOnTime(long height);
+
+    /** Waits for a block, up to half a minute; absent if a block came, or the chain only waits for a transaction. */
+    Evidence<Halt> halt();
+
+    /**
+     * @param onlyClaimed whether it is part of an aggregate, which cannot be verified
+     * @param newest the chain's height during the search
+     * @param node the node that has the commit
+     */
+    record Signature(HeightRoundStep at, boolean onlyClaimed, long newest, String node) {}
+
+    /**
+     * A chain that makes no blocks.
+     *
+     * @param waitsAt the height after the newest block
+     * @param doubt why the chain may only wait for a transaction; empty if a node's votes prove the halt
+     */
+    record Halt(long waitsAt, Optional<String> doubt) {}
+}

@@ -1,0 +1,136 @@
+package io.raftkms.signer.marks.plan;
+
+import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.rule.Enrolment;
+import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.consensus.rule.KeyState;
+import io.raftkms.protocol.files.ImportedState;
+import io.raftkms.protocol.files.StateFile;
+import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.signer.admin.api.SignerFile;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * The state file that counts among those of one signer. Each cosigner of Horcrux keeps two files for a chain, and any of
+ * them can be the highest: a cosigner that was down, or was not asked, has not seen the last signatures.
+ *
+ * @param note null if the file proves its last signature
+ */
+record ChosenFile(SignerFile file, Enrolment enrolment, String note) {
+    /** At least two cosigners, with two files each. */
+    private static final int FEWEST_OF_HORCRUX = 4;
+
+    static HeightRoundStep highest(List<SignerFile> files) {
+        return files.stream()
+                .map(file -> file.parse().at())
+                .max(Comparator.naturalOrder())
+                .orElseThrow();
+    }
+
+    /**
+     * Takes the highest file. Among equals it prefers a file that proves its last signature, which can then be repeated.
+     *
+     * @throws CommandException if a file is damaged, or belongs to another key or chain
+     */
+    static ChosenFile among(List<SignerFile> files, KeyId key, Consumer<String> say) {
+        return among(files, key, Optional.empty(), say);
+    }
+
+    /** @param state if the key was sealed before the chain's first block, its own export has height 0 */
+    static ChosenFile among(List<SignerFile> files, KeyId key, Optional<KeyState> state, Consumer<String> say) {
+        Predicate<SignerFile> proves = file -> read(file, key) instanceof ImportedState.Reusable;
+        boolean proven = files.stream().anyMatch(proves);
+        files.forEach(file -> requireOwn(file, key, proven));
+        if (files.size() > 1) {
+            files.forEach(
+                    file -> say.accept(file.path() + " says " + file.parse().at()));
+        }
+        boolean horcrux = files.stream().anyMatch(file -> file.parse() instanceof StateFile.HorcruxStateFile);
+        if (horcrux && files.size() < FEWEST_OF_HORCRUX) {
+            say.accept("warning: another Horcrux state file may contain a higher position. Stop all cosigners, and"
+                    + " give both state files of each cosigner. The highest position is imported");
+        }
+        if (horcrux && !proven) {
+            say.accept("warning: none of these files contains a signature by this key, so they may belong to a"
+                    + " different validator. Also give the files named CHAIN_priv_validator_state.json");
+        }
+        SignerFile highest = Collections.max(
+                files,
+                Comparator.comparing((SignerFile file) -> file.parse().at()).thenComparing(proves::test));
+        // The file of a growth shows that the single member is sealed, also if an earlier signer's file is higher.
+        String handedOverTo = Stream.concat(Stream.of(highest), files.stream())
+                .map(SignerFile::handedOverTo)
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(null);
+        return of(
+                new SignerFile(highest.path(), highest.content(), handedOverTo),
+                key,
+                handedOverTo != null
+                        || state.filter(one -> one.sealed() && one.mark().height() == 0)
+                                .isPresent());
+    }
+
+    private static void requireOwn(SignerFile file, KeyId key, boolean proven) {
+        Optional<String> why = Optional.empty();
+        if (read(file, key) instanceof ImportedState.Foreign foreign) {
+            why = Optional.of(foreign.why());
+        } else if (!file.path().isEmpty() && file.parse() instanceof StateFile.HorcruxStateFile horcrux) {
+            why = horcrux.whyForeign(file.name(), key.publicKey(), proven);
+        }
+        if (why.isPresent()) {
+            String name = file.path().isEmpty() ? "the " + file.parse().kind() : file.path();
+            throw new CommandException(MessageCode.IMPORT_FOREIGN, name + " does not belong to this key: " + why.get());
+        }
+    }
+
+    private static ChosenFile of(SignerFile file, KeyId key, boolean mayBeEmpty) {
+        ImportedState found = read(file, key);
+        if (found instanceof ImportedState.Reusable reusable) {
+            return new ChosenFile(file, new Enrolment.Floor(reusable.at(), Optional.of(reusable.signBytes())), null);
+        }
+        if (found instanceof ImportedState.FloorOnly only) {
+            return new ChosenFile(
+                    file,
+                    new Enrolment.Floor(only.at(), Optional.empty()),
+                    "imported only the position, without the last signature, because " + only.why());
+        }
+        if (!mayBeEmpty) {
+            throw nothingSigned();
+        }
+        return new ChosenFile(file, new Enrolment.NewChain(1), null);
+    }
+
+    private static ImportedState read(SignerFile file, KeyId key) {
+        return ImportedState.of(file.parse(), key.chainId(), key.publicKey());
+    }
+
+    /** Whether the file has height 0. */
+    boolean isEmpty() {
+        return enrolment instanceof Enrolment.NewChain;
+    }
+
+    /** The program that wrote the file. */
+    String kind() {
+        return file.parse().kind().toString();
+    }
+
+    Enrolment.Floor floor() {
+        if (enrolment instanceof Enrolment.Floor floor) {
+            return floor;
+        }
+        throw nothingSigned();
+    }
+
+    private static CommandException nothingSigned() {
+        return new CommandException(MessageCode.IMPORT_HEIGHT_ZERO, "the file's height is 0");
+    }
+}

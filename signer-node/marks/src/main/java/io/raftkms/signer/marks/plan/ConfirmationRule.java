@@ -1,0 +1,148 @@
+package io.raftkms.signer.marks.plan;
+
+import io.raftkms.consensus.chain.RpcEvidence;
+import io.raftkms.consensus.ledger.Command;
+import io.raftkms.consensus.ledger.KeySelection;
+import io.raftkms.consensus.rule.DoubleSignRule;
+import io.raftkms.consensus.rule.Enrolment;
+import io.raftkms.consensus.rule.Jump;
+import io.raftkms.consensus.rule.KeyState;
+import io.raftkms.consensus.rule.Pause;
+import io.raftkms.consensus.rule.Seal;
+import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.signer.marks.plan.SecondSignerRule.Facts;
+import io.raftkms.signer.marks.plan.SecondSignerRule.Watch;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * Decides whether one read of a chain confirms a key's mark or jump. A pure function.
+ *
+ * <table>
+ * <caption>The first row that matches decides</caption>
+ * <tr><td>the key is sealed<td>wait
+ * <tr><td>{@link SecondSignerRule} finds a second signer<td>alarm, pause
+ * <tr><td>it finds a vote above the mark<td>raise the mark, which begins a new attempt
+ * <tr><td>a foreign vote may have been made during the attempt<td>wait
+ * <tr><td>the attempt began before the mark last became unconfirmed<td>wait
+ * <tr><td>the node asks for a jump far above the newest block<td>wait
+ * <tr><td>the block does not {@linkplain RpcEvidence#isCompletedBy complete the evidence}<td>wait
+ * <tr><td>the key is paused at that block<td>wait
+ * <tr><td>otherwise<td>confirm
+ * </table>
+ *
+ * <p>A vote without a time was made between its block and the newest block. The alarm takes the earlier time, and the wait
+ * takes the later time.
+ */
+public final class ConfirmationRule {
+    /** No node that follows a chain is this many blocks ahead of another one. */
+    private static final long FAR_ABOVE = DoubleSignRule.JUMP_LIMIT / 10;
+
+    /** A node whose newest block is older may be stuck, and says nothing about where the chain is. */
+    private static final Duration RECENT = Duration.ofHours(1);
+
+    private ConfirmationRule() {}
+
+    /**
+     * One leader's attempt to confirm one mark. A pause, a seal or a new leader discards it.
+     *
+     * @param since {@link KeyState#awaitsConfirmation}, taken from the ledger before the chain was read
+     * @param seal a key that comes back has lost its reservations, so its own earlier votes look foreign
+     * @param first the evidence of the first attempt. A signer that keeps running causes a new attempt at every block, so
+     *     the alarm cannot use the present evidence
+     */
+    public record Attempt(long since, Optional<Seal> seal, RpcEvidence evidence, RpcEvidence first) {
+        /**
+         * Returns the attempt to which a read belongs.
+         *
+         * @param began a moment after {@code since} was taken, and before the read
+         * @param newest the height that the read returned
+         */
+        public static Attempt after(
+                Optional<Attempt> last, long since, Optional<Seal> seal, Instant began, long newest) {
+            RpcEvidence anew = new RpcEvidence(began, newest);
+            Optional<Attempt> kept = last.filter(attempt -> attempt.seal.equals(seal));
+            return kept.filter(attempt -> attempt.since == since)
+                    .orElseGet(() -> new Attempt(
+                            since, seal, anew, kept.map(Attempt::first).orElse(anew)));
+        }
+    }
+
+    /** The newest block of a node that follows the chain, with the time in its header. */
+    public record NewestBlock(long height, Instant time) {
+        /** Whether no node of this chain can be at the asked height. */
+        public boolean rulesOut(long asked, Instant now) {
+            return time.plus(RECENT).isAfter(now) && asked - height > FAR_ABOVE;
+        }
+    }
+
+    /** What the leader does next. */
+    public sealed interface Outcome {}
+
+    /** Another signer runs. */
+    public record Alarm(SeenVote vote, Command command) implements Outcome {}
+
+    /** The mark is below a vote. */
+    public record Raise(SeenVote vote, Command command) implements Outcome {}
+
+    /** The chain has passed every height at which another signer could have signed. */
+    public record Confirm(Command command) implements Outcome {}
+
+    /** @param height of the foreign vote, the jump or the awaited block; otherwise of the newest block */
+    public record Wait(ConfirmationWait reason, long height) implements Outcome {}
+
+    /**
+     * @param key as {@link Authorship#of} needs it
+     * @param votes the key's votes in the two complete commits below the block, the newest first
+     */
+    public static Outcome decide(KeyState key, Attempt attempt, NewestBlock block, List<SeenVote> votes, Instant now) {
+        if (key.sealed()) {
+            return new Wait(ConfirmationWait.OUTDATED_READ, block.height());
+        }
+        Facts facts = Facts.beforeSigning(key.reached(), Optional.of(new Watch(attempt.first())));
+        for (SeenVote vote : votes) {
+            VoteFinding finding = SecondSignerRule.judge(vote, Authorship.of(vote, key), facts);
+            if (finding == VoteFinding.SECOND_SIGNER) {
+                return new Alarm(
+                        vote,
+                        new Command.Pause(new KeySelection.One(key.key()), new Pause(OptionalLong.empty(), true)));
+            }
+            if (finding == VoteFinding.ABOVE_MARK) {
+                HeightRoundStep end = HeightRoundStep.endOf(vote.at().height());
+                return new Raise(vote, new Command.Raise(key.key(), new Enrolment.Floor(end, Optional.empty())));
+            }
+        }
+        for (SeenVote vote : votes) {
+            Instant notAfter = vote.dated() ? vote.notBefore() : block.time();
+            if (Authorship.of(vote, key) == Authorship.FOREIGN
+                    && notAfter.isAfter(attempt.evidence().began())) {
+                return new Wait(ConfirmationWait.RECENT_FOREIGN_VOTE, vote.at().height());
+            }
+        }
+        return withoutOtherSigner(key, attempt, block, now);
+    }
+
+    private static Outcome withoutOtherSigner(KeyState key, Attempt attempt, NewestBlock block, Instant now) {
+        if (!key.awaitsConfirmation().equals(Optional.of(attempt.since()))) {
+            return new Wait(ConfirmationWait.OUTDATED_READ, block.height());
+        }
+        Optional<Long> farAbove = key.jump().map(Jump::height).filter(asked -> block.rulesOut(asked, now));
+        if (farAbove.isPresent()) {
+            return new Wait(ConfirmationWait.JUMP_ABOVE_CHAIN, farAbove.get());
+        }
+        RpcEvidence evidence = attempt.evidence();
+        if (!evidence.isHighEnough(block.height())) {
+            return new Wait(ConfirmationWait.TOO_FEW_BLOCKS, evidence.firstHeight() + 2);
+        }
+        if (!evidence.isCompletedBy(block.height(), block.time())) {
+            return new Wait(ConfirmationWait.OLD_BLOCK, block.height());
+        }
+        if (key.pause().filter(pause -> pause.covers(block.height())).isPresent()) {
+            return new Wait(ConfirmationWait.PAUSED, block.height());
+        }
+        return new Confirm(new Command.Confirm(key.key(), attempt.since(), block.height()));
+    }
+}

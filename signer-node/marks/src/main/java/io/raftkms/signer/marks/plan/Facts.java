@@ -1,0 +1,32 @@
+package io.raftkms.signer.marks.plan;
+
+import io.raftkms.consensus.ledger.LedgerState;
+import io.raftkms.signer.admin.report.Holders;
+import io.raftkms.signer.marks.origin.FirstMarks;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * What the planner knows. A supplier is asked only if a rule needs its value.
+ *
+ * @param home where the member's home says that first marks must come from
+ * @param remoteLeader the leader's name, unless the intent has arrived over the leader's own socket
+ * @param asked when the intent arrived. What the chain lacked before that moment proves nothing
+ */
+public record Facts(
+        LedgerState ledger,
+        Supplier<FirstMarks> home,
+        Supplier<Holders> holders,
+        ChainProbe chain,
+        Optional<String> remoteLeader,
+        Instant asked) {
+    /** On the leader of a healthy cluster without a predecessor. */
+    public static Facts of(LedgerState ledger, ChainProbe chain, Instant asked) {
+        return new Facts(ledger, () -> FirstMarks.ANY, () -> Holders.READY, chain, Optional.empty(), asked);
+    }
+
+    public Facts with(LedgerState newer) {
+        return new Facts(newer, home, holders, chain, remoteLeader, asked);
+    }
+}

@@ -1,0 +1,109 @@
+package io.raftkms.signer.marks.plan;
+
+import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.protocol.signbytes.Step;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.LongPredicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * What every known node shows of one key's votes at the height that the node is deciding. No commit has such a vote yet, and
+ * a node without peers is the only one that has it. The votes cannot be verified, so it matters who reports them:
+ *
+ * <table>
+ * <caption>What a node's answer counts for</caption>
+ * <tr><th>answer<th>of a trusted node<th>of any other node
+ * <tr><td>a vote<td>counts<td>counts at the open height
+ * <tr><td>no vote<td>proves that, if the node is at the open height<td>proves nothing
+ * <tr><td>none<td>the node may hold a vote<td>the node may hold a vote
+ * </table>
+ *
+ * @param newest the newest block of the trusted nodes; empty if none of them answers
+ * @param readAt when the reads began
+ */
+public record OpenVotes(List<Shown> shown, List<Unread> unread, OptionalLong newest, Instant readAt) {
+    public OpenVotes {
+        shown = List.copyOf(shown);
+        unread = List.copyOf(unread);
+    }
+
+    /**
+     * The answer of one node.
+     *
+     * @param height the height that the node is deciding
+     * @param vote the key's last vote at that height
+     */
+    public record Shown(String node, boolean trusted, long height, Optional<HeightRoundStep> vote) {}
+
+    /**
+     * A node that did not show its votes.
+     *
+     * @param why names the node
+     */
+    public record Unread(boolean trusted, String why) {}
+
+    /** A vote that counts, and the node that has it. */
+    public record Vote(HeightRoundStep at, String node, boolean trusted) {}
+
+    /**
+     * The highest vote that counts for a key that will sign above this mark. If the trusted nodes are dead, or stuck below the
+     * height at which the key would sign first, that height is the open one.
+     */
+    public Optional<Vote> highestFor(HeightRoundStep mark) {
+        return newest.orElse(-1) >= heightAfter(mark) ? highestAt(height -> false) : highestAtHalt(mark);
+    }
+
+    /** The highest vote that counts, if the operator says that the chain waits right above this position. */
+    public Optional<Vote> highestAtHalt(HeightRoundStep floor) {
+        return highestAt(height -> height >= floor.nextHeight() && height <= heightAfter(floor));
+    }
+
+    /** The height at which a chain waits above a position. A precommit usually ends its height. */
+    static long heightAfter(HeightRoundStep floor) {
+        return floor.height() + (floor.step() == Step.PRECOMMIT ? 1 : 0);
+    }
+
+    private Optional<Vote> highestAt(LongPredicate alsoOpen) {
+        long open = trustedHeights().reduce(newest.orElse(-1) + 1, Math::max);
+        return shown.stream()
+                .filter(node -> node.trusted() || node.height() == open || alsoOpen.test(node.height()))
+                .flatMap(node -> node.vote().map(at -> new Vote(at, node.node(), node.trusted())).stream())
+                .max(Comparator.comparing(Vote::at).thenComparing(Vote::trusted));
+    }
+
+    /** Why no trusted node shows the votes above the newest block; empty if one does. */
+    public Optional<String> trouble() {
+        if (trustedHeights().anyMatch(height -> height > newest.orElse(0))) {
+            return Optional.empty();
+        }
+        String reasons =
+                unread.stream().filter(Unread::trusted).map(Unread::why).collect(Collectors.joining("; "));
+        return Optional.of(reasons.isEmpty() ? "the chain has no RPC address" : reasons);
+    }
+
+    /** The nodes that may hold a vote which does not count, each with the reason. */
+    public List<String> doubts(long open) {
+        return Stream.concat(unread.stream().map(Unread::why), ahead(open).stream())
+                .toList();
+    }
+
+    /** Describes the nodes that are past this height. Either they are wrong, or the chain is not halted there. */
+    List<String> ahead(long open) {
+        return shown.stream()
+                .filter(node -> node.height() > open)
+                .map(node -> "node " + node.node() + ": it is already deciding height " + node.height()
+                        + node.vote()
+                                .map(at -> ", and has the key's vote at " + at)
+                                .orElse(""))
+                .toList();
+    }
+
+    private Stream<Long> trustedHeights() {
+        return shown.stream().filter(Shown::trusted).map(Shown::height);
+    }
+}

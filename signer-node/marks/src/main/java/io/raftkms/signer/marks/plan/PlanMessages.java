@@ -1,0 +1,110 @@
+package io.raftkms.signer.marks.plan;
+
+import io.raftkms.consensus.ledger.Command;
+import io.raftkms.consensus.message.Advice;
+import io.raftkms.consensus.rule.Enrolment;
+import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.signer.admin.api.EnrolRequest;
+import io.raftkms.signer.admin.api.FailureReport;
+import io.raftkms.signer.admin.api.ImportRequest;
+import io.raftkms.signer.admin.api.LedgerReport;
+import io.raftkms.signer.admin.api.PlanReport;
+import io.raftkms.signer.admin.api.PlanReport.Call;
+import io.raftkms.signer.admin.api.PlanReport.Question;
+import io.raftkms.signer.admin.api.PlanRequest;
+import io.raftkms.signer.admin.api.RaiseRequest;
+import io.raftkms.signer.admin.api.SignerFile;
+import io.raftkms.signer.admin.api.Stage;
+import io.raftkms.signer.admin.api.Statement;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Translates between the planner's types and the messages of the admin API. */
+public final class PlanMessages {
+    private PlanMessages() {}
+
+    /** @throws IllegalArgumentException if a value or a name is not valid */
+    public static Intent intent(PlanRequest request, KeyId key) {
+        return new Intent(
+                key,
+                claim(request.wanted()),
+                request.wanted().takeOver(),
+                Stage.valueOf(request.stage()),
+                request.stated().stream().map(Statement::valueOf).collect(Collectors.toSet()),
+                request.replies().keySet().stream()
+                        .collect(Collectors.toMap(Statement::valueOf, request.replies()::get)));
+    }
+
+    private static Claim claim(PlanRequest.Wanted wanted) {
+        Optional<HeightRoundStep> at = Optional.ofNullable(wanted.position()).map(LedgerReport.Mark::position);
+        if (!wanted.files().isEmpty()) {
+            return new Claim.FromFiles(wanted.files(), wanted.raise());
+        }
+        if (wanted.raise()) {
+            return new Claim.HigherMark(at);
+        }
+        if (wanted.initialHeight() != null) {
+            return new Claim.FirstMark(new Enrolment.NewChain(wanted.initialHeight()));
+        }
+        return at.isPresent()
+                ? new Claim.FirstMark(Claims.floor(at.get()))
+                : new Claim.ChainHeight(Optional.ofNullable(wanted.chainHeight()));
+    }
+
+    public static PlanReport report(Intent intent, Planned planned) {
+        Plan plan = planned.plan() instanceof Plan.Wait wait ? new Plan.Refuse(wait.reason()) : planned.plan();
+        return new PlanReport(
+                Stream.concat(
+                                planned.notes().stream().map(Advice::sentence),
+                                planned.unchecked().stream().map(why -> "note: " + why))
+                        .toList(),
+                planned.result().orElse(null),
+                planned.file().map(SignerFile::path).orElse(null),
+                plan instanceof Plan.Refuse refuse ? FailureReport.of(refuse.toException()) : null,
+                planned.plan() instanceof Plan.Wait,
+                plan instanceof Plan.Ask ask ? new Question(ask.statement().name(), ask.height()) : null,
+                plan instanceof Plan.Submit submit ? calls(intent, planned, submit.commands()) : List.of());
+    }
+
+    private static List<Call> calls(Intent intent, Planned planned, List<Command> commands) {
+        String publicKey = intent.key().publicKey().hex();
+        boolean waits = intent.has(Statement.CHAIN_WAITS);
+        if (commands.get(commands.size() - 1) instanceof Command.Raise last
+                && (waits || intent.claim() instanceof Claim.HigherMark)) {
+            Call raise = new Call(
+                    null,
+                    null,
+                    RaiseRequest.of(intent.chainId(), publicKey, last.floor().at(), waits));
+            return commands.size() == 1 ? List.of(raise) : List.of(enrolment(intent, planned, commands.get(0)), raise);
+        }
+        return List.of(enrolment(intent, planned, commands.get(0)));
+    }
+
+    private static Call enrolment(Intent intent, Planned planned, Command command) {
+        String id = intent.chainId();
+        String publicKey = intent.key().publicKey().hex();
+        if (intent.claim() instanceof Claim.FromFiles given) {
+            SignerFile file = planned.file().orElseThrow();
+            boolean unused = intent.has(Statement.NEVER_USED_ELSEWHERE);
+            return new Call(
+                    null,
+                    new ImportRequest(
+                            id, publicKey, file.content(), false, given.mayRaise(), unused, file.handedOverTo()),
+                    null);
+        }
+        Enrolment enrolment =
+                command instanceof Command.Unseal unseal ? unseal.floor() : ((Command.Enrol) command).enrolment();
+        HeightRoundStep at = enrolment.mark();
+        if (intent.claim() instanceof Claim.ChainHeight) {
+            return new Call(null, ImportRequest.withoutFile(id, publicKey, at.height(), false), null);
+        }
+        EnrolRequest request = enrolment instanceof Enrolment.NewChain chain
+                ? new EnrolRequest(id, publicKey, chain.initialHeight(), null, null, null)
+                : new EnrolRequest(
+                        id, publicKey, null, at.height(), at.round(), at.step().toString());
+        return new Call(request, null, null);
+    }
+}

@@ -1,0 +1,493 @@
+package io.raftkms.signer.marks.plan;
+
+import io.raftkms.consensus.ledger.Command;
+import io.raftkms.consensus.ledger.KeySelection;
+import io.raftkms.consensus.ledger.LedgerState;
+import io.raftkms.consensus.ledger.Transition;
+import io.raftkms.consensus.message.Advice;
+import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.CommandException.Failure;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Placeholder;
+import io.raftkms.consensus.message.Remedy;
+import io.raftkms.consensus.rule.Enrolment;
+import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.consensus.rule.KeyState;
+import io.raftkms.consensus.rule.MarkTrust;
+import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.signer.admin.api.EnrolmentReport;
+import io.raftkms.signer.admin.api.Stage;
+import io.raftkms.signer.admin.api.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Decides how a key gets a mark from outside, or signs again. The result depends only on the intent and the facts. The
+ * asked member plans until no question is left, and the leader plans once more before it appends a command.
+ *
+ * <table>
+ * <caption>The command for a claim, and the trust that the ledger then gives the mark; the first matching row applies</caption>
+ * <tr><th>claim<th>key<th>plan<th>trust
+ * <tr><td>any but a plain raise<td>paused by a recovery<td>refuse<td>
+ * <tr><td>a takeover or a repetition<td>has a mark that covers the claim<td>done<td>unchanged
+ * <tr><td>any<td>not enrolled, and {@link FirstMarks} objects<td>refuse<td>
+ * <tr><td>new chain<td>not enrolled<td>enroll<td>{@code WAITING_CHAIN}
+ * <tr><td>position, state file<td>not enrolled<td>enroll<td>{@code NEXT_BLOCK}
+ * <tr><td>chain height<td>not enrolled<td>enroll<td>{@code WITHOUT_FILE}
+ * <tr><td>state file, chain height<td>sealed<td>unseal, only over the leader's own socket<td>{@code NONE}, {@code WITHOUT_FILE}
+ * <tr><td>state file, higher mark<td>enrolled<td>raise<td>{@code NONE}
+ * <tr><td>resumption<td>enrolled<td>resume<td>unchanged, or {@code NONE} after a second signer
+ * <tr><td>confirmation<td>neither sealed nor paused<td>done, or wait for the leader's reading<td>
+ * </table>
+ *
+ * With {@link Statement#CHAIN_WAITS}, a raise to {@code WAITING_CHAIN} is the last command. Every command is
+ * {@linkplain Rehearsal rehearsed} before the first is submitted, and whatever the ledger would refuse is refused.
+ *
+ * <table>
+ * <caption>The guards, by the trust that the mark would get</caption>
+ * <tr><th>trust<th>a commit has a signature above the mark<th>a node has a vote above the mark<th>unreadable
+ * <tr><td>{@code WITHOUT_FILE}, and no second signer was seen<td>left to the confirmation<td>not read<td>
+ * <tr><td>{@code NONE}<td>refuse<td>not read<td>note
+ * <tr><td>{@code NEXT_BLOCK}, {@code NEXT_VOTE}, new chain, confirmed<td>refuse<td>refuse<td>note
+ * <tr><td>{@code WAITING_CHAIN} by a statement<td>refuse<td>refuse<td>see {@link WaitingChain}
+ * </table>
+ *
+ * A takeover also passes the {@link TakeOverChecks} before it asks the operator to stop the old signer.
+ */
+public final class Planner {
+    private final Intent intent;
+    private final Facts facts;
+    private final KeyId key;
+    private final Optional<KeyState> state;
+    private final ChainGuards guards;
+    private final TakeOverChecks takeOver;
+
+    private final List<Advice> notes = new ArrayList<>();
+    private final List<Command> commands = new ArrayList<>();
+
+    /** The ledger after {@link #commands}. */
+    private LedgerState rehearsed;
+
+    private Optional<ChosenFile> file = Optional.empty();
+    private Optional<EnrolmentReport> result = Optional.empty();
+    private Optional<String> unchecked = Optional.empty();
+
+    private Planner(Intent intent, Facts facts) {
+        this.intent = intent;
+        this.facts = facts;
+        this.key = intent.key();
+        this.state = facts.ledger().key(key);
+        this.rehearsed = facts.ledger();
+        this.guards = new ChainGuards(key, facts.chain(), facts.asked());
+        this.takeOver = new TakeOverChecks(intent, facts, guards, notes::add);
+    }
+
+    /** The next step. An intent is fulfilled by {@link Plan.Done}, or once the ledger has taken a {@link Plan.Submit}. */
+    public static Planned plan(Intent intent, Facts facts) {
+        Planner planner = new Planner(intent, facts);
+        Plan plan;
+        try {
+            plan = planner.decide();
+        } catch (CommandException refused) {
+            plan = new Plan.Refuse(refused.failures().get(0));
+        }
+        return new Planned(
+                plan,
+                planner.result,
+                planner.file.map(ChosenFile::file),
+                List.copyOf(planner.notes),
+                planner.unchecked);
+    }
+
+    private Plan decide() {
+        Claim claim = intent.claim();
+        if (claim instanceof Claim.Confirmation) {
+            return confirmation();
+        }
+        requireNoRecovery();
+        if (claim instanceof Claim.Resumption) {
+            return resumption();
+        }
+        if (claim instanceof Claim.HigherMark higher) {
+            return raise(higher.at());
+        }
+        Optional<KeyState> inUse = state.filter(one -> !one.sealed());
+        if (inUse.filter(this::covers).isPresent()) {
+            return continued(inUse.get());
+        }
+        if (inUse.isEmpty()) {
+            state.ifPresent(this::requireUnsealable);
+            if (claim instanceof Claim.ChainHeight && takeOver.mayHaveBeenInterrupted()) {
+                return new Plan.Ask(Statement.ALREADY_STOPPED);
+            }
+            Optional<Failure> obstacle = intent.isFirstPlan() ? obstacle() : Optional.empty();
+            if (obstacle.isPresent()) {
+                return new Plan.Wait(obstacle.get());
+            }
+        }
+        if (claim instanceof Claim.FromFiles files) {
+            return fromFiles(files);
+        }
+        if (claim instanceof Claim.ChainHeight height) {
+            return fromChain(height.stated());
+        }
+        Enrolment enrolment = ((Claim.FirstMark) claim).enrolment();
+        rehearse(Claims.firstMark(key, enrolment, facts), MessageCode.ENROLMENT_REFUSED);
+        guard();
+        return enrolment instanceof Enrolment.Floor ? submitUnlessItHalts(enrolment.mark()) : new Plan.Submit(commands);
+    }
+
+    /** Only a recovery asks for the fencing and the height, without which its marks are not safe. */
+    private void requireNoRecovery() {
+        boolean plainRaise = intent.claim() instanceof Claim.HigherMark && !intent.has(Statement.CHAIN_WAITS);
+        boolean pending = state.map(one -> one.pausedForRecovery() && !one.sealed() && !plainRaise)
+                .orElse(false);
+        if (pending) {
+            throw new CommandException(
+                    intent.claim() instanceof Claim.Resumption
+                            ? MessageCode.PAUSE_REFUSED
+                            : MessageCode.ENROLMENT_ELSEWHERE,
+                    "the recovery of chain " + key.chainId() + " is not finished",
+                    Advice.of(
+                            "Run: ",
+                            Remedy.run("state recover")
+                                    .chain(key.chainId())
+                                    .withIf(intent.has(Statement.CHAIN_WAITS), "--chain-waits")));
+        }
+    }
+
+    private void requireUnsealable(KeyState sealed) {
+        if (intent.isFirstPlan()) {
+            takeOver.warnOfReset(sealed);
+        }
+        boolean unseals = !(intent.claim() instanceof Claim.FirstMark);
+        if (unseals && intent.isFirstPlan()) {
+            takeOver.warnOfPause(sealed);
+        }
+        if (!unseals && intent.takeOver()) {
+            throw new CommandException(
+                    MessageCode.TAKE_OVER_REFUSED,
+                    "the key of " + key.chainId() + " is sealed, so another signer may have signed with it",
+                    Advice.of(
+                            "Omit --new-chain. Give --rpc, or give the other signer's newest state file with --state."
+                                    + " If no other signer has used the key, import the file that this cluster exported: ",
+                            Remedy.run("state import")
+                                    .chain(key.chainId())
+                                    .with("--never-used-elsewhere", Placeholder.FILE)
+                                    .onLeader()
+                                    .asOptional()));
+        }
+        if (unseals && intent.stage() != Stage.DRY_RUN && facts.remoteLeader().isPresent()) {
+            throw new CommandException(
+                    MessageCode.NOT_THE_LEADER, facts.remoteLeader().get());
+        }
+    }
+
+    /** A key that the members cannot use is no danger, so it stops only a takeover. */
+    private Optional<Failure> obstacle() {
+        if (intent.takeOver()) {
+            return takeOver.obstacle();
+        }
+        facts.holders().get().unusable().ifPresent(why -> say("warning: " + why.detail()));
+        return Optional.empty();
+    }
+
+    /** Whether an earlier run has already given the key the mark that the claim asks for, or a higher mark. */
+    private boolean covers(KeyState enrolled) {
+        if (!(intent.claim() instanceof Claim.FromFiles given)) {
+            return intent.takeOver();
+        }
+        HeightRoundStep at = ChosenFile.highest(given.files());
+        if (intent.stage() != Stage.SUBMISSION
+                && intent.has(Statement.NEVER_USED_ELSEWHERE)
+                && enrolled.seal().filter(seal -> at.equals(seal.at())).isPresent()) {
+            return true;
+        }
+        boolean unsealedByIt = intent.stage() != Stage.SUBMISSION
+                && !given.mayRaise()
+                && enrolled.seal().filter(seal -> at.compareTo(seal.at()) > 0).isPresent();
+        return (intent.takeOver() || intent.stage() == Stage.REPETITION || unsealedByIt)
+                && !enrolled.lacksStateFile()
+                && at.compareTo(enrolled.mark()) <= 0;
+    }
+
+    private Plan continued(KeyState enrolled) {
+        if (intent.claim() instanceof Claim.FromFiles given && !intent.takeOver()) {
+            file = Optional.of(ChosenFile.among(given.files(), key, this::say));
+        }
+        Plan done = done(enrolled);
+        if (intent.takeOver() && enrolled.lacksStateFile() && !facts.chain().hasRpc()) {
+            return new Plan.Refuse(
+                    MessageCode.TAKE_OVER_UNFINISHED,
+                    key.chainId() + " was taken over without a state file, so only RPC can confirm its mark",
+                    Advice.of(
+                            "Add --rpc with the address of a node of the chain, or give the old signer's state file: ",
+                            Remedy.run("chain take-over").with(key.chainId(), "--state", Placeholder.STATE_FILE)));
+        }
+        // Someone may have started the old signer again after an earlier run had failed.
+        if (enrolled.lacksStateFile() && intent.lacks(Statement.OLD_SIGNER_STOPPED)) {
+            say(key.chainId() + " is enrolled, and signs as soon as RPC has confirmed its mark.");
+            return new Plan.Ask(Statement.OLD_SIGNER_STOPPED);
+        }
+        if (intent.claim() instanceof Claim.FromFiles given
+                && intent.has(Statement.CHAIN_WAITS)
+                && enrolled.doubt().isPresent()) {
+            return finishWaiting(enrolled, ChosenFile.highest(given.files()));
+        }
+        return done;
+    }
+
+    private Plan fromFiles(Claim.FromFiles given) {
+        ChosenFile chosen = ChosenFile.among(given.files(), key, state, this::say);
+        file = Optional.of(chosen);
+        boolean belowSeal = state.filter(
+                        one -> one.sealed() && chosen.enrolment().mark().compareTo(one.mark()) < 0)
+                .isPresent();
+        if (belowSeal && takeOver.looksReset()) {
+            return new Plan.Refuse(
+                    MessageCode.IMPORT_REFUSED,
+                    "the key is sealed at " + state.get().mark() + ", above the state file and far above the chain",
+                    Advice.of(
+                            "If the chain was reset, take it over without a file, and then lower the mark: ",
+                            Remedy.run("chain take-over")
+                                    .with(key.chainId(), "--no-wait")
+                                    .onLeader()));
+        }
+        rehearse(Claims.fromFile(intent, chosen, given.mayRaise(), facts), MessageCode.IMPORT_REFUSED);
+        if (intent.takeOver() && intent.isFirstPlan() && !intent.has(Statement.CHAIN_WAITS)) {
+            takeOver.warnIfNeeded();
+        }
+        // A watch tells a signer that still runs from an old file, so it comes before the search.
+        boolean watches = intent.mayAsk()
+                && intent.has(Statement.WATCH_BLOCKS)
+                && intent.reply(Statement.WATCH_BLOCKS).isEmpty();
+        if (!watches) {
+            guard();
+        }
+        if (intent.lacks(Statement.OLD_SIGNER_STOPPED)) {
+            return new Plan.Ask(Statement.OLD_SIGNER_STOPPED);
+        }
+        if (watches) {
+            return new Plan.Ask(Statement.WATCH_BLOCKS);
+        }
+        if (!intent.has(Statement.CHAIN_WAITS)) {
+            return new Plan.Submit(commands);
+        }
+        return changesKey()
+                ? waiting(Optional.empty())
+                : finishWaiting(after(), chosen.enrolment().mark());
+    }
+
+    private Plan fromChain(Optional<Long> stated) {
+        if (intent.stage() == Stage.SUBMISSION) {
+            rehearse(Claims.chainHeight(key, stated.orElseThrow(), facts), MessageCode.IMPORT_REFUSED);
+            return new Plan.Submit(commands);
+        }
+        if (intent.isFirstPlan()) {
+            takeOver.requireRunningChain(stated.orElse(0L));
+        }
+        long newest = takeOver.height(stated.isPresent());
+        long floor = Math.max(newest, stated.orElseGet(takeOver::typedHeight));
+        rehearse(Claims.chainHeight(key, Math.max(1, floor), facts), MessageCode.IMPORT_REFUSED);
+        if (stated.isEmpty() && intent.lacks(Statement.CHAIN_HEIGHT)) {
+            return new Plan.Ask(Statement.CHAIN_HEIGHT, newest);
+        }
+        return intent.lacks(Statement.OLD_SIGNER_STOPPED)
+                ? new Plan.Ask(Statement.OLD_SIGNER_STOPPED, newest)
+                : new Plan.Submit(commands);
+    }
+
+    private Plan raise(Optional<HeightRoundStep> at) {
+        if (intent.has(Statement.CHAIN_WAITS)) {
+            return waiting(at);
+        }
+        HeightRoundStep mark = at.orElseThrow(() -> new CommandException(MessageCode.USAGE, "--height is required"));
+        if (intent.stage() == Stage.REPETITION
+                && state.filter(one -> one.mark().compareTo(mark) > 0).isPresent()) {
+            return done(state.get());
+        }
+        if (state.filter(one -> one.pausedForSecondSigner() && one.mark().compareTo(mark) > 0)
+                .isPresent()) {
+            return new Plan.Refuse(
+                    MessageCode.RAISE_REFUSED,
+                    "the high-water mark is already at " + state.get().mark().asMark() + ", above the requested "
+                            + mark.asMark(),
+                    Advice.of(
+                            "If that is the chain's latest height, and the other signer is stopped, run: ",
+                            Remedy.run("resume").chain(key.chainId())));
+        }
+        rehearse(new Command.Raise(key, Claims.floor(mark)), MessageCode.RAISE_REFUSED);
+        guard();
+        return submitUnlessItHalts(mark);
+    }
+
+    /** @param stated the floor, if the operator has given it */
+    private Plan waiting(Optional<HeightRoundStep> stated) {
+        if (rehearsed
+                        .key(key)
+                        .filter(one -> one.lacksStateFile() && one.seal().isEmpty())
+                        .isPresent()
+                && facts.home().get().isRecovered(key)) {
+            return new Plan.Refuse(
+                    MessageCode.RAISE_REFUSED,
+                    "the key of chain " + key.chainId() + " was recovered without a state file",
+                    Advice.of(
+                            "Run: ",
+                            Remedy.run("state recover").chain(key.chainId()).with("--chain-waits")));
+        }
+        WaitingChain chain = new WaitingChain(intent, facts, guards, this::say);
+        Optional<HeightRoundStep> known =
+                stated.or(() -> chain.height().map(height -> HeightRoundStep.endOf(height - 1)));
+        if (known.isEmpty() && !(intent.claim() instanceof Claim.FromFiles)) {
+            throw chain.noHeight();
+        }
+        // Without another source, the chain waits right after the file's last vote.
+        HeightRoundStep floor = known.orElseGet(() -> after().mark());
+        if (!commands.isEmpty() && changesKey() && after().mark().height() > floor.nextHeight()) {
+            return new Plan.Refuse(
+                    MessageCode.RAISE_REFUSED,
+                    "the mark would be at " + after().mark().asMark() + ", but the chain waits at height "
+                            + floor.nextHeight() + "; nothing was changed",
+                    Advice.of("If the chain was reset, give a state file that was written after the reset."));
+        }
+        rehearse(chain.raise(rehearsed, floor), MessageCode.RAISE_REFUSED);
+        chain.requireNoVoteAbove(after(), floor, stated.isPresent());
+        requireNoSignatureAbove(after().reached());
+        if (stated.isEmpty() && intent.lacks(Statement.HALTED_HEIGHT)) {
+            return new Plan.Ask(Statement.HALTED_HEIGHT, OpenVotes.heightAfter(floor));
+        }
+        return new Plan.Submit(commands);
+    }
+
+    /** The file is already imported. A chain that has gone on since then no longer waits, and nothing is left to do. */
+    private Plan finishWaiting(KeyState enrolled, HeightRoundStep imported) {
+        try {
+            return waiting(Optional.empty());
+        } catch (CommandException refused) {
+            MessageCode code = refused.failures().get(0).code();
+            // A mark at the end of a height comes from a raise, not from a signature.
+            boolean signed =
+                    enrolled.mark().compareTo(imported) > 0 && !enrolled.mark().endsHeight();
+            boolean settled = enrolled.doubt()
+                    .map(doubt -> doubt.trust() == MarkTrust.WAITING_CHAIN)
+                    .orElse(true);
+            boolean wentOn = code == MessageCode.CHAIN_NOT_WAITING
+                    ? signed || settled || intent.stage() == Stage.REPETITION
+                    : signed && code == MessageCode.RAISE_REFUSED;
+            if (!wentOn) {
+                throw refused;
+            }
+            say("note: the file is imported, and " + refused.failures().get(0).detail());
+            return done(enrolled);
+        }
+    }
+
+    private Plan resumption() {
+        Command resume = new Command.Resume(new KeySelection.One(key));
+        if (state.filter(one -> !one.sealed()).isPresent()) {
+            rehearsed = Rehearsal.of(rehearsed, resume).next();
+            guard();
+        }
+        return new Plan.Submit(resume);
+    }
+
+    private Plan confirmation() {
+        String subject = "the key of chain " + key.chainId();
+        if (state.isEmpty()) {
+            return new Plan.Refuse(MessageCode.CONFIRMATION_REFUSED, subject + " is not enrolled");
+        }
+        KeyState enrolled = state.get();
+        Plan done = done(enrolled);
+        if (!enrolled.sealed() && enrolled.awaitsConfirmation().isEmpty()) {
+            return done;
+        }
+        if (enrolled.sealed() || enrolled.paused()) {
+            return new Plan.Refuse(
+                    MessageCode.CONFIRMATION_REFUSED,
+                    subject + " is " + (enrolled.sealed() ? "sealed" : "paused")
+                            + ", so another signer may be using it");
+        }
+        if (!facts.ledger().hasConfirmations()) {
+            return new Plan.Refuse(
+                    MessageCode.CONFIRMATION_REFUSED,
+                    "this cluster still writes log entries of version "
+                            + facts.ledger().version() + ", so only the validator node can confirm a mark",
+                    Rehearsal.upgradeFirst());
+        }
+        return new Plan.Wait(Failure.of(MessageCode.NOT_CONFIRMED_IN_TIME, subject + " has an unconfirmed mark"));
+    }
+
+    /** The second table, for the mark that the commands so far would give the key. */
+    private void guard() {
+        KeyState after = after();
+        if (after.lacksStateFile()
+                && state.filter(KeyState::pausedForSecondSigner).isEmpty()) {
+            return;
+        }
+        boolean claimsNewChain = state.isEmpty() && after.enrolment() instanceof Enrolment.NewChain;
+        requireNoSignatureAbove(claimsNewChain ? HeightRoundStep.ZERO : after.reached());
+        boolean signsAtOnce = !after.paused()
+                && after.doubt().map(doubt -> doubt.trust().allowsSigning()).orElse(true);
+        if (signsAtOnce && changesKey()) {
+            guards.requireNotAbove(
+                    facts.chain().openVotes().highestFor(after.reached()),
+                    after,
+                    vote -> MarkAdvice.afterVote(intent, facts, vote));
+            guards.whyVotesAreUnread()
+                    .filter(why -> unchecked.isEmpty())
+                    .ifPresent(why ->
+                            say("note: could not check the newest votes on chain " + key.chainId() + ": " + why));
+        }
+    }
+
+    private void requireNoSignatureAbove(HeightRoundStep mark) {
+        unchecked = guards.requireNoSignatureAbove(mark, found -> MarkAdvice.afterSignature(key, facts, found));
+    }
+
+    /** A typed mark can be too high. The old signer of a key that is not enrolled may still take the chain up to it. */
+    private Plan submitUnlessItHalts(HeightRoundStep mark) {
+        Optional<ChainGuards.HaltWarning> warning = intent.isFirstPlan() ? guards.haltBelow(mark) : Optional.empty();
+        if (warning.isEmpty()) {
+            return new Plan.Submit(commands);
+        }
+        boolean halted = warning.get().halted();
+        String instead = state.isEmpty()
+                ? " In that case import the old signer's state file with --chain-waits."
+                : " In that case give --chain-waits, not --height.";
+        say("warning: " + warning.get().text() + (halted ? instead : ""));
+        return (halted || intent.claim() instanceof Claim.HigherMark) && intent.lacks(Statement.ACCEPT_HALT)
+                ? new Plan.Ask(Statement.ACCEPT_HALT)
+                : new Plan.Submit(commands);
+    }
+
+    private void rehearse(Command command, MessageCode refusal) {
+        Transition step = Rehearsal.of(rehearsed, command);
+        EnrolmentReport report = Rehearsal.report(
+                key, step.answer(), fileKind(), file.map(ChosenFile::note).orElse(null), refusal);
+        result = Optional.of(result.map(first -> first.at(report.mark())).orElse(report));
+        rehearsed = step.next();
+        commands.add(command);
+    }
+
+    private Plan done(KeyState enrolled) {
+        result = Optional.of(EnrolmentReport.done(key, enrolled.mark(), EnrolmentReport.RAISE, true, fileKind(), null));
+        return new Plan.Done();
+    }
+
+    private String fileKind() {
+        return file.map(ChosenFile::kind).orElse(null);
+    }
+
+    private KeyState after() {
+        return rehearsed.key(key).orElseThrow();
+    }
+
+    private boolean changesKey() {
+        return !rehearsed.key(key).equals(state);
+    }
+
+    private void say(String line) {
+        notes.add(Advice.of(line));
+    }
+}

@@ -1,0 +1,418 @@
+package io.raftkms.signer.marks.plan;
+
+import com.google.protobuf.ByteString;
+import io.raftkms.consensus.ledger.Command;
+import io.raftkms.consensus.ledger.KeySelection;
+import io.raftkms.consensus.message.Advice;
+import io.raftkms.consensus.message.CommandException.Failure;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Placeholder;
+import io.raftkms.consensus.message.Remedy;
+import io.raftkms.consensus.rule.Enrolment;
+import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.consensus.rule.KeyState;
+import io.raftkms.consensus.rule.Pause;
+import io.raftkms.protocol.files.ConsensusAddress;
+import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.protocol.signbytes.Step;
+import io.raftkms.signer.admin.api.Statement;
+import io.raftkms.signer.marks.rpc.NodeStatus;
+import io.raftkms.signer.marks.rpc.ValidatorSet;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Predicate;
+
+/**
+ * Decides how one key of a lost cluster returns. The old data may lack the last votes, so its position is only a lower
+ * bound, and the key is taken over as if it had no state file.
+ *
+ * <table>
+ * <caption>The first row that applies</caption>
+ * <tr><th>state<th>plan
+ * <tr><td>sealed in the lost cluster<td>enrol and seal, once
+ * <tr><td>the leader has only the key of a pending rotation<td>rotate, if the validator set or the operator says so
+ * <tr><td>not enrolled, and the leader lacks the key<td>refuse
+ * <tr><td>not enrolled<td>enrol as paused at the lower bound; the node's requests confirm nothing
+ * <tr><td>confirmed, sealed or paused since<td>done
+ * <tr><td>the operator says that the chain waits<td>refuse on evidence against it; wait for a node that cannot be
+ *     read, unless the operator gives the height; ask; sign above the last vote that any node shows
+ * <tr><td>the operator gives the height, and RPC shows no running chain<td>ask; the node confirms a mark above it
+ * <tr><td>RPC cannot be read<td>wait; refuse if there is none
+ * <tr><td>the height and the fencing are not confirmed<td>ask
+ * <tr><td>otherwise<td>raise the mark to that height, and resume; RPC confirms the mark
+ * </table>
+ *
+ * <p>A key that was paused in the lost cluster gets an ordinary pause where another key is resumed.
+ */
+public final class RecoveryRule {
+    /** The lowest floor that the ledger takes. A key with it can still vote for the first block. */
+    public static final HeightRoundStep LOWEST = new HeightRoundStep(1, 0, Step.PROPOSAL);
+
+    /** The number of blocks by which a block explorer may be ahead of a node that works. */
+    private static final long MOST_AHEAD = 10;
+
+    private RecoveryRule() {}
+
+    /**
+     * What the old data says about a key.
+     *
+     * @param lackedStateFile whether the lost cluster itself did not know what an earlier signer had signed
+     * @param signBytes what was reserved at the lower bound
+     * @param threshold empty for a whole key
+     */
+    public record OldKey(
+            KeyId key,
+            HeightRoundStep lowerBound,
+            boolean sealed,
+            Optional<Pause> pause,
+            boolean lackedStateFile,
+            Optional<ByteString> signBytes,
+            Optional<Integer> threshold) {
+        /** A rotation hands the mark and the pause to the next key. */
+        public OldKey succeededBy(KeyId next, Optional<Integer> itsThreshold) {
+            return new OldKey(next, lowerBound, sealed, pause, lackedStateFile, Optional.empty(), itsThreshold);
+        }
+    }
+
+    /**
+     * What the operator says about the chain.
+     *
+     * @param givenHeight its newest block, from a source other than RPC
+     * @param confirmedHeight the height of a {@link Plan.Ask}, which the operator has confirmed together with the fencing
+     */
+    public record Claims(boolean chainWaits, OptionalLong givenHeight, OptionalLong confirmedHeight) {
+        public static final Claims NONE = new Claims(false, OptionalLong.empty(), OptionalLong.empty());
+    }
+
+    /**
+     * @param held whether the leader has the key, or a share of it
+     * @param heldNext the key of a pending rotation, if the leader has it
+     */
+    public record Facts(OldKey old, Optional<KeyState> state, boolean held, Optional<KeyId> heldNext, Claims claims) {
+        String chainId() {
+            return old.key().chainId();
+        }
+    }
+
+    /** The enrollment that is due and needs no evidence; empty if there is none. */
+    public static List<Command> enrolment(Facts facts) {
+        List<Command> commands = new ArrayList<>();
+        if (facts.state().isEmpty() && (facts.held() || facts.old().sealed())) {
+            commands.add(enrol(facts.old()));
+        }
+        OldKey old = facts.old();
+        boolean sealIsDue =
+                old.sealed() && facts.state().flatMap(KeyState::seal).isEmpty();
+        if (sealIsDue) {
+            if (!old.lackedStateFile()) {
+                // After a chain's reset, the mark may have been lowered below every floor.
+                HeightRoundStep mark = facts.state().map(KeyState::mark).orElse(old.lowerBound());
+                commands.add(new Command.Raise(old.key(), at(Collections.max(List.of(LOWEST, mark))), false, true));
+            }
+            commands.add(new Command.Seal(old.key()));
+        }
+        // The recovery's pause guards the key until it is sealed. An ordinary pause then lets the key come back later.
+        if (sealIsDue
+                || (old.sealed()
+                        && facts.state()
+                                .flatMap(KeyState::pause)
+                                .filter(Pause::recovery)
+                                .isPresent())) {
+            commands.add(new Command.Pause(
+                    new KeySelection.One(old.key()), old.pause().orElse(new Pause(OptionalLong.empty()))));
+        }
+        return commands;
+    }
+
+    /**
+     * Whether an operator's pause must pass a key by. That pause would replace the pause of the recovery, and a resumption
+     * would then skip what the recovery has left to do. The operator may choose that for one chain, unless a seal is due.
+     *
+     * @param named whether the operator has named the key's chain
+     * @param movedOut whether a key was sealed in the lost cluster
+     */
+    public static boolean keepsItsPause(KeyState state, boolean named, Predicate<KeyId> movedOut) {
+        return state.pausedForRecovery() && (!named || movedOut.test(state.key()));
+    }
+
+    public static Plan plan(Facts facts, ChainProbe chain) {
+        List<Command> enrolment = enrolment(facts);
+        if (!enrolment.isEmpty()) {
+            return new Plan.Submit(enrolment);
+        }
+        if (facts.state().isPresent() && !isOpen(facts.state().get(), facts.claims())) {
+            return new Plan.Done();
+        }
+        if (!facts.held()) {
+            return withoutKey(facts, chain);
+        }
+        KeyState state = facts.state().orElseThrow();
+        if (facts.claims().chainWaits()) {
+            return waitingChain(facts, state, chain);
+        }
+        OptionalLong given = facts.claims().givenHeight();
+        if (given.isPresent() && !chain.isOnTime(0)) {
+            return byOperator(
+                    facts, state, Math.max(given.getAsLong(), newest(chain).orElse(0L)), chain);
+        }
+        if (given.isPresent()
+                && newest(chain)
+                        .filter(shown -> given.getAsLong() - shown > MOST_AHEAD)
+                        .isPresent()) {
+            return new Plan.Refuse(
+                    MessageCode.RECOVERY_REFUSED,
+                    "RPC shows block " + newest(chain).orElseThrow() + ", far below the given height "
+                            + given.getAsLong(),
+                    Advice.of(
+                            "Correct the height, or use another node: ",
+                            Remedy.run("state recover").chain(facts.chainId()).with("--rpc", Placeholder.URL)));
+        }
+        OptionalLong confirmed = facts.claims().confirmedHeight();
+        if (confirmed.isPresent() && state.pausedForRecovery()) {
+            HeightRoundStep floor = HeightRoundStep.endOf(confirmed.getAsLong());
+            return release(
+                    facts,
+                    state,
+                    floor.compareTo(state.mark()) > 0 ? List.of(new Command.Raise(state.key(), at(floor))) : List.of());
+        }
+        return newest(chain)
+                .<Plan>map(height -> state.pausedForRecovery()
+                        ? new Plan.Ask(Statement.CHAIN_HEIGHT, Math.max(height, given.orElse(0)))
+                        : new Plan.Done())
+                .orElseGet(() -> unreadable(facts, chain));
+    }
+
+    /** Whether the recovery still has a say. A repeated command must not undo what has happened since. */
+    private static boolean isOpen(KeyState state, Claims claims) {
+        if (state.seal().isPresent() || state.paused()) {
+            return state.seal().isEmpty() && state.pausedForRecovery();
+        }
+        return state.lacksStateFile()
+                || (claims.chainWaits()
+                        && state.doubt()
+                                .filter(doubt -> !doubt.trust().allowsSigning())
+                                .isPresent());
+    }
+
+    /** A member that lacks an enrolled key does not stand for election, so such a key is not enrolled. */
+    private static Plan withoutKey(Facts facts, ChainProbe chain) {
+        KeyId key = facts.old().key();
+        Advice advice = Advice.of(
+                        "For a chain in raftkms.toml, add its tables and key file on every member, and reload. Otherwise run: ",
+                        Remedy.run("chain add")
+                                .with(key.chainId(), "--key", Placeholder.KEY_FILE)
+                                .withIf(
+                                        facts.old().threshold().isPresent(),
+                                        "--threshold",
+                                        facts.old().threshold().orElse(0)))
+                .then(again(facts));
+        Plan missing = new Plan.Refuse(
+                MessageCode.CONFIGURATION_NO_KEY, "the leader does not have the key " + address(key), advice);
+        if (facts.heldNext().isEmpty()) {
+            return missing;
+        }
+        KeyId next = facts.heldNext().get();
+        Optional<ValidatorSet> set = chain.validators().found();
+        if (set.filter(now -> now.contains(address(key))).isPresent()) {
+            return missing;
+        }
+        if (set.filter(now -> now.contains(address(next))).isEmpty()
+                && facts.claims().givenHeight().isEmpty()) {
+            return new Plan.Wait(Failure.of(
+                    MessageCode.CONFIGURATION_NO_KEY,
+                    "the leader has only the new key of a rotation, and RPC does not show which key the chain uses",
+                    Advice.of(
+                            "If the chain uses " + address(next) + ", give the chain's height with --height. If not,"
+                                    + " the old key is needed. ",
+                            advice)));
+        }
+        Command rotate = new Command.Rotate(key, next.publicKey(), true);
+        return new Plan.Submit(facts.state().isPresent() ? List.of(rotate) : List.of(enrol(facts.old()), rotate));
+    }
+
+    private static Plan waitingChain(Facts facts, KeyState state, ChainProbe chain) {
+        Evidence<ChainProbe.Halt> halt = chain.halt();
+        Optional<Long> newest = newest(chain);
+        if (halt instanceof Evidence.Absent && newest.orElse(0L) > 0) {
+            return new Plan.Refuse(
+                    MessageCode.CHAIN_NOT_WAITING,
+                    "RPC does not show chain " + facts.chainId() + " as halted",
+                    Advice.of("Run: ", again(facts)));
+        }
+        OptionalLong given = facts.claims().givenHeight();
+        Optional<String> blind = halt.trouble()
+                .or(() -> halt.found().flatMap(ChainProbe.Halt::doubt))
+                .or(() -> chain.openVotes().trouble());
+        if (given.isEmpty() && (blind.isPresent() || newest.isEmpty())) {
+            return new Plan.Wait(Failure.of(
+                    MessageCode.WATCH_NOT_DONE,
+                    "the votes at the halted height cannot be read: " + blind.orElse("the node is catching up"),
+                    Advice.of(
+                            "If you know what the key has signed, give the newest block with --height. Otherwise, use"
+                                    + " a node that was a peer of your node: ",
+                            Remedy.run("state recover")
+                                    .chain(facts.chainId())
+                                    .with("--chain-waits", "--rpc", Placeholder.URL))));
+        }
+        long shown =
+                halt.found().map(found -> found.waitsAt() - 1).or(() -> newest).orElse(0L);
+        // A stuck node looks like a halted chain. The key may have signed every height between the two.
+        if (blind.isEmpty() && given.orElse(shown) > shown) {
+            return new Plan.Refuse(
+                    MessageCode.CHAIN_NOT_WAITING,
+                    "the RPC node ends at block " + shown + ", below the given height " + given.getAsLong(),
+                    Advice.of(
+                            "Give the newest block, not the halted height. If the node is stuck, run: ",
+                            Remedy.run("state recover")
+                                    .chain(facts.chainId())
+                                    .with("--chain-waits", "--rpc", Placeholder.URL)));
+        }
+        List<String> ahead = chain.openVotes().ahead(shown + 1);
+        if (given.isEmpty() && !ahead.isEmpty()) {
+            return new Plan.Wait(MarkAdvice.nodeIsAhead(
+                    ahead, shown + 1, again(facts).with("--chain-waits", "--rpc", Placeholder.URL)));
+        }
+        List<String> doubts = chain.openVotes().doubts(shown + 1);
+        if (given.isEmpty() && !doubts.isEmpty()) {
+            return new Plan.Wait(Failure.of(
+                    MessageCode.WATCH_NOT_DONE,
+                    MarkAdvice.mayHoldVote(doubts, shown + 1),
+                    Advice.of(
+                            MarkAdvice.READ_EVERY_NODE,
+                            again(facts)
+                                    .with("--chain-waits", "--height", facts.chainId() + "=" + shown)
+                                    .withIf(chain.hasGivenNodes(), "--rpc", Placeholder.URL)
+                                    .asOptional())));
+        }
+        return byOperator(facts, state, Math.max(shown, given.orElse(0)), chain);
+    }
+
+    /** The old data and the operator's word take the place of a state file. */
+    private static Plan byOperator(Facts facts, KeyState state, long newest, ChainProbe chain) {
+        boolean waits = facts.claims().chainWaits();
+        if (facts.old().lackedStateFile() && state.lacksStateFile()) {
+            return new Plan.Refuse(
+                    MessageCode.RECOVERY_REFUSED,
+                    "the lost cluster took the key over without a state file, so its data does not show the key's last vote",
+                    Advice.of(
+                            "Run ",
+                            Remedy.run("state recover")
+                                    .chain(facts.chainId())
+                                    .withIf(newest(chain).isEmpty(), "--rpc", Placeholder.URL),
+                            ". If the chain waits for this validator, then give the earlier signer's state file: ",
+                            Remedy.run("chain take-over")
+                                    .with(facts.chainId(), "--state", Placeholder.STATE_FILE, "--chain-waits")
+                                    .asOptional()));
+        }
+        if (waits && state.mark().nextHeight() > newest + 1) {
+            return new Plan.Refuse(
+                    MessageCode.CHAIN_NOT_WAITING,
+                    "chain " + facts.chainId() + " cannot be waiting for this key at height " + (newest + 1)
+                            + ", because the mark is already at " + state.mark().asMark());
+        }
+        if (state.mark().height() > newest + 1) {
+            return new Plan.Refuse(
+                    MessageCode.RECOVERY_REFUSED,
+                    "the mark is already at " + state.mark().asMark() + ", far above block " + newest,
+                    Advice.of("Give the chain's newest block, and at least "
+                            + (state.mark().height() - 1) + "."));
+        }
+        // A node that was cut off looks like a halted chain, but another node has the later blocks.
+        Optional<ChainProbe.Signature> later = chain.signatureAbove(HeightRoundStep.endOf(newest))
+                .found()
+                .filter(signed -> signed.at().height() > newest);
+        if (later.isPresent()) {
+            return new Plan.Refuse(
+                    waits ? MessageCode.CHAIN_NOT_WAITING : MessageCode.RECOVERY_REFUSED,
+                    "node " + later.get().node() + " has block "
+                            + later.get().at().height() + " with a signature of the key, above block " + newest,
+                    Advice.of(
+                            "Correct the height if you gave one. Otherwise, use a node that has the chain's newest block: ",
+                            again(facts).withIf(waits, "--chain-waits").with("--rpc", Placeholder.URL)));
+        }
+        OpenVotes votes = chain.openVotes();
+        Optional<HeightRoundStep> lastVote =
+                votes.highestAtHalt(HeightRoundStep.endOf(newest)).map(OpenVotes.Vote::at);
+        if (!facts.claims().confirmedHeight().equals(OptionalLong.of(newest))) {
+            return new Plan.Ask(
+                    waits ? Statement.CHAIN_WAITS : Statement.CHAIN_HEIGHT, newest, warnings(votes, newest, waits));
+        }
+        List<HeightRoundStep> known = new ArrayList<>(List.of(LOWEST, state.mark(), HeightRoundStep.endOf(newest)));
+        lastVote.ifPresent(known::add);
+        Enrolment.Floor floor = at(Collections.max(known));
+        // The cluster may have been lost between a reservation and its signature, and the chain then needs that vote.
+        // But a later leader may have signed other bytes there, so a node must show that it has no such vote.
+        boolean needsLastVote = waits
+                && state.lacksStateFile()
+                && floor.at().equals(facts.old().lowerBound())
+                && votes.trouble().isEmpty()
+                && !lastVote.equals(Optional.of(floor.at()));
+        Command vouch = new Command.Raise(
+                state.key(),
+                needsLastVote ? new Enrolment.Floor(floor.at(), facts.old().signBytes()) : floor,
+                false,
+                true);
+        return release(
+                facts, state, waits ? List.of(vouch, new Command.Raise(state.key(), floor, true)) : List.of(vouch));
+    }
+
+    /** Names the nodes on which the mark depends although they are not trusted, or cannot be read. */
+    private static List<String> warnings(OpenVotes votes, long newest, boolean waits) {
+        long open = newest + 1;
+        List<String> warnings = new ArrayList<>();
+        votes.highestAtHalt(HeightRoundStep.endOf(newest))
+                .filter(vote -> !vote.trusted())
+                .ifPresent(vote -> warnings.add("only node " + vote.node() + " reports the key's vote at " + vote.at()
+                        + ", and the key will sign above that vote"));
+        if (waits && !votes.doubts(open).isEmpty()) {
+            warnings.add(MarkAdvice.mayHoldVote(votes.doubts(open), open));
+        }
+        return warnings;
+    }
+
+    /** A planned pause becomes a complete one: the ledger cannot loosen a pause without a moment of none. */
+    private static Plan release(Facts facts, KeyState state, List<Command> first) {
+        List<Command> commands = new ArrayList<>(first);
+        KeySelection key = new KeySelection.One(state.key());
+        if (state.pausedForRecovery()) {
+            commands.add(facts.old()
+                    .pause()
+                    .<Command>map(pause -> new Command.Pause(key, pause))
+                    .orElse(new Command.Resume(key)));
+        }
+        return new Plan.Submit(commands);
+    }
+
+    private static Plan unreadable(Facts facts, ChainProbe chain) {
+        Failure failure = Failure.of(
+                MessageCode.WATCH_NOT_DONE,
+                "the chain's height cannot be read: " + chain.status().trouble().orElse("the node is catching up"),
+                Advice.of(
+                        "Check the node and its relay. Without RPC, give the newest block with --height. To use another node, run: ",
+                        Remedy.run("state recover").chain(facts.chainId()).with("--rpc", Placeholder.URL)));
+        return chain.hasRpc() ? new Plan.Wait(failure) : new Plan.Refuse(failure);
+    }
+
+    private static Optional<Long> newest(ChainProbe chain) {
+        return chain.status().found().filter(node -> !node.catchingUp()).map(NodeStatus::height);
+    }
+
+    private static Command enrol(OldKey old) {
+        return new Command.Enrol(old.key(), at(old.lowerBound()), true, true);
+    }
+
+    private static Enrolment.Floor at(HeightRoundStep position) {
+        return new Enrolment.Floor(position, Optional.empty());
+    }
+
+    private static Remedy again(Facts facts) {
+        return Remedy.run("state recover").chain(facts.chainId());
+    }
+
+    private static String address(KeyId key) {
+        return ConsensusAddress.of(key.publicKey()).hex();
+    }
+}

@@ -1,0 +1,215 @@
+package io.raftkms.signer.marks.plan;
+
+import io.raftkms.consensus.ledger.Command;
+import io.raftkms.consensus.message.Advice;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Remedy;
+import io.raftkms.consensus.rule.Enrolment;
+import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.consensus.rule.KeyState;
+import io.raftkms.consensus.rule.MarkTrust;
+import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.signer.admin.api.ChainDefinition;
+import io.raftkms.signer.admin.api.ChainDraft;
+import io.raftkms.signer.admin.api.LedgerReport;
+import io.raftkms.signer.admin.api.RenameReport;
+import io.raftkms.signer.admin.api.RenameRequest;
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * Decides whether a chain may move to a new id. A rename first reserves that id with a definition without nodes, so
+ * that a repeated command can tell its own seal from one that gave the key to another signer.
+ *
+ * <table>
+ * <caption>The first row that matches</caption>
+ * <tr><td>renamed and enrolled<td>done, unless the initial height differs: then raise an unused mark, or refuse
+ * <tr><td>the new id has a mark, unless it is that of this key, and sealed<td>refuse
+ * <tr><td>not begun, and the new id is in use, or the old chain is removed or sealed<td>refuse
+ * <tr><td>the key is sealed under the new id<td>done, and it stays sealed; refuse if the chain is said to be new
+ * <tr><td>the old chain was only prepared, or the key may have signed under the new id<td>done: no enrolment
+ * <tr><td>the old key is paused<td>refuse: the new key would not be
+ * <tr><td>otherwise<td>enrol
+ * </table>
+ *
+ * @param present the definition of the new id
+ * @param inFile whether the member's file has a chain with the new id and another key
+ * @param keys all enrolled keys
+ */
+public record RenameRule(
+        RenameRequest request,
+        ChainDefinition old,
+        Optional<ChainDefinition> present,
+        boolean inFile,
+        Collection<KeyState> keys) {
+    /** What happens to the key under the new id, once the old chain is removed. */
+    public Plan plan() {
+        String newId = request.newId();
+        Optional<KeyState> enrolled = key(wanted()).filter(key -> isMoved() && !key.sealed());
+        if (enrolled.isPresent()) {
+            return correction(enrolled.get());
+        }
+        for (KeyState key : keys) {
+            if (key.key().chainId().equals(newId) && !isReturn()) {
+                return refuse(
+                        newId + " already has a mark, at " + key.mark().asMark() + "; nothing was changed",
+                        addInstead());
+            }
+        }
+        if (!isMoved() && !isReserved()) {
+            if (inFile || present.filter(chain -> !chain.removed()).isPresent()) {
+                return refuse(
+                        "chain " + newId + " already exists",
+                        Advice.of("Remove that chain first, or choose another id."));
+            }
+            if (old.removed()) {
+                return refuse(old.id() + " was removed", addInstead());
+            }
+            if (key(old).filter(KeyState::sealed).isPresent()) {
+                return refuse(
+                        "the key of " + old.id() + " is sealed, so another signer may have it",
+                        Advice.of("Remove " + old.id() + ". ", addInstead()));
+            }
+        }
+        if (isReturn()) {
+            return request.initialHeight() == null
+                    ? new Plan.Done()
+                    : refuse(
+                            newId + " already has a mark, at "
+                                    + key(wanted()).orElseThrow().mark().asMark()
+                                    + ", and its key is sealed; nothing was changed",
+                            Advice.of(
+                                    "To return to " + newId + ", run: ",
+                                    Remedy.run("chain rename").with(old.id(), newId, "--has-signed")));
+        }
+        // The old signer of a chain that was only prepared may still run, and may follow the chain to its new id.
+        if (key(old).isEmpty() || request.initialHeight() == null) {
+            return new Plan.Done();
+        }
+        if (key(old).filter(key -> !key.sealed())
+                .flatMap(KeyState::pause)
+                .filter(pause -> pause.fromHeight().isEmpty())
+                .isPresent()) {
+            return refuse(
+                    old.id() + " is paused, and renaming it to " + newId + " would end the pause",
+                    Advice.of(
+                            "Resume signing first, or take " + newId + " over after this command: ",
+                            Remedy.run("chain rename").with(old.id(), newId, "--has-signed")));
+        }
+        return new Plan.Submit(new Command.Enrol(wanted().key(), new Enrolment.NewChain(request.initialHeight())));
+    }
+
+    /** @throws CommandException if the rename is refused */
+    public RenameReport report() {
+        Plan plan = plan();
+        if (plan instanceof Plan.Refuse refused) {
+            throw refused.toException();
+        }
+        Optional<KeyState> enrolled = key(wanted());
+        return new RenameReport(
+                old,
+                present.orElse(null),
+                isMoved() || isReserved()
+                        ? null
+                        : new ChainDraft(wanted())
+                                .validators(List.of())
+                                .relays(List.of())
+                                .definition(),
+                wanted(),
+                enrolled.filter(key -> !key.sealed())
+                        .map(key -> LedgerReport.Mark.of(key.mark()))
+                        .orElse(null),
+                enrolled.isEmpty() && key(old).isPresent(),
+                plan instanceof Plan.Submit submit && submit.command() instanceof Command.Raise);
+    }
+
+    private Plan correction(KeyState key) {
+        if (request.initialHeight() == null || !(key.enrolment() instanceof Enrolment.NewChain)) {
+            return new Plan.Done();
+        }
+        HeightRoundStep first = HeightRoundStep.endOf(request.initialHeight() - 1);
+        int order = first.compareTo(key.mark());
+        boolean unused = key.untouched()
+                || (key.reservations().isEmpty()
+                        && key.doubt()
+                                .filter(doubt -> doubt.trust() == MarkTrust.WAITING_CHAIN)
+                                .isPresent());
+        if (order == 0 || (order < 0 && !unused)) {
+            return new Plan.Done();
+        }
+        String id = request.newId();
+        if (order < 0) {
+            return refuse(
+                    id + " is already enrolled above " + key.mark().asMark()
+                            + ", and only the leader's terminal can lower a mark",
+                    Advice.of(
+                            "If the chain starts at height " + request.initialHeight() + ", run on the leader: ",
+                            Remedy.run("pause").chain(id),
+                            " && ",
+                            Remedy.run("state lower")
+                                    .chain(id)
+                                    .with("--height", first.height(), "--forget-recent")
+                                    .onLeader(),
+                            " && ",
+                            Remedy.run("resume").chain(id)));
+        }
+        return unused && key.doubt().stream().allMatch(doubt -> doubt.trust().allowsSigning())
+                ? new Plan.Submit(new Command.Raise(key.key(), new Enrolment.Floor(first, Optional.empty()), true))
+                : refuse(
+                        id + " is already in use at " + key.mark().asMark() + ", below the given initial height",
+                        Advice.of("Check initial_height in the genesis file."));
+    }
+
+    /** Whether the key was sealed under the new id, as after a rename that is called off, and no key signs there. */
+    private boolean isReturn() {
+        return key(wanted()).isPresent()
+                && keys.stream()
+                        .filter(key -> key.key().chainId().equals(request.newId()))
+                        .allMatch(KeyState::sealed);
+    }
+
+    /** Settings that were changed after the move are kept. */
+    private ChainDefinition wanted() {
+        return isMoved() ? present.orElseThrow() : old.withId(request.newId()).withRemoved(false);
+    }
+
+    private boolean isMoved() {
+        return old.removed()
+                && successor()
+                        .filter(chain ->
+                                hasNodes(chain) || (!hasNodes(old) && key(chain).isPresent()))
+                        .isPresent();
+    }
+
+    /** The settings do not count, because those of the old chain can change during a rename. */
+    private boolean isReserved() {
+        return successor().filter(chain -> !hasNodes(chain)).isPresent();
+    }
+
+    private Optional<ChainDefinition> successor() {
+        return present.filter(chain -> !chain.removed()
+                && chain.publicKey().equals(old.publicKey())
+                && Objects.equals(chain.threshold(), old.threshold()));
+    }
+
+    private static boolean hasNodes(ChainDefinition chain) {
+        return !chain.validators().isEmpty() || !chain.relays().isEmpty();
+    }
+
+    private Optional<KeyState> key(ChainDefinition chain) {
+        KeyId id = chain.key();
+        return keys.stream().filter(key -> key.key().equals(id)).findFirst();
+    }
+
+    private Advice addInstead() {
+        return Advice.of(
+                "To sign on " + request.newId() + ", add that chain, and then run: ",
+                Remedy.run("chain take-over").with(request.newId()).asOptional());
+    }
+
+    private static Plan refuse(String why, Advice advice) {
+        return new Plan.Refuse(MessageCode.DEFINITION_REFUSED, why, advice);
+    }
+}

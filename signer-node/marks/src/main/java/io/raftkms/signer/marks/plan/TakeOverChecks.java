@@ -1,0 +1,361 @@
+package io.raftkms.signer.marks.plan;
+
+import io.raftkms.consensus.message.Advice;
+import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.CommandException.Failure;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Placeholder;
+import io.raftkms.consensus.message.Remedy;
+import io.raftkms.consensus.rule.KeyState;
+import io.raftkms.protocol.files.ConsensusAddress;
+import io.raftkms.signer.admin.api.PlanRequest;
+import io.raftkms.signer.admin.api.Statement;
+import io.raftkms.signer.admin.report.Holders;
+import io.raftkms.signer.marks.rpc.NodeStatus;
+import io.raftkms.signer.marks.rpc.ValidatorSet;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * Checks that the validator will vote again after its old signer is stopped. The checks run once, before the first
+ * question. A refusal is a {@link CommandException}.
+ *
+ * <table>
+ * <caption>Checks</caption>
+ * <tr><th>finding<th>the old signer runs<th>it is stopped, or the chain is new
+ * <tr><td>the members cannot sign with the key<td>wait, then refuse<td>wait, then refuse
+ * <tr><td>nothing would dial the node<td>wait, then refuse<td>warn
+ * <tr><td>the key is no active validator, but the RPC node's key is<td>refuse<td>warn
+ * <tr><td>neither key is an active validator<td>warn<td>warn
+ * <tr><td>the key is sealed far above the chain<td>warn<td>warn
+ * <tr><td>the key is sealed and paused<td>warn<td>warn
+ * <tr><td>no state file, and the chain is unreadable<td>refuse<td>warn, and take the operator's height
+ * <tr><td>no state file, and the chain is halted or needs the key<td>refuse<td>refuse, unless it looks reset
+ * </table>
+ */
+final class TakeOverChecks {
+    /** A block explorer and a node that follows the chain can be a few blocks apart. */
+    private static final long NEAR = 10;
+
+    private final Intent intent;
+    private final Facts facts;
+    private final ChainProbe chain;
+    private final ChainGuards guards;
+    private final Consumer<Advice> notes;
+    private final String id;
+
+    TakeOverChecks(Intent intent, Facts facts, ChainGuards guards, Consumer<Advice> notes) {
+        this.intent = intent;
+        this.facts = facts;
+        this.chain = facts.chain();
+        this.guards = guards;
+        this.notes = notes;
+        this.id = intent.chainId();
+    }
+
+    /**
+     * Whether to ask if the old signer is already stopped. The steps of a takeover stop the node, which is often the only RPC,
+     * and it cannot start again before the key is enrolled.
+     */
+    boolean mayHaveBeenInterrupted() {
+        return intent.isFirstPlan()
+                && intent.lacks(Statement.OLD_SIGNER_STOPPED)
+                && intent.lacks(Statement.ALREADY_STOPPED)
+                && chain.hasRpc()
+                && whyBlind()
+                        .map(why -> {
+                            say(id + " cannot be read: " + why);
+                            return true;
+                        })
+                        .orElse(false);
+    }
+
+    private Optional<String> whyBlind() {
+        return chain.dependence().asOf(facts.asked()).trouble();
+    }
+
+    /** What keeps the cluster from serving the node. A member opens a key a moment after it has got the definition. */
+    Optional<Failure> obstacle() {
+        Holders holders = facts.holders().get();
+        boolean newChain = intent.claim() instanceof Claim.FirstMark;
+        boolean signerRuns = !newChain && !intent.has(Statement.OLD_SIGNER_STOPPED);
+        Optional<Failure> obstacle =
+                holders.unusable().or(() -> holders.unreachable().filter(any -> signerRuns));
+        if (obstacle.isEmpty()) {
+            holders.notes().forEach(this::say);
+            holders.unreachable().ifPresent(why -> say("warning: " + why.detail()));
+            if (!newChain) {
+                checkKey(signerRuns);
+            }
+        }
+        return obstacle;
+    }
+
+    /** A jailed or new validator is not in the set, and the RPC node may be a stranger's. */
+    private void checkKey(boolean signerRuns) {
+        String address = ConsensusAddress.of(intent.key().publicKey()).hex();
+        Optional<ValidatorSet> without = chain.validators().found().filter(set -> !set.contains(address));
+        if (without.isEmpty()) {
+            return;
+        }
+        String ofNode = chain.status().found().map(NodeStatus::validator).orElse("");
+        String inactive = "the key " + address + " is not an active validator of " + id;
+        if (signerRuns && without.get().contains(ofNode)) {
+            throw refused(
+                    inactive + ", but the RPC node votes with the key " + ofNode,
+                    Advice.of(
+                            "Keep the old signer running. If your validator is jailed or new, and the RPC node is not yours,"
+                                    + " stop that signer and add --old-signer-stopped. Otherwise you have added the wrong key: a"
+                                    + " node with a remote signer has an unused key file. Add the chain again with the old"
+                                    + " signer's key, after you have run: ",
+                            Remedy.run("chain remove").with(id)));
+        }
+        say(
+                "warning: " + inactive + (address.equals(ofNode) ? ", although the RPC node uses it" : "")
+                        + ". Unless your validator is jailed or new, this is the wrong key, and you still need the old signer.");
+    }
+
+    /** Whether the key is sealed far above the chain's height. */
+    boolean looksReset() {
+        return facts.ledger()
+                .key(intent.key())
+                .filter(KeyState::sealed)
+                .flatMap(state -> guards.height().filter(newest -> state.mark().height() - newest > NEAR))
+                .isPresent();
+    }
+
+    /** A node that syncs again looks like a chain that was reset, so only an operator can lower the mark. */
+    void warnOfReset(KeyState sealed) {
+        guards.height()
+                .filter(newest -> looksReset())
+                .ifPresent(newest -> notes.accept(Advice.of(
+                        "warning: the key is sealed at height " + sealed.mark().height() + ", but RPC shows " + id
+                                + " at height " + newest
+                                + ". The key will not sign below the seal. If the RPC node is only behind, use another node."
+                                + " If the chain was reset, stop the old signer, and take the chain over with"
+                                + " --old-signer-stopped and --no-wait. Then run these commands on the"
+                                + " leader, with the chain's height three blocks after that stop. If the chain waits for"
+                                + " you, give the last position that the old signer signed on it instead:\n  ",
+                        forKey(Remedy.run("pause"), sealed),
+                        "\n  ",
+                        forKey(Remedy.run("state lower"), sealed)
+                                .with("--height", Placeholder.HEIGHT, "--forget-recent")
+                                .onLeader(),
+                        "\n  ",
+                        forKey(Remedy.run("resume"), sealed))));
+    }
+
+    /**
+     * A pause outlives the seal, and a growth or a recovery pauses every key that was sealed. Resuming is safe while the
+     * key is sealed. The pause for a second signer is left to the resumption afterward, which searches the chain.
+     */
+    void warnOfPause(KeyState sealed) {
+        if (sealed.paused() && !sealed.pause().orElseThrow().copiedKey()) {
+            notes.accept(Advice.of(
+                    "warning: the key is also paused, and would stay paused. To sign without a delay, first run: ",
+                    forKey(Remedy.run("resume"), sealed)));
+        }
+    }
+
+    /** Leaves the chain's other keys alone: they may sign here, or be paused because they sign elsewhere. */
+    private Remedy forKey(Remedy command, KeyState key) {
+        boolean several = facts.ledger().keys().stream()
+                .anyMatch(other ->
+                        other.key().chainId().equals(id) && !other.key().equals(key.key()));
+        return command.chain(id)
+                .withIf(several, "--public-key", key.key().publicKey().hex());
+    }
+
+    void warnIfNeeded() {
+        chain.dependence()
+                .found()
+                .ifPresent(why -> say("warning: " + id + " may need this validator: " + why
+                        + ". If the chain halts, repeat this command with --chain-waits."));
+    }
+
+    /** Refuses unless RPC will be able to confirm a mark, which takes new blocks. */
+    void requireRunningChain(long stated) {
+        if (!chain.hasRpc()) {
+            throw refused(
+                    id + " has no RPC address, so the cluster cannot find the chain's height",
+                    withFile("Add --rpc with the address of a node of the chain. If the key has never signed on this"
+                            + " chain, add --new-chain. Otherwise, "));
+        }
+        // The leader reads a chain's own sources at once, before it is told of the given nodes.
+        if (chain.hasGivenNodes() && chain.usesRelays()) {
+            throw refused(
+                    id + " is read through its relay, so the relay could confirm the mark instead of the node in --rpc",
+                    Advice.of(
+                            "To trust only that node, set it as the chain's RPC address, and then repeat the takeover"
+                                    + " without --rpc. To set the address, run: ",
+                            Remedy.run("chain set").with(id, "--rpc", Placeholder.URL)));
+        }
+        // The key returns at its seal, and signs nothing on such a chain until an operator lowers the mark.
+        if (looksReset() && intent.has(Statement.OLD_SIGNER_STOPPED) && stated - shownHeight() <= NEAR) {
+            return;
+        }
+        if (intent.has(Statement.OLD_SIGNER_STOPPED) && whyBlind().isPresent()) {
+            guards.height().ifPresent(newest -> requireNear(stated, newest));
+            notes.accept(Advice.of(
+                    "warning: " + id + " cannot be read: " + whyBlind().get()
+                            + ". The key signs nothing before RPC has confirmed its mark, and nothing at or below the"
+                            + " height that you give. RPC usually returns when the node has started.\n",
+                    otherNode(),
+                    "Without RPC, give the old signer's state file: ",
+                    Remedy.run("chain take-over")
+                            .with(id, "--state", Placeholder.STATE_FILE)
+                            .asOptional()));
+            return;
+        }
+        readable(chain.dependence()).or(() -> halt(stated)).ifPresent(why -> {
+            throw refused(
+                    id + " may halt because it needs this validator: " + why
+                            + ". Without new blocks, RPC cannot confirm a mark",
+                    withFile(
+                            "This takeover needs a state file, and also --chain-waits if the chain is halted by then. So "));
+        });
+        long newest = shownHeight();
+        requireNear(stated, newest);
+        say(id + " is at height " + newest
+                + ", and its recent commits have more than two thirds of the voting power without this key");
+    }
+
+    private void requireNear(long stated, long newest) {
+        if (stated - newest > NEAR) {
+            throw refused(
+                    "--height is " + stated + ", but RPC shows " + id + " at height " + newest,
+                    Advice.of("Check the height. If the height is right, the RPC node is behind. In that case, give a"
+                            + " different node with --rpc."));
+        }
+    }
+
+    /** Once the old signer is stopped, a block that this check waits for is a missed block. */
+    private Optional<String> halt(long stated) {
+        return intent.has(Statement.OLD_SIGNER_STOPPED) && chain.isOnTime(stated)
+                ? Optional.empty()
+                : readable(chain.halt()).map(halt -> halt.doubt().orElse("it is halted at height " + halt.waitsAt()));
+    }
+
+    /**
+     * The lowest mark that RPC allows; 0 if it has shown no block, and the operator gives the height.
+     *
+     * @param stated whether the operator has given a height as an option
+     */
+    long height(boolean stated) {
+        if (shownHeight() == 0 && guards.height().isEmpty() && !stated && !isHeightTyped()) {
+            throw refused(
+                    id + " cannot be read, so the command needs the chain's height",
+                    Advice.of("Look the height up in a block explorer, and run: ", withHeight()));
+        }
+        return shownHeight();
+    }
+
+    private boolean isHeightTyped() {
+        return intent.reply(Statement.CHAIN_HEIGHT).isPresent() || intent.lacks(Statement.CHAIN_HEIGHT);
+    }
+
+    /** The highest block that RPC has shown, or 0. After a question the old signer may be stopped, so a read may fail. */
+    private long shownHeight() {
+        return Stream.concat(
+                        guards.height().stream(),
+                        intent.replies().values().stream().map(PlanRequest.Reply::shown))
+                .max(Comparator.naturalOrder())
+                .orElse(0L);
+    }
+
+    /** The height that the operator has typed, or 0. The chain has gone on since the question. */
+    long typedHeight() {
+        Optional<PlanRequest.Reply> reply = intent.reply(Statement.CHAIN_HEIGHT);
+        if (reply.isEmpty()) {
+            return 0;
+        }
+        String digits = reply.get().typed().strip();
+        long typed = digits.matches("[0-9]{1,18}") ? Long.parseLong(digits) : -1;
+        boolean isBlind = shownHeight() == 0 && guards.height().isEmpty();
+        if (isBlind && typed < 1) {
+            throw new CommandException(
+                    MessageCode.NOT_CONFIRMED,
+                    "your answer was not a height",
+                    "Run the command again, and type the height with digits only.");
+        }
+        if (!isBlind && (typed < 0 || reply.get().shown() - typed > NEAR || typed - shownHeight() > NEAR)) {
+            throw new CommandException(
+                    MessageCode.NOT_CONFIRMED,
+                    "RPC showed height "
+                            + (reply.get().shown() == 0
+                                    ? shownHeight()
+                                    : reply.get().shown()) + ", but your answer was not a number close to that height",
+                    "Run the command again, and type the height with digits only. If the explorer is far behind,"
+                            + " reload its page or use a different explorer. If the explorer is far ahead, wait until"
+                            + " the RPC node is in sync, or use a different RPC node.");
+        }
+        return typed;
+    }
+
+    private <T> Optional<T> readable(Evidence<T> evidence) {
+        evidence.asOf(facts.asked()).trouble().ifPresent(why -> {
+            throw unreadable(why);
+        });
+        return evidence.found();
+    }
+
+    private Advice otherNode() {
+        return chain.usesRelays()
+                ? Advice.of(
+                        "If the node's RPC listens on another port of 127.0.0.1, run: ",
+                        Remedy.run("chain set")
+                                .with(id, "--relay-rpc", Placeholder.NUMBER)
+                                .asOptional(),
+                        "\nTo read another node, run: ",
+                        Remedy.run("chain set")
+                                .with(id, "--rpc", Placeholder.URL)
+                                .asOptional(),
+                        "\n")
+                : Advice.of("Give another node with --rpc. ");
+    }
+
+    private CommandException unreadable(String why) {
+        return refused(
+                id + " cannot be read: " + why,
+                Advice.of(
+                        otherNode(),
+                        "If the old signer is already stopped, run: ",
+                        withHeight().asOptional(),
+                        "\n",
+                        withFile("Without RPC, ")));
+    }
+
+    private Remedy withHeight() {
+        return Remedy.run("chain take-over").with(id, "--old-signer-stopped", "--height", Placeholder.HEIGHT);
+    }
+
+    /** A sealed key may have had no other signer, as after a rename that was called off. */
+    private Advice withFile(String introduction) {
+        Advice advice = Advice.of(
+                        introduction + "stop the old signer, copy its state file, and run: ",
+                        Remedy.run("chain take-over").with(id, "--state", Placeholder.STATE_FILE))
+                .after(Remedy.stopOtherSigner(id));
+        if (facts.ledger().key(intent.key()).filter(KeyState::sealed).isEmpty()) {
+            return advice;
+        }
+        return Advice.of(
+                advice,
+                "\nIf no other signer has used the key since its seal, import the file that this cluster wrote at the"
+                        + " seal: ",
+                Remedy.run("state import")
+                        .chain(id)
+                        .with("--never-used-elsewhere", Placeholder.FILE)
+                        .onLeader()
+                        .asOptional());
+    }
+
+    private void say(String line) {
+        notes.accept(Advice.of(line));
+    }
+
+    private static CommandException refused(String why, Advice next) {
+        return new CommandException(MessageCode.TAKE_OVER_REFUSED, why, next);
+    }
+}

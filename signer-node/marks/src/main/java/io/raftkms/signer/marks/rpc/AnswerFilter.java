@@ -1,0 +1,222 @@
+package io.raftkms.signer.marks.rpc;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonStreamContext;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.async.ByteArrayFeeder;
+import com.fasterxml.jackson.core.util.ByteArrayBuilder;
+import com.fasterxml.jackson.core.util.JsonRecyclerPools;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Set;
+
+/**
+ * Reads a node's answer as a stream, and keeps only the fields that {@link NodeAnswer} reads. Of the votes in a consensus
+ * state it keeps the {@linkplain LastVotes last ones}. The result has the shape of the node's answer, so a relay can send it
+ * to a member of any release, and filtering it again changes nothing.
+ *
+ * <p>The limits here are the only ones on the size of an answer, directly and through a relay. Not thread-safe.
+ */
+final class AnswerFilter {
+    /** As the node sends it. A halt of 200 validators adds about 54 kB with each round. */
+    static final int MAX_ANSWER = 16 * 1024 * 1024;
+
+    /** Fits into a message of the peer port. A commit has about 230 bytes for each Ed25519 validator. */
+    static final int MAX_KEPT = 1024 * 1024;
+
+    /** Also limits the length of every list that is kept. */
+    static final int MOST_VALIDATORS = 4000;
+
+    /** For one name or value, with the white space before it. The longest signature has 4,412 characters. */
+    static final int MAX_TOKEN = 16 * 1024;
+
+    static final int MAX_DEPTH = 32;
+
+    /** A parsed value takes about 100 bytes of the heap, however short its text is. Gno has 13 for each precommit. */
+    private static final int MOST_VALUES = 16 * MOST_VALIDATORS;
+
+    private static final int SLICE = 4096;
+    private static final String VOTE_SET = "height_vote_set";
+    private static final byte[] NO_JSON = "no JSON".getBytes(StandardCharsets.US_ASCII);
+
+    /** By name at any depth, because forks nest them differently. */
+    private static final Set<String> FIELDS = Set.of(String.join(
+                    " ",
+                    "result error code message data value",
+                    "node_info network sync_info latest_block_height latest_block_time earliest_block_height",
+                    "catching_up validator_info address",
+                    "signed_header header chain_id time validators_hash canonical commit height round block_id hash",
+                    "parts total signatures precommits block_id_flag validator_address timestamp signature",
+                    "block_height validators voting_power",
+                    "round_state height/round/step proposer " + VOTE_SET)
+            .split(" "));
+
+    /** Without a table of names, which an answer could fill, and without buffers that stay with a thread. */
+    private static final JsonFactory JSON = JsonFactory.builder()
+            .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+            .recyclerPool(JsonRecyclerPools.nonRecyclingPool())
+            .build();
+
+    private final JsonParser in;
+    private final ByteArrayBuilder kept = new ByteArrayBuilder();
+    private final JsonGenerator out;
+    private final byte[] slice = new byte[SLICE];
+    private final LastVotes votes = new LastVotes();
+    private Place place = Place.KEPT;
+    /** The depth at which the dropped field or the vote set ends. */
+    private int endDepth;
+
+    private long received;
+    private int sinceToken;
+    private int values;
+
+    private enum Place {
+        KEPT,
+        DROPPED,
+        VOTES,
+        END,
+        MALFORMED
+    }
+
+    AnswerFilter() {
+        try {
+            in = JSON.createNonBlockingByteArrayParser();
+            out = JSON.createGenerator(kept);
+        } catch (IOException e) {
+            throw new UncheckedIOException("a parser in memory does no I/O", e);
+        }
+    }
+
+    /** Takes the next bytes of the answer. */
+    void feed(ByteBuffer bytes) throws IOException {
+        received += bytes.remaining();
+        require(received <= MAX_ANSWER, "is larger than " + MAX_ANSWER + " bytes");
+        while (bytes.hasRemaining() && isOpen()) {
+            int length = Math.min(SLICE, bytes.remaining());
+            bytes.get(slice, 0, length);
+            ((ByteArrayFeeder) in.getNonBlockingInputFeeder()).feedInput(slice, 0, length);
+            sinceToken += length;
+            readTokens();
+            require(sinceToken <= MAX_TOKEN, "has a value or a gap of more than " + MAX_TOKEN + " bytes");
+            require(size() <= MAX_KEPT, "has more than " + MAX_KEPT + " bytes in the fields that raftkms reads");
+        }
+    }
+
+    /** What was kept of the whole answer. If the answer is not JSON, neither is the result. */
+    byte[] finish() throws IOException {
+        if (place != Place.END) {
+            return received == 0 ? new byte[0] : NO_JSON.clone();
+        }
+        out.flush();
+        return kept.toByteArray();
+    }
+
+    /** Whether the rest of the answer cannot change the result. */
+    boolean isMalformed() {
+        return place == Place.MALFORMED;
+    }
+
+    long received() {
+        return received;
+    }
+
+    /** About how many bytes are kept so far. */
+    int size() {
+        return kept.size() + out.getOutputBuffered() + votes.size();
+    }
+
+    /** How many JSON values are kept so far. */
+    int values() {
+        return values;
+    }
+
+    private boolean isOpen() {
+        return place != Place.END && place != Place.MALFORMED;
+    }
+
+    private void readTokens() throws IOException {
+        try {
+            while (isOpen()) {
+                JsonToken token = in.nextToken();
+                if (token == JsonToken.NOT_AVAILABLE) {
+                    return;
+                }
+                sinceToken = 0;
+                take(token, in.getParsingContext());
+            }
+        } catch (JsonProcessingException malformed) {
+            place = Place.MALFORMED;
+        }
+    }
+
+    private void take(JsonToken token, JsonStreamContext at) throws IOException {
+        int depth = at.getNestingDepth();
+        require(depth <= MAX_DEPTH, "is nested more than " + MAX_DEPTH + " levels deep");
+        if (place == Place.KEPT) {
+            keep(token, at);
+        } else if (depth > endDepth) {
+            if (place == Place.VOTES) {
+                vote(token, at);
+            }
+        } else {
+            if (place == Place.VOTES) {
+                values += votes.moveTo(out);
+                requireFewValues();
+            }
+            place = Place.KEPT;
+        }
+        if (depth == 0) {
+            place = Place.END;
+        }
+    }
+
+    private void keep(JsonToken token, JsonStreamContext at) throws IOException {
+        if (token == JsonToken.FIELD_NAME && !FIELDS.contains(in.currentName())) {
+            place = Place.DROPPED;
+            endDepth = at.getNestingDepth();
+            return;
+        }
+        if (token == JsonToken.START_ARRAY && VOTE_SET.equals(at.getParent().getCurrentName())) {
+            place = Place.VOTES;
+            endDepth = at.getNestingDepth() - 1;
+            return;
+        }
+        if (token.isNumeric()) {
+            // As text, so that no long number is converted.
+            out.writeNumber(in.getText());
+        } else {
+            out.copyCurrentEvent(in);
+        }
+        if (token.isScalarValue() || token.isStructEnd()) {
+            values++;
+            requireFewValues();
+            require(
+                    out.getOutputContext().getEntryCount() <= MOST_VALIDATORS,
+                    "has a list of more than " + MOST_VALIDATORS + " entries");
+        }
+    }
+
+    /** The vote set is a list of rounds, and each round has a list of prevotes and a list of precommits. */
+    private void vote(JsonToken token, JsonStreamContext at) throws IOException {
+        JsonStreamContext list = token.isStructStart() ? at.getParent() : at;
+        if (list.getNestingDepth() == endDepth + 3 && (token.isScalarValue() || token.isStructStart())) {
+            votes.add(list.getParent().getCurrentName(), in.getText());
+            require(votes.validators() <= MOST_VALIDATORS, "has votes of more than " + MOST_VALIDATORS + " validators");
+        }
+    }
+
+    private void requireFewValues() throws UnusableAnswerException {
+        require(values <= MOST_VALUES, "has more than " + MOST_VALUES + " values in the fields that raftkms reads");
+    }
+
+    private static void require(boolean holds, String otherwise) throws UnusableAnswerException {
+        if (!holds) {
+            throw new UnusableAnswerException("the response " + otherwise);
+        }
+    }
+}

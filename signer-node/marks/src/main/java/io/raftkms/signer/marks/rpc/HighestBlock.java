@@ -1,0 +1,69 @@
+package io.raftkms.signer.marks.rpc;
+
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Predicate;
+
+/**
+ * The highest block that one address has shown, and how many answers to {@code /status} it takes to believe the address.
+ * Thread-safe.
+ *
+ * <table>
+ * <caption>The first row that applies decides</caption>
+ * <tr><td>the address has never answered<td>three, since nothing else would reveal a stuck node or a cache
+ * <tr><td>all answers are below the highest block, or catching up<td>as many as possible; after three such reads in a
+ *     row the lower block is believed, since a chain can be restarted and a node can be restored
+ * <tr><td>every fourth read without a new block<td>three, since a cache may keep the status
+ * <tr><td>anything else<td>one
+ * </table>
+ */
+final class HighestBlock {
+    /** How many answers are compared if none of them can be known to be current. */
+    static final int SAMPLE = 3;
+
+    private static final int LOWER_UNTIL_BELIEVED = 3;
+    private static final int SAME_UNTIL_DOUBTED = 4;
+    private static final long UNKNOWN = -1;
+    private static final Comparator<NodeStatus> OLDEST_FIRST =
+            Comparator.comparing((NodeStatus status) -> !status.catchingUp()).thenComparingLong(NodeStatus::height);
+
+    private long height = UNKNOWN;
+    private int lowerInARow;
+    private int sameInARow;
+
+    /** Whether a node at the address has shown this block or a later one. */
+    synchronized boolean has(long block) {
+        return block <= height;
+    }
+
+    /** When the answers of a read that begins now are enough. */
+    synchronized Predicate<List<NodeStatus>> enough() {
+        long known = height;
+        boolean believesLower = lowerInARow >= LOWER_UNTIL_BELIEVED;
+        boolean doubtsSame = (sameInARow + 1) % SAME_UNTIL_DOUBTED == 0;
+        return answers -> {
+            NodeStatus best = Collections.max(answers, OLDEST_FIRST);
+            if (known != UNKNOWN && isBelow(best, known)) {
+                return believesLower;
+            }
+            boolean doubted = known == UNKNOWN || (doubtsSame && best.height() == known);
+            return !doubted || answers.size() >= SAMPLE;
+        };
+    }
+
+    /** Takes note of the answers of one read, and returns the newest. */
+    synchronized NodeStatus newestOf(List<NodeStatus> answers) {
+        NodeStatus best = Collections.max(answers, OLDEST_FIRST);
+        sameInARow = best.height() == height ? sameInARow + 1 : 0;
+        lowerInARow = isBelow(best, height) ? lowerInARow + 1 : 0;
+        if (lowerInARow == 0 || lowerInARow >= LOWER_UNTIL_BELIEVED || height == UNKNOWN) {
+            height = best.height();
+        }
+        return best;
+    }
+
+    private static boolean isBelow(NodeStatus status, long known) {
+        return status.catchingUp() || status.height() < known;
+    }
+}

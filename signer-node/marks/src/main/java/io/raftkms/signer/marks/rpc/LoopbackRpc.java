@@ -1,0 +1,105 @@
+package io.raftkms.signer.marks.rpc;
+
+import io.raftkms.signer.io.BoundedCall;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * A relay's reads of the nodes on its host. It dials only 127.0.0.1, uses no proxy, and follows no redirect. Before each
+ * read it asks the port for {@code /status}. Unless that names the chain, the member gets a fixed sentence, and no byte of
+ * what the port has sent.
+ *
+ * <p>The port may be that of a caching proxy, and a member cannot choose the {@link Spelling}. So the relay passes the cache
+ * for an answer that changes, and for a commit that is unfinished.
+ */
+public final class LoopbackRpc {
+    /** For each call. A node on the same host that takes longer is stuck. */
+    private static final Duration CALL = Duration.ofSeconds(5);
+
+    private LoopbackRpc() {}
+
+    /** Fails with an {@link IOException} whose message may be passed on. */
+    public static CompletableFuture<RpcReply> read(String chainId, int port, RpcQuestion question) {
+        URI node = URI.create("http://127.0.0.1:" + port);
+        return get(node, RpcQuestion.STATUS, Spelling.PLAIN).thenCompose(status -> {
+            Optional<String> refusal = whyNotOf(chainId, status);
+            if (refusal.isPresent()) {
+                return CompletableFuture.failedFuture(new IOException(refusal.get()));
+            }
+            if (question.equals(RpcQuestion.STATUS)) {
+                return pastCache(node, question, answer -> answer.network().equals(chainId))
+                        .thenApply(fresh -> fresh.orElse(status));
+            }
+            if (question.method() == RpcMethod.COMMIT) {
+                return commit(node, chainId, question);
+            }
+            return question.height() > 0
+                    ? get(node, question, Spelling.PLAIN)
+                    : pastCache(node, question, answer -> true)
+                            .thenCompose(fresh -> fresh.map(CompletableFuture::completedFuture)
+                                    .orElseGet(() -> get(node, question, Spelling.PLAIN)));
+        });
+    }
+
+    private static CompletableFuture<RpcReply> commit(URI node, String chainId, RpcQuestion question) {
+        long height = question.height();
+        return get(node, question, Spelling.PLAIN).thenCompose(plain -> {
+            boolean unfinished =
+                    holds(plain, answer -> !answer.commit(chainId, height).isFinal());
+            return unfinished
+                    ? pastCache(
+                                    node,
+                                    question,
+                                    answer -> answer.commit(chainId, height).isFinal())
+                            .thenApply(fresh -> fresh.orElse(plain))
+                    : CompletableFuture.completedFuture(plain);
+        });
+    }
+
+    /** The first usable reply to a spelling that is not the plain one. */
+    private static CompletableFuture<Optional<RpcReply>> pastCache(
+            URI node, RpcQuestion question, NodeAnswer.Reading<Boolean> usable) {
+        return get(node, question, Spelling.UNIQUE)
+                .thenCompose(unique -> holds(unique, usable)
+                        ? CompletableFuture.completedFuture(Optional.of(unique))
+                        : get(node, question, Spelling.PADDED)
+                                .thenApply(padded -> Optional.of(padded).filter(reply -> holds(reply, usable))))
+                .exceptionally(refused -> Optional.empty());
+    }
+
+    private static boolean holds(RpcReply reply, NodeAnswer.Reading<Boolean> test) {
+        try {
+            return NodeAnswer.read("the node", reply, test);
+        } catch (IOException unreadable) {
+            return false;
+        }
+    }
+
+    private static CompletableFuture<RpcReply> get(URI node, RpcQuestion question, Spelling spelling) {
+        return NodeHttp.get(Client.HTTP, node, spelling.of(question), CALL, () -> {});
+    }
+
+    private static Optional<String> whyNotOf(String chainId, RpcReply status) {
+        String noNode = "the port does not serve a node's RPC";
+        try {
+            String network = NodeAnswer.read("the node", status, NodeAnswer::network);
+            return network.equals(chainId)
+                    ? Optional.empty()
+                    : Optional.of(network.isEmpty() ? noNode : "the port belongs to a node of a different chain");
+        } catch (IOException unreadable) {
+            return Optional.of(noNode);
+        }
+    }
+
+    /** Created at the first read, since it has a thread. */
+    private static final class Client {
+        static final HttpClient HTTP =
+                BoundedCall.client().proxy(HttpClient.Builder.NO_PROXY).build();
+
+        private Client() {}
+    }
+}

@@ -1,0 +1,256 @@
+package io.raftkms.signer.marks.rpc;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.raftkms.protocol.files.Bech32;
+import io.raftkms.protocol.network.Network;
+import io.raftkms.protocol.privval.PrintableText;
+import io.raftkms.protocol.signbytes.BlockId;
+import io.raftkms.protocol.signbytes.GoTime;
+import io.raftkms.protocol.signbytes.Step;
+import io.raftkms.signer.io.Json;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * A JSON-RPC answer of a validator node. An unexpected answer leads to an {@link IOException}. The answer of a
+ * fork is first {@linkplain Network#toStockAnswer rewritten} to the shape that upstream gives it.
+ *
+ * @param result the answer without its envelope
+ */
+record NodeAnswer(JsonNode result) {
+    private static final int OK = 200;
+    /** {@code BlockIDFlagAbsent}: the commit contains no vote of this validator. */
+    private static final int ABSENT = 1;
+
+    private static final int MAX_REASON_CHARS = 300;
+
+    private static final Pattern POSITION = Pattern.compile("([0-9]{1,18})/([0-9]{1,9})/([0-9]{1,3})");
+    private static final Pattern UNPRINTABLE = Pattern.compile("[^0-9A-Za-z]");
+    /** Longer than any address or hash. */
+    private static final int MAX_NAME_CHARS = 100;
+
+    /** Takes from an answer what is needed, so that the answer itself is not held. */
+    interface Reading<T> {
+        T of(NodeAnswer answer) throws IOException;
+    }
+
+    /**
+     * Reads a response. It is filtered first, since a relay may have passed it on as the node sent it.
+     *
+     * @param source what was asked, for messages
+     */
+    static <T> T read(String source, RpcReply reply, Reading<T> reading) throws IOException {
+        AnswerFilter filter = new AnswerFilter();
+        boolean large = reply.body().length > LargeAnswers.BYTES;
+        byte[] kept = LargeAnswers.inTurnIf(large, () -> {
+            filter.feed(ByteBuffer.wrap(reply.body()));
+            return filter.finish();
+        });
+        return LargeAnswers.inTurnIf(large || filter.values() > LargeAnswers.VALUES, () -> {
+            NodeAnswer answer;
+            try {
+                answer = unwrap(reply.status(), kept);
+            } catch (IOException e) {
+                throw new IOException(source + " returned " + e.getMessage(), e);
+            }
+            return reading.of(answer);
+        });
+    }
+
+    /** A whole response that is known to be small. */
+    static NodeAnswer parse(int status, byte[] body) throws IOException {
+        return read("the node", new RpcReply(status, body), answer -> answer);
+    }
+
+    /** CometBFT sends errors with a reason in the body, with status 500; older versions use status 200. */
+    private static NodeAnswer unwrap(int status, byte[] body) throws IOException {
+        JsonNode answer;
+        try {
+            answer = Network.toStockAnswer(Json.LENIENT.readTree(body));
+        } catch (IOException e) {
+            throw new IOException("status " + status + " and no JSON", e);
+        }
+        if (answer.hasNonNull("error")) {
+            throw new IOException("status " + status + " and the error " + reason(answer.path("error")));
+        }
+        if (status != OK || !answer.has("result")) {
+            throw new IOException("status " + status + (status == OK ? " and no result" : ""));
+        }
+        return new NodeAnswer(answer.path("result"));
+    }
+
+    /** In an error, {@code message} is only its kind, usually Internal error; {@code data} says what happened. */
+    private static String reason(JsonNode error) {
+        String text = error.isValueNode()
+                ? error.asText()
+                : Stream.of("message", "data")
+                        .map(field -> error.path(field).asText())
+                        .filter(part -> !part.isBlank())
+                        .collect(Collectors.joining(": "));
+        return PrintableText.quote(text, MAX_REASON_CHARS);
+    }
+
+    /** The chain that an answer to {@code /status} names; empty if it names none. */
+    String network() {
+        return result.path("node_info").path("network").asText();
+    }
+
+    /** @throws IOException also if the node is on another chain */
+    NodeStatus status(String chainId) throws IOException {
+        JsonNode sync = result.path("sync_info");
+        long height = height(sync, "latest_block_height");
+        requireChain(chainId, network());
+        return new NodeStatus(
+                height,
+                time(sync, "latest_block_time"),
+                Math.max(0, sync.path("earliest_block_height").asLong()),
+                sync.path("catching_up").asBoolean(true),
+                address(result.path("validator_info").path("address")));
+    }
+
+    /** @throws IOException also if the header names another chain */
+    Commit commit(String chainId, long height) throws IOException {
+        JsonNode header = result.path("signed_header").path("header");
+        JsonNode commit = result.path("signed_header").path("commit");
+        if (height(commit, "height") != height || !commit.path("signatures").isArray()) {
+            throw new IOException("the answer is not the commit of height " + height);
+        }
+        requireChain(chainId, header.path("chain_id").asText());
+        Instant time = time(header, "time");
+        Map<String, Optional<Precommit>> precommits = new HashMap<>();
+        Optional<BlockId> block = Precommit.readableBlockId(commit);
+        for (JsonNode one : commit.path("signatures")) {
+            if (one.path("block_id_flag").asInt() != ABSENT) {
+                precommits.put(
+                        address(one.path("validator_address")), Precommit.parse(height, time, commit, block, one));
+            }
+        }
+        return new Commit(
+                height,
+                commit.path("round").asInt(),
+                block.orElse(BlockId.NIL),
+                time,
+                precommits,
+                result.path("canonical").asBoolean(false),
+                commit.path("signatures").size(),
+                shortened(header.path("validators_hash").asText()));
+    }
+
+    /**
+     * Adds the voting power of each validator on this page, by its address in upper-case hex.
+     *
+     * @return the number of validators on all pages
+     */
+    long validators(Map<String, Long> powers) throws IOException {
+        for (JsonNode one : result.path("validators")) {
+            powers.put(address(one.path("address")), height(one, "voting_power"));
+        }
+        long total = height(result, "total");
+        if (Math.max(total, powers.size()) > AnswerFilter.MOST_VALIDATORS) {
+            throw new IOException("the answer has more than " + AnswerFilter.MOST_VALIDATORS + " validators");
+        }
+        return total;
+    }
+
+    /** The height of an answer to {@code /validators}. */
+    long validatorsHeight() throws IOException {
+        return height(result, "block_height");
+    }
+
+    ConsensusState consensusState() throws IOException {
+        JsonNode state = result.path("round_state");
+        Matcher position = POSITION.matcher(state.path("height/round/step").asText());
+        JsonNode rounds = state.path("height_vote_set");
+        if (!position.matches() || !(rounds.isArray() || rounds.isNull())) {
+            throw new IOException("the answer is not a consensus state");
+        }
+        List<ConsensusState.Vote> votes = new ArrayList<>();
+        for (JsonNode round : rounds) {
+            votes(round.path(LastVotes.PREVOTES), Step.PREVOTE, votes);
+            votes(round.path(LastVotes.PRECOMMITS), Step.PRECOMMIT, votes);
+        }
+        return new ConsensusState(
+                Long.parseLong(position.group(1)),
+                Integer.parseInt(position.group(2)),
+                Integer.parseInt(position.group(3)),
+                address(state.path("proposer").path("address")),
+                votes,
+                rounds.isArray());
+    }
+
+    /** A vote in an unknown format fails the answer: to skip it would hide a signature. */
+    private static void votes(JsonNode texts, Step step, List<ConsensusState.Vote> votes) throws IOException {
+        for (JsonNode text : texts) {
+            Matcher vote = LastVotes.VOTE.matcher(text.asText());
+            if (vote.lookingAt()) {
+                votes.add(new ConsensusState.Vote(
+                        vote.group(1).toUpperCase(Locale.ROOT), Integer.parseInt(vote.group(2)), step));
+            } else if (!text.asText().equals(LastVotes.NO_VOTE)) {
+                throw new IOException(
+                        "the answer has a vote in an unknown format: " + PrintableText.quote(text.asText()));
+            }
+        }
+    }
+
+    private static void requireChain(String chainId, String named) throws IOException {
+        if (named.isEmpty()) {
+            throw new IOException("the answer contains no chain id");
+        }
+        if (!named.equals(chainId)) {
+            throw new IOException("the node is on chain " + PrintableText.quote(named) + ", not " + chainId);
+        }
+    }
+
+    /** Upper-case hex, from hex or bech32. */
+    private static String address(JsonNode written) {
+        String text = shortened(written.asText());
+        String hex = text.chars().allMatch(HexFormat::isHexDigit)
+                ? text
+                : Bech32.decode(text)
+                        .flatMap(Bech32::bytes)
+                        .map(bytes -> HexFormat.of().formatHex(bytes.toByteArray()))
+                        .orElseGet(() -> UNPRINTABLE.matcher(text).replaceAll("?"));
+        return hex.toUpperCase(Locale.ROOT);
+    }
+
+    private static String shortened(String text) {
+        return text.substring(0, Math.min(text.length(), MAX_NAME_CHARS));
+    }
+
+    private static Instant time(JsonNode parent, String field) throws IOException {
+        try {
+            Instant time = Instant.parse(parent.path(field).asText());
+            if (GoTime.isEncodable(time)) {
+                return time;
+            }
+        } catch (DateTimeException e) {
+            throw new IOException("the answer has no " + field, e);
+        }
+        throw new IOException("the answer has an invalid " + field);
+    }
+
+    private static long height(JsonNode parent, String field) throws IOException {
+        try {
+            long height = Long.parseLong(parent.path(field).asText());
+            if (height >= 0) {
+                return height;
+            }
+        } catch (NumberFormatException e) {
+            throw new IOException("the answer has no " + field, e);
+        }
+        throw new IOException("the answer has a negative " + field);
+    }
+}

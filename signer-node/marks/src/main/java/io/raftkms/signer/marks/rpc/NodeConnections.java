@@ -1,0 +1,127 @@
+package io.raftkms.signer.marks.rpc;
+
+import io.raftkms.signer.io.BoundedCall;
+import io.raftkms.signer.io.ClientTls;
+import io.raftkms.signer.io.ExtraAuthorities;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The connections to RPC addresses. A firewall or a load balancer can drop a connection without telling either end. Java
+ * would go on using it: an HTTP/2 connection until the kernel gives up, and each pooled HTTP/1.1 connection for one more
+ * call. So a call whose response has not begun after a third of its time is made once more with a new client, and the
+ * first response counts. That also passes a node that hangs behind a load balancer. Thread-safe.
+ */
+final class NodeConnections {
+    /** What Java buffers for each HTTP/2 call whose reader is busy. Its default is 16 MiB, and no builder can set it. */
+    private static final String WINDOW_PROPERTY = "jdk.httpclient.windowsize";
+
+    private static final int PARTS_OF_A_CALL = 3;
+    /** All chains connect again with a new client, so one slow server must not cause that at every call. */
+    private static final Duration BETWEEN_RENEWALS = Duration.ofSeconds(10);
+    /** Longer than any call that was given the old client. */
+    private static final Duration UNTIL_CLOSED = Duration.ofMinutes(1);
+
+    private static final Map<ExtraAuthorities, NodeConnections> SHARED = new ConcurrentHashMap<>();
+    private static final Logger LOG = LoggerFactory.getLogger(NodeConnections.class);
+
+    private final ExtraAuthorities authorities;
+    /** The addresses to which the client may have a connection. */
+    private final Set<URI> connected = new HashSet<>();
+
+    private HttpClient client;
+    private long renewedNanos = System.nanoTime() - BETWEEN_RENEWALS.toNanos();
+
+    NodeConnections(ExtraAuthorities authorities) {
+        this.authorities = authorities;
+        this.client = newClient(authorities);
+    }
+
+    /** The same for all chains with these CAs, and created at the first call, because each client has a thread. */
+    static NodeConnections trusting(ExtraAuthorities authorities) {
+        return SHARED.computeIfAbsent(authorities, NodeConnections::new);
+    }
+
+    /** As {@link NodeHttp#get}. */
+    CompletableFuture<RpcReply> get(URI base, String path, Duration limit) {
+        long beganNanos = System.nanoTime();
+        CompletableFuture<Boolean> silent = new CompletableFuture<Boolean>()
+                .completeOnTimeout(true, limit.toNanos() / PARTS_OF_A_CALL, TimeUnit.NANOSECONDS);
+        CompletableFuture<RpcReply> first = call(client(), base, path, limit, () -> silent.complete(false))
+                .whenComplete((reply, failure) -> silent.complete(false));
+        return silent.thenComposeAsync(
+                again -> {
+                    Duration left = limit.minusNanos(System.nanoTime() - beganNanos);
+                    return again ? either(first, call(withoutConnectionTo(base), base, path, left, () -> {})) : first;
+                },
+                NodeHttp.THREADS);
+    }
+
+    private CompletableFuture<RpcReply> call(HttpClient used, URI base, String path, Duration limit, Runnable begun) {
+        return NodeHttp.get(used, base, path, limit, () -> {
+            begun.run();
+            responded(used, base);
+        });
+    }
+
+    /** The earlier reply. If both calls fail, the reason is that of the first, which names the whole time limit. */
+    private static CompletableFuture<RpcReply> either(
+            CompletableFuture<RpcReply> first, CompletableFuture<RpcReply> second) {
+        return first.exceptionallyCompose(failure -> second.exceptionallyCompose(too -> first))
+                .applyToEither(second.exceptionallyCompose(failure -> first), reply -> reply);
+    }
+
+    private synchronized HttpClient client() {
+        return client;
+    }
+
+    private synchronized void responded(HttpClient used, URI base) {
+        if (used.equals(client)) {
+            connected.add(base);
+        }
+    }
+
+    /** Java cannot close one connection of a client. An address that stays silent replaces the client only once. */
+    private synchronized HttpClient withoutConnectionTo(URI base) {
+        if (connected.contains(base) && System.nanoTime() - renewedNanos >= BETWEEN_RENEWALS.toNanos()) {
+            closeLater(client);
+            client = newClient(authorities);
+            connected.clear();
+            renewedNanos = System.nanoTime();
+        }
+        return client;
+    }
+
+    /** Before Java 21, a client cannot be closed, and ends when it is collected. */
+    private static void closeLater(Object old) {
+        if (old instanceof AutoCloseable closeable) {
+            CompletableFuture.delayedExecutor(UNTIL_CLOSED.toNanos(), TimeUnit.NANOSECONDS, NodeHttp.THREADS)
+                    .execute(() -> {
+                        try {
+                            closeable.close();
+                        } catch (Exception e) {
+                            LOG.debug("an old RPC client could not be closed", e);
+                        }
+                    });
+        }
+    }
+
+    /** A proxy in front of the node may speak HTTP/2 alone. */
+    private static HttpClient newClient(ExtraAuthorities authorities) {
+        System.getProperties().putIfAbsent(WINDOW_PROPERTY, Integer.toString(LargeAnswers.BYTES));
+        return BoundedCall.client()
+                .sslContext(ClientTls.context(authorities))
+                .version(HttpClient.Version.HTTP_2)
+                .connectTimeout(NodeHttp.CONNECT)
+                .build();
+    }
+}

@@ -1,0 +1,15 @@
+package io.raftkms.signer.marks.rpc;
+
+import java.time.Instant;
+
+/**
+ * A node's answer to {@code /status}.
+ *
+ * @param height of the newest block; 0 before the first one
+ * @param time in the header of the newest block: the median time of the precommits for the block before it, or with
+ *     proposer-based timestamps the proposer's time
+ * @param earliest height of the oldest block that the node has kept
+ * @param catchingUp whether the node is in block sync or state sync, so that its newest block is old
+ * @param validator the address of the key that the node uses, upper-case hex; empty if the node does not show it
+ */
+public record NodeStatus(long height, Instant time, long earliest, boolean catchingUp, String validator) {}

@@ -1,0 +1,158 @@
+package io.raftkms.signer.marks.rpc;
+
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * How a relay fetches the questions of a member, and answers them. A relay only dials out, so both are calls of the relay.
+ * They use the method for its status, with a marker that no report begins with. Numbers are big-endian, and a text has its
+ * length in two bytes before it.
+ *
+ * <pre>
+ * call      request                                         reply
+ * fetch     marker, mailbox (8)                             for each question: id (8), chain, port (2), method,
+ *                                                           height (8), page (4)
+ * answer    marker, mailbox (8), id (8), status (2), body   nothing
+ * </pre>
+ *
+ * <p>The relay chooses the number of its mailbox at random. Status 0 means that the body says why the node was not read.
+ * Every reader throws {@link IllegalArgumentException}.
+ */
+public final class RelayMessages {
+    /** A member holds a fetch for this long if it has no question. */
+    public static final Duration HOLD = Duration.ofSeconds(5);
+
+    static final int MAX_BODY = AnswerFilter.MAX_KEPT;
+
+    static final int MOST_QUESTIONS = 512;
+
+    private static final byte[] FETCH = "rpc-fetch ".getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] ANSWER = "rpc-answer ".getBytes(StandardCharsets.US_ASCII);
+    private static final int NOT_READ = 0;
+    private static final int LONGEST_REASON = 200;
+
+    private RelayMessages() {}
+
+    /** A question as the relay gets it. */
+    public record Asked(long id, String chainId, int port, RpcQuestion question) {}
+
+    /** A call of a relay. */
+    sealed interface Call {
+        long mailbox();
+    }
+
+    record Fetch(long mailbox) implements Call {}
+
+    record Answer(long mailbox, long id, RpcReply reply) implements Call {
+        /** Why the node was not read, fit for a terminal; empty if it has answered. */
+        Optional<String> failure() {
+            if (reply.status() != NOT_READ) {
+                return Optional.empty();
+            }
+            int length = Math.min(reply.body().length, LONGEST_REASON);
+            return Optional.of(new String(reply.body(), 0, length, StandardCharsets.UTF_8).replaceAll("\\p{C}", "?"));
+        }
+    }
+
+    /** Whether a request of a relay is one of these calls, and not its report. */
+    public static boolean isCall(byte[] request) {
+        return begins(request, FETCH) || begins(request, ANSWER);
+    }
+
+    public static byte[] fetch(long mailbox) {
+        return ByteBuffer.allocate(FETCH.length + Long.BYTES)
+                .put(FETCH)
+                .putLong(mailbox)
+                .array();
+    }
+
+    public static byte[] answer(long mailbox, long id, RpcReply reply) {
+        return ByteBuffer.allocate(ANSWER.length + 2 * Long.BYTES + Short.BYTES + reply.body().length)
+                .put(ANSWER)
+                .putLong(mailbox)
+                .putLong(id)
+                .putShort((short) reply.status())
+                .put(reply.body())
+                .array();
+    }
+
+    /** The answer that says why the node was not read. */
+    public static byte[] failure(long mailbox, long id, String why) {
+        return answer(mailbox, id, new RpcReply(NOT_READ, why.getBytes(StandardCharsets.UTF_8)));
+    }
+
+    static Call readCall(byte[] request) {
+        if (!isCall(request)) {
+            throw new IllegalArgumentException("it is neither a fetch nor an answer");
+        }
+        boolean fetches = begins(request, FETCH);
+        ByteBuffer in = ByteBuffer.wrap(request).position(fetches ? FETCH.length : ANSWER.length);
+        try {
+            long mailbox = in.getLong();
+            if (fetches) {
+                return new Fetch(mailbox);
+            }
+            long id = in.getLong();
+            int status = Short.toUnsignedInt(in.getShort());
+            if (in.remaining() > MAX_BODY) {
+                throw new IllegalArgumentException("the answer is too long");
+            }
+            return new Answer(
+                    mailbox, id, new RpcReply(status, Arrays.copyOfRange(request, in.position(), request.length)));
+        } catch (BufferUnderflowException e) {
+            throw new IllegalArgumentException("the call is incomplete", e);
+        }
+    }
+
+    static byte[] questions(List<Asked> questions) {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (DataOutputStream out = new DataOutputStream(bytes)) {
+            for (Asked one : questions) {
+                out.writeLong(one.id());
+                out.writeUTF(one.chainId());
+                out.writeShort(one.port());
+                out.writeUTF(one.question().method().name());
+                out.writeLong(one.question().height());
+                out.writeInt(one.question().page());
+            }
+        } catch (IOException e) {
+            throw new IllegalArgumentException("the chain id is too long", e);
+        }
+        return bytes.toByteArray();
+    }
+
+    /** Refuses the whole reply if one question is not in the fixed list. */
+    public static List<Asked> readQuestions(byte[] reply) {
+        List<Asked> questions = new ArrayList<>();
+        try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(reply))) {
+            while (in.available() > 0) {
+                if (questions.size() == MOST_QUESTIONS) {
+                    throw new IllegalArgumentException("there are too many queries");
+                }
+                questions.add(new Asked(
+                        in.readLong(),
+                        in.readUTF(),
+                        in.readUnsignedShort(),
+                        RpcQuestion.of(in.readUTF(), in.readLong(), in.readInt())));
+            }
+        } catch (IOException e) {
+            throw new IllegalArgumentException("a query is incomplete", e);
+        }
+        return questions;
+    }
+
+    private static boolean begins(byte[] request, byte[] marker) {
+        return request.length >= marker.length && Arrays.equals(request, 0, marker.length, marker, 0, marker.length);
+    }
+}

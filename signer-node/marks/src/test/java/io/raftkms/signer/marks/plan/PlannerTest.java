@@ -1,0 +1,567 @@
+package io.raftkms.signer.marks.plan;
+
+import static io.raftkms.signer.admin.api.Statement.ALREADY_STOPPED;
+import static io.raftkms.signer.admin.api.Statement.CHAIN_HEIGHT;
+import static io.raftkms.signer.admin.api.Statement.CHAIN_WAITS;
+import static io.raftkms.signer.admin.api.Statement.HALTED_HEIGHT;
+import static io.raftkms.signer.admin.api.Statement.IGNORE_RPC;
+import static io.raftkms.signer.admin.api.Statement.OLD_SIGNER_STOPPED;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkms.consensus.ledger.Command;
+import io.raftkms.consensus.ledger.Entry;
+import io.raftkms.consensus.ledger.KeySelection;
+import io.raftkms.consensus.ledger.LedgerState;
+import io.raftkms.consensus.message.Advice;
+import io.raftkms.consensus.message.CommandException.Failure;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Remedy;
+import io.raftkms.consensus.rule.Enrolment;
+import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.consensus.rule.KeyState;
+import io.raftkms.consensus.rule.KnownVersions;
+import io.raftkms.consensus.rule.MarkTrust;
+import io.raftkms.consensus.rule.Pause;
+import io.raftkms.consensus.rule.Reservation;
+import io.raftkms.protocol.files.ConsensusAddress;
+import io.raftkms.protocol.signbytes.CanonicalMessage.CanonicalVote;
+import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.protocol.signbytes.Step;
+import io.raftkms.signer.RecordedKey;
+import io.raftkms.signer.admin.api.SignerFile;
+import io.raftkms.signer.admin.api.Stage;
+import io.raftkms.signer.admin.api.Statement;
+import io.raftkms.signer.admin.report.Holders;
+import io.raftkms.signer.marks.origin.FirstMarks;
+import io.raftkms.signer.signing.leader.Requests;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** The planner's tables, with the real ledger and a scripted chain. */
+class PlannerTest {
+    private static final KeyId KEY = new KeyId("chain-1", new RecordedKey(1).publicKey());
+    private static final String ADDRESS = ConsensusAddress.of(KEY.publicKey()).hex();
+    private static final Claim FROM_CHAIN = new Claim.ChainHeight(Optional.empty());
+    private static final Claim DETECTED = new Claim.HigherMark(Optional.empty());
+    private static final Claim END_OF_100 = new Claim.HigherMark(Optional.of(HeightRoundStep.endOf(100)));
+    private static final Claim NEW_CHAIN = new Claim.FirstMark(new Enrolment.NewChain(1));
+    private static final Optional<Failure> OBSTACLE = Optional.of(Failure.of(MessageCode.TAKE_OVER_REFUSED, "absent"));
+
+    private final ScriptedChain chain = new ScriptedChain(ADDRESS);
+    private LedgerState ledger = LedgerState.EMPTY;
+    private Holders holders = Holders.READY;
+    private Optional<String> remoteLeader = Optional.empty();
+    private long index;
+
+    @BeforeEach
+    void upgrade() {
+        apply(new Command.FinalizeUpgrade(KnownVersions.newest()));
+    }
+
+    static Stream<Intent> marksThatSignAtOnce() {
+        return Stream.of(NEW_CHAIN, new Claim.FirstMark(floor(90)), file(90))
+                .flatMap(claim -> Stream.of(
+                        Intent.of(KEY, claim, OLD_SIGNER_STOPPED), Intent.takeOver(KEY, claim, OLD_SIGNER_STOPPED)))
+                .flatMap(intent -> Stream.of(Stage.values()).map(intent::at));
+    }
+
+    @ParameterizedTest
+    @MethodSource("marksThatSignAtOnce")
+    void guardsDependOnTheTrustAndNotOnTheCommand(Intent intent) {
+        assertThat(plan(intent)).isInstanceOf(Plan.Submit.class);
+
+        chain.signed = precommit(95);
+        assertRefused(intent, MessageCode.MARK_BELOW_SIGNATURE);
+
+        chain.signed = null;
+        chain.vote = precommit(101);
+        assertRefused(intent, MessageCode.MARK_BELOW_SIGNATURE);
+
+        chain.unreadable = true;
+        assertThat(plan(intent)).isInstanceOf(Plan.Submit.class);
+        assertThat(planned(intent).unchecked()).isPresent();
+    }
+
+    @Test
+    void absenceThatWasReadBeforeTheCommandProvesNothing() {
+        chain.readAt = Instant.EPOCH.minusSeconds(1);
+
+        assertThat(planned(Intent.of(KEY, NEW_CHAIN)).unchecked()).isPresent();
+        assertRefused(answer(Intent.takeOver(KEY, FROM_CHAIN), ALREADY_STOPPED, ""), MessageCode.TAKE_OVER_REFUSED);
+    }
+
+    @Test
+    void takeOverAsksForTheHeightThenForTheStopAndNothingRefusesItAfterThat() {
+        chain.signed = precommit(100);
+        Intent intent = answer(Intent.takeOver(KEY, FROM_CHAIN), CHAIN_HEIGHT, "100");
+        chain.newest = 104;
+        intent = answer(intent, OLD_SIGNER_STOPPED, "");
+        chain.unreadable = true;
+        holders = new Holders(OBSTACLE, OBSTACLE, List.of(), List.of());
+
+        carryOut(intent);
+
+        assertThat(state().mark()).isEqualTo(HeightRoundStep.endOf(104));
+        assertThat(state().lacksStateFile()).isTrue();
+        assertThat(plan(intent)).isEqualTo(new Plan.Done());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"90, 120", "100, 120", "130, 130"})
+    void typedHeightCanRaiseTheFloorButNeverLowersIt(String typed, long floor) {
+        Intent intent = answer(Intent.takeOver(KEY, FROM_CHAIN, OLD_SIGNER_STOPPED), CHAIN_HEIGHT, typed + " ");
+        chain.newest = 120;
+
+        carryOut(intent);
+
+        assertThat(state().mark()).isEqualTo(HeightRoundStep.endOf(floor));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"100, 89", "100, 111", "100, 99999999999999999999", "5, yes", "5, -1", "5, ''"})
+    void answerThatIsNotCloseToTheChainsHeightIsRefused(long newest, String typed) {
+        chain.newest = newest;
+
+        assertRefused(answer(Intent.takeOver(KEY, FROM_CHAIN), CHAIN_HEIGHT, typed), MessageCode.NOT_CONFIRMED);
+    }
+
+    @Test
+    void wrongKeyIsRefusedWhileTheOldSignerRuns() {
+        chain.powers = Map.of(ScriptedChain.OTHER, 9L);
+
+        for (Claim claim : List.of(FROM_CHAIN, file(100))) {
+            assertRefused(Intent.takeOver(KEY, claim), MessageCode.TAKE_OVER_REFUSED);
+            assertRefused(Intent.takeOver(KEY, claim).at(Stage.DRY_RUN), MessageCode.TAKE_OVER_REFUSED);
+            assertThat(plan(Intent.takeOver(KEY, claim, CHAIN_HEIGHT, OLD_SIGNER_STOPPED)))
+                    .isInstanceOf(Plan.Submit.class);
+        }
+        assertThat(plan(Intent.takeOver(KEY, NEW_CHAIN))).isInstanceOf(Plan.Submit.class);
+    }
+
+    @Test
+    void jailedValidatorPassesWithItsOwnNodeAndWithAStrangersFullNode() {
+        chain.powers = Map.of(ScriptedChain.OTHER, 9L);
+
+        for (String nodeKey : List.of(ADDRESS, "A".repeat(40), "")) {
+            chain.nodeKey = nodeKey;
+            assertThat(plan(Intent.takeOver(KEY, FROM_CHAIN))).isEqualTo(new Plan.Ask(CHAIN_HEIGHT, 100));
+        }
+    }
+
+    @Test
+    void absentRelayHoldsUpOnlyATakeOverWhoseOldSignerRuns() {
+        holders = new Holders(Optional.empty(), OBSTACLE, List.of(), List.of());
+
+        assertThat(plan(Intent.takeOver(KEY, FROM_CHAIN))).isInstanceOf(Plan.Wait.class);
+        assertThat(plan(Intent.takeOver(KEY, file(100), OLD_SIGNER_STOPPED))).isInstanceOf(Plan.Submit.class);
+        assertThat(plan(Intent.takeOver(KEY, NEW_CHAIN))).isInstanceOf(Plan.Submit.class);
+    }
+
+    @Test
+    void missingKeyHoldsUpOnlyATakeOver() {
+        holders = new Holders(OBSTACLE, Optional.empty(), List.of(), List.of());
+
+        assertThat(plan(Intent.takeOver(KEY, NEW_CHAIN))).isInstanceOf(Plan.Wait.class);
+        assertThat(plan(Intent.of(KEY, NEW_CHAIN))).isInstanceOf(Plan.Submit.class);
+    }
+
+    @Test
+    void chainThatNeedsTheKeyAsksForTheStateFile() {
+        chain.needsKey = "it has half of the power";
+
+        Plan.Refuse refusal = (Plan.Refuse) plan(Intent.takeOver(KEY, FROM_CHAIN));
+
+        assertThat(refusal.failure().advice().remedies())
+                .flatExtracting(Remedy::arguments)
+                .contains("--state");
+        assertThat(plan(Intent.takeOver(KEY, file(100), OLD_SIGNER_STOPPED))).isInstanceOf(Plan.Submit.class);
+    }
+
+    @Test
+    void pauseOfASealedKeyIsNamedBeforeTheFirstQuestion() {
+        sealAt(90);
+        apply(new Command.Pause(new KeySelection.One(KEY), new Pause(OptionalLong.empty())));
+
+        assertThat(planned(Intent.takeOver(KEY, file(100))).notes())
+                .flatExtracting(Advice::remedies)
+                .extracting(remedy -> String.join(" ", remedy.command()))
+                .containsExactly("resume");
+
+        carryOut(Intent.of(KEY, new Claim.Resumption()));
+        assertThat(state().sealed()).isTrue();
+        assertThat(planned(Intent.takeOver(KEY, file(100))).notes())
+                .flatExtracting(Advice::remedies)
+                .isEmpty();
+        carryOut(Intent.takeOver(KEY, file(100), OLD_SIGNER_STOPPED));
+        assertThat(state().sealed() || state().paused()).isFalse();
+    }
+
+    @Test
+    void advisedResumptionLeavesAnotherKeyOfTheChainPaused() {
+        sealAt(90);
+        apply(new Command.Enrol(new KeyId(KEY.chainId(), new RecordedKey(2).publicKey()), floor(90)));
+        apply(new Command.Pause(new KeySelection.One(KEY), new Pause(OptionalLong.empty())));
+
+        assertThat(planned(Intent.takeOver(KEY, file(100))).notes())
+                .flatExtracting(Advice::remedies)
+                .singleElement()
+                .satisfies(resume -> assertThat(resume.words())
+                        .containsSequence("--public-key", KEY.publicKey().hex()));
+    }
+
+    @Test
+    void adviceForAResetChainNamesTheKeyInEveryCommand() {
+        sealAt(5_000_000);
+        apply(new Command.Enrol(new KeyId(KEY.chainId(), new RecordedKey(2).publicKey()), floor(90)));
+
+        assertThat(planned(Intent.takeOver(KEY, FROM_CHAIN)).notes())
+                .flatExtracting(Advice::remedies)
+                .hasSize(3)
+                .allSatisfy(step -> assertThat(step.words())
+                        .containsSequence("--public-key", KEY.publicKey().hex()));
+    }
+
+    @Test
+    void resetChainIsNamedBeforeTheFirstQuestionAndLowersNothing() {
+        sealAt(5_000_000);
+
+        assertThat(planned(Intent.takeOver(KEY, FROM_CHAIN)).notes())
+                .flatExtracting(Advice::remedies)
+                .extracting(remedy -> String.join(" ", remedy.command()))
+                .containsExactly("pause", "state lower", "resume");
+
+        carryOut(Intent.takeOver(KEY, FROM_CHAIN, CHAIN_HEIGHT, OLD_SIGNER_STOPPED));
+        assertThat(state().mark().height()).isEqualTo(5_000_000);
+    }
+
+    @Test
+    void resetChainWithoutABlockReturnsAtItsSealOnceTheOldSignerIsStopped() {
+        sealAt(5000);
+        chain.newest = 0;
+        chain.needsKey = "no commit yet";
+        assertRefused(Intent.takeOver(KEY, file(1), OLD_SIGNER_STOPPED), MessageCode.IMPORT_REFUSED);
+        assertRefused(Intent.takeOver(KEY, FROM_CHAIN), MessageCode.TAKE_OVER_REFUSED);
+
+        carryOut(Intent.takeOver(KEY, FROM_CHAIN, CHAIN_HEIGHT, OLD_SIGNER_STOPPED));
+
+        assertThat(state().mark().height()).isEqualTo(5000);
+        assertThat(state().lacksStateFile()).isTrue();
+    }
+
+    @Test
+    void chainCanWaitAtItsFirstHeight() {
+        chain.newest = 0;
+        apply(new Command.Enrol(KEY, new Enrolment.NewChain(1)));
+        apply(new Command.Distrust(KEY));
+
+        carryOut(Intent.of(KEY, new Claim.HigherMark(Optional.of(HeightRoundStep.endOf(0))), CHAIN_WAITS));
+
+        assertThat(state().mark()).isEqualTo(new HeightRoundStep(1, 0, Step.PROPOSAL));
+        assertThat(state().doubt().orElseThrow().trust()).isEqualTo(MarkTrust.WAITING_CHAIN);
+    }
+
+    @Test
+    void onlyTheLeadersSocketUnsealsAndARepetitionIsDone() {
+        sealAt(50);
+        Intent intent = Intent.of(KEY, new Claim.FromFiles(file(100).files(), false), OLD_SIGNER_STOPPED);
+        remoteLeader = Optional.of("b");
+
+        assertRefused(intent, MessageCode.NOT_THE_LEADER);
+        assertRefused(intent.at(Stage.SUBMISSION), MessageCode.NOT_THE_LEADER);
+        assertRefused(Intent.takeOver(KEY, FROM_CHAIN), MessageCode.NOT_THE_LEADER);
+        assertThat(plan(intent.at(Stage.DRY_RUN))).isInstanceOf(Plan.Submit.class);
+
+        remoteLeader = Optional.empty();
+        carryOut(intent);
+        assertThat(plan(intent)).isEqualTo(new Plan.Done());
+    }
+
+    @Test
+    void haltedHeightMustBeTypedAndAnInterruptedImportIsFinished() {
+        chain.halted = true;
+        Intent asked = Intent.takeOver(KEY, file(99), OLD_SIGNER_STOPPED, CHAIN_WAITS);
+        assertRefused(answer(asked, HALTED_HEIGHT, "100"), MessageCode.HALT_NOT_CONFIRMED);
+        Intent intent = answer(asked, HALTED_HEIGHT, "101");
+        apply(((Plan.Submit) plan(intent)).command());
+
+        carryOut(intent);
+
+        assertThat(state().mark()).isEqualTo(HeightRoundStep.endOf(100));
+        assertThat(state().doubt().orElseThrow().trust()).isEqualTo(MarkTrust.WAITING_CHAIN);
+    }
+
+    @Test
+    void chainThatWentOnWithTheKeysVotesEndsTheTakeOver() {
+        chain.halted = true;
+        Intent intent = Intent.takeOver(KEY, file(100), OLD_SIGNER_STOPPED, CHAIN_WAITS, HALTED_HEIGHT);
+        apply(((Plan.Submit) plan(intent)).command());
+        chain.halted = false;
+        chain.newest = 101;
+        assertRefused(intent, MessageCode.CHAIN_NOT_WAITING);
+
+        CanonicalVote vote =
+                new CanonicalVote(Step.PRECOMMIT.messageType(), 101, 0, Requests.BLOCK, Requests.TIME, KEY.chainId());
+        apply(new Command.Reserve(KEY, new Reservation(precommit(101), vote.signBytes())));
+
+        assertThat(plan(intent)).isEqualTo(new Plan.Done());
+    }
+
+    @Test
+    void importIsRefusedAsAWholeIfItsRaiseWouldBe() {
+        chain.halted = true;
+
+        assertRefused(
+                Intent.of(KEY, file(105), OLD_SIGNER_STOPPED, CHAIN_WAITS, HALTED_HEIGHT), MessageCode.RAISE_REFUSED);
+    }
+
+    @Test
+    void hiddenVotesRefuseOnlyTheStatementThatTheChainWaits() {
+        chain.hidesVotes = true;
+        carryOut(Intent.of(KEY, file(99), OLD_SIGNER_STOPPED));
+        Claim higher = new Claim.HigherMark(Optional.of(HeightRoundStep.endOf(100)));
+
+        assertRefused(Intent.of(KEY, higher, CHAIN_WAITS), MessageCode.WATCH_NOT_DONE);
+        assertThat(plan(Intent.of(KEY, higher, CHAIN_WAITS, IGNORE_RPC))).isInstanceOf(Plan.Submit.class);
+    }
+
+    @Test
+    void openVoteRefusesAResumptionUntilTheMarkIsRaised() {
+        apply(new Command.Enrol(KEY, floor(100)));
+        apply(new Command.Pause(new KeySelection.Every(), new Pause(OptionalLong.empty())));
+        chain.vote = precommit(101);
+        Intent resume = Intent.of(KEY, new Claim.Resumption());
+        assertRefused(resume, MessageCode.MARK_BELOW_SIGNATURE);
+
+        carryOut(Intent.of(KEY, new Claim.HigherMark(Optional.of(chain.vote))));
+        carryOut(resume);
+
+        assertThat(state().paused()).isFalse();
+    }
+
+    @Test
+    void onlyARecoveryEndsItsOwnPause() {
+        apply(new Command.Enrol(KEY, floor(50), true, true));
+
+        assertRefused(Intent.of(KEY, new Claim.Resumption()), MessageCode.PAUSE_REFUSED);
+        assertRefused(Intent.of(KEY, file(100)), MessageCode.ENROLMENT_ELSEWHERE);
+        assertRefused(Intent.takeOver(KEY, FROM_CHAIN), MessageCode.ENROLMENT_ELSEWHERE);
+    }
+
+    @Test
+    void unreadableChainRefusesATakeOverUnlessTheOldSignerIsAlreadyStopped() {
+        chain.unreadable = true;
+        Intent intent = Intent.takeOver(KEY, FROM_CHAIN);
+
+        assertRefused(intent.at(Stage.DRY_RUN), MessageCode.TAKE_OVER_REFUSED);
+        assertRefused(answer(intent, ALREADY_STOPPED, "no"), MessageCode.TAKE_OVER_REFUSED);
+
+        holders = new Holders(Optional.empty(), OBSTACLE, List.of(), List.of());
+        Intent stopped = answer(intent, ALREADY_STOPPED, Statement.STOPPED);
+        assertRefused(answer(stopped, CHAIN_HEIGHT, "0"), MessageCode.NOT_CONFIRMED);
+        carryOut(answer(stopped, CHAIN_HEIGHT, "77"));
+
+        assertThat(state().mark()).isEqualTo(HeightRoundStep.endOf(77));
+        assertThat(state().doubt().orElseThrow().trust()).isEqualTo(MarkTrust.WITHOUT_FILE);
+    }
+
+    @Test
+    void runningOldSignerGetsEveryCheckIfRpcReturnsDuringTheQuestion() {
+        chain.unreadable = true;
+        Intent intent = answer(Intent.takeOver(KEY, FROM_CHAIN), ALREADY_STOPPED, "");
+        chain.unreadable = false;
+        chain.needsKey = "it has half of the power";
+
+        assertRefused(intent, MessageCode.TAKE_OVER_REFUSED);
+    }
+
+    @Test
+    void rpcThatReturnsDuringTheQuestionChecksTheTypedHeight() {
+        chain.unreadable = true;
+        Intent stopped = answer(Intent.takeOver(KEY, FROM_CHAIN), ALREADY_STOPPED, Statement.STOPPED);
+        Intent tooHigh = answer(stopped, CHAIN_HEIGHT, "1000");
+        Intent tooLow = answer(stopped, CHAIN_HEIGHT, "10");
+        chain.unreadable = false;
+
+        assertRefused(tooHigh, MessageCode.NOT_CONFIRMED);
+        carryOut(tooLow);
+        assertThat(state().mark()).isEqualTo(HeightRoundStep.endOf(100));
+    }
+
+    @Test
+    void scriptMustGiveTheHeightOfAnUnreadableChain() {
+        chain.unreadable = true;
+
+        assertRefused(
+                Intent.takeOver(KEY, FROM_CHAIN, OLD_SIGNER_STOPPED, CHAIN_HEIGHT), MessageCode.TAKE_OVER_REFUSED);
+        carryOut(Intent.takeOver(KEY, new Claim.ChainHeight(Optional.of(77L)), OLD_SIGNER_STOPPED));
+
+        assertThat(state().mark()).isEqualTo(HeightRoundStep.endOf(77));
+        assertThat(state().lacksStateFile()).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true", "false"})
+    void voteThatOnlyASecondNodeHasRefusesEveryWayToTheHaltedHeight(boolean trusted) {
+        chain.halted = true;
+        chain.secondNodeHas(precommit(101), trusted);
+        assertRefused(
+                Intent.of(KEY, file(100), OLD_SIGNER_STOPPED, CHAIN_WAITS, HALTED_HEIGHT),
+                MessageCode.MARK_BELOW_SIGNATURE);
+
+        apply(new Command.Enrol(KEY, floor(90)));
+        assertRefused(Intent.of(KEY, DETECTED, CHAIN_WAITS, HALTED_HEIGHT), MessageCode.MARK_BELOW_SIGNATURE);
+        chain.unreadable = true;
+        assertRefused(Intent.of(KEY, END_OF_100, CHAIN_WAITS, IGNORE_RPC), MessageCode.MARK_BELOW_SIGNATURE);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true", "false"})
+    void silentNodeRefusesTheHaltedHeightUntilItAnswersOrIsGivenUp(boolean trusted) {
+        apply(new Command.Enrol(KEY, floor(90)));
+        chain.halted = true;
+        chain.thirdNodeIsSilent(trusted);
+        Intent yes = Intent.of(KEY, DETECTED, CHAIN_WAITS, HALTED_HEIGHT);
+
+        assertRefused(Intent.of(KEY, END_OF_100, CHAIN_WAITS), MessageCode.WATCH_NOT_DONE);
+        assertRefused(yes, MessageCode.WATCH_NOT_DONE);
+        Failure refusal = ((Plan.Refuse) plan(yes)).failure();
+        assertThat(refusal.detail()).contains("node third");
+        assertThat(refusal.advice().remedies())
+                .singleElement()
+                .satisfies(remedy -> assertThat(remedy.words())
+                        .containsSequence("--height", "100", "--chain-waits", "--ignore-rpc"));
+        assertThat(plan(Intent.of(KEY, END_OF_100, CHAIN_WAITS, IGNORE_RPC))).isInstanceOf(Plan.Submit.class);
+
+        chain.silentNodes.clear();
+        assertThat(plan(yes)).isInstanceOf(Plan.Submit.class);
+    }
+
+    @Test
+    void stateFileMakesUpForASilentNode() {
+        chain.halted = true;
+        chain.thirdNodeIsSilent(true);
+        Intent intent = Intent.takeOver(KEY, file(100), OLD_SIGNER_STOPPED, CHAIN_WAITS, HALTED_HEIGHT);
+
+        assertThat(planned(intent).notes()).anyMatch(note -> note.sentence().contains("node third"));
+        assertThat(plan(intent)).isInstanceOf(Plan.Submit.class);
+    }
+
+    @Test
+    void givenHeightMakesUpForTheOnlyNodeButYesDoesNot() {
+        apply(new Command.Enrol(KEY, floor(90)));
+        chain.unreadable = true;
+        holders = new Holders(Optional.empty(), Optional.empty(), List.of(), List.of(101L));
+
+        assertRefused(Intent.of(KEY, DETECTED, CHAIN_WAITS, HALTED_HEIGHT), MessageCode.WATCH_NOT_DONE);
+        assertThat(plan(Intent.of(KEY, END_OF_100, CHAIN_WAITS))).isInstanceOf(Plan.Submit.class);
+
+        chain.thirdNodeIsSilent(true);
+        assertRefused(Intent.of(KEY, END_OF_100, CHAIN_WAITS), MessageCode.WATCH_NOT_DONE);
+    }
+
+    @Test
+    void nodeThatIsBehindDoesNotHideTheHaltedHeight() {
+        apply(new Command.Enrol(KEY, floor(90)));
+        chain.halted = true;
+        Intent intent = Intent.of(KEY, DETECTED, CHAIN_WAITS);
+
+        holders = new Holders(Optional.empty(), Optional.empty(), List.of(), List.of(93L, 101L));
+        assertThat(plan(intent)).isEqualTo(new Plan.Ask(HALTED_HEIGHT, 101));
+        holders = new Holders(Optional.empty(), Optional.empty(), List.of(), List.of(101L, 108L));
+        assertRefused(intent, MessageCode.CHAIN_NOT_WAITING);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true", "false"})
+    void voteRightAboveAStateFileCountsAlthoughTheTrustedNodeIsDeadOrStuck(boolean dead) {
+        chain.unreadable = dead;
+        chain.newest = 50;
+        chain.secondNodeHas(new HeightRoundStep(101, 0, Step.PREVOTE), false);
+
+        assertRefused(Intent.of(KEY, file(100), OLD_SIGNER_STOPPED), MessageCode.MARK_BELOW_SIGNATURE);
+
+        apply(new Command.Enrol(KEY, floor(50)));
+        apply(new Command.Distrust(KEY));
+        assertRefused(
+                Intent.of(KEY, file(100), OLD_SIGNER_STOPPED, CHAIN_WAITS, HALTED_HEIGHT),
+                MessageCode.MARK_BELOW_SIGNATURE);
+    }
+
+    @Test
+    void noMarkIsAdvisedWhileANodeIsPastTheHaltedHeight() {
+        apply(new Command.Enrol(KEY, floor(90)));
+        chain.halted = true;
+        chain.secondNodeHas(precommit(102), false);
+
+        Plan.Refuse refusal = (Plan.Refuse) plan(Intent.of(KEY, DETECTED, CHAIN_WAITS, HALTED_HEIGHT));
+
+        assertThat(refusal.code()).isEqualTo(MessageCode.WATCH_NOT_DONE);
+        assertThat(refusal.failure().advice().remedies())
+                .flatExtracting(Remedy::words)
+                .contains("--rpc")
+                .doesNotContain("--height", "--ignore-rpc");
+    }
+
+    private Intent answer(Intent intent, Statement expected, String typed) {
+        Plan.Ask question = (Plan.Ask) plan(intent);
+        assertThat(question.statement()).isEqualTo(expected);
+        return intent.answering(question, typed);
+    }
+
+    private void assertRefused(Intent intent, MessageCode code) {
+        assertThat(plan(intent))
+                .isInstanceOfSatisfying(
+                        Plan.Refuse.class, refusal -> assertThat(refusal.code()).isEqualTo(code));
+    }
+
+    private void carryOut(Intent intent) {
+        assertThat(plan(intent))
+                .isInstanceOfSatisfying(
+                        Plan.Submit.class, submit -> submit.commands().forEach(this::apply));
+    }
+
+    private Plan plan(Intent intent) {
+        return planned(intent).plan();
+    }
+
+    private Planned planned(Intent intent) {
+        return Planner.plan(
+                intent, new Facts(ledger, () -> FirstMarks.ANY, () -> holders, chain, remoteLeader, Instant.EPOCH));
+    }
+
+    private void sealAt(long height) {
+        apply(new Command.Enrol(KEY, floor(height)));
+        apply(new Command.Seal(KEY));
+    }
+
+    private void apply(Command command) {
+        ledger = ledger.apply(new Entry(ledger.version(), command), ++index).next();
+    }
+
+    private KeyState state() {
+        return ledger.key(KEY).orElseThrow();
+    }
+
+    private static Enrolment.Floor floor(long height) {
+        return Claims.floor(HeightRoundStep.endOf(height));
+    }
+
+    private static HeightRoundStep precommit(long height) {
+        return new HeightRoundStep(height, 0, Step.PRECOMMIT);
+    }
+
+    private static Claim.FromFiles file(long height) {
+        byte[] content = ("{\"height\":\"" + height + "\",\"round\":0,\"step\":3}").getBytes(StandardCharsets.UTF_8);
+        return new Claim.FromFiles(List.of(new SignerFile("state.json", content, null)), true);
+    }
+}

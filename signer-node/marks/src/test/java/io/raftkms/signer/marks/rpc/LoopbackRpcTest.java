@@ -1,0 +1,111 @@
+package io.raftkms.signer.marks.rpc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.sun.net.httpserver.HttpServer;
+import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.protocol.signbytes.Step;
+import io.raftkms.signer.admin.api.RelayPort;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+@Timeout(60)
+class LoopbackRpcTest {
+    @AutoClose
+    private FakeNode node;
+
+    @BeforeEach
+    void begin() throws IOException {
+        node = new FakeNode("c", "AA");
+        node.makes(0);
+    }
+
+    @Test
+    void servesEveryReadOfAChain() throws Exception {
+        Map<String, Long> next = IntStream.range(0, 150).boxed().collect(Collectors.toMap("%040d"::formatted, i -> 1L));
+        ChainRpc chain = reader(node.uri().getPort());
+
+        assertThat(chain.status().height()).isEqualTo(FakeNode.FIRST);
+        assertThat(chain.validators().powers()).containsKey("AA");
+        assertThat(chain.consensusState(chain.validators()).height()).isEqualTo(FakeNode.FIRST + 1);
+        node.validatorsFrom(FakeNode.FIRST + 1, next);
+        assertThat(chain.nextValidators(0)).isEqualTo(new ValidatorSet(FakeNode.FIRST + 1, next));
+    }
+
+    @Test
+    void passesNothingOnFromANodeOfAnotherChain() {
+        node.network("secret-1");
+
+        assertThatThrownBy(() -> reader(node.uri().getPort()).commit(5))
+                .hasMessageEndingWith("behind relay host: the port belongs to a node of a different chain");
+        assertThat(node.asked).containsExactly("/status");
+    }
+
+    @Test
+    void passesNothingOnFromAnotherService() {
+        node.answersOnce("/status", 403, "{\"error\": \"secret\"}");
+
+        assertThatThrownBy(() -> reader(node.uri().getPort()).status())
+                .hasMessageEndingWith("behind relay host: the port does not serve a node's RPC");
+    }
+
+    @Test
+    void refusesAnAnswerThatIsTooLong() {
+        node.answersOnce("/commit", 200, "{\"unused\":[" + "1234567,".repeat(AnswerFilter.MAX_ANSWER / 8));
+
+        assertThatThrownBy(() -> reader(node.uri().getPort()).commit(5))
+                .hasMessageContaining(AnswerFilter.MAX_ANSWER + " bytes");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {25, 250})
+    void readsALongHaltOfManyValidatorsBothWays(int rounds) throws Exception {
+        ValidatorSet set = new ValidatorSet(FakeNode.FIRST, Map.of(LongAnswers.address(7), 1L));
+        String state = LongAnswers.halt(FakeNode.FIRST + 1, 200, rounds);
+        assertThat(state.length()).isGreaterThan(RelayMessages.MAX_BODY);
+
+        for (ChainRpc chain : List.of(reader(node.uri().getPort()), new ChainRpc("c", List.of(node.uri())))) {
+            node.answersOnce("/consensus_state", 200, state);
+
+            assertThat(chain.consensusState(set).votesOf(LongAnswers.address(7)))
+                    .containsExactly(
+                            new HeightRoundStep(FakeNode.FIRST + 1, rounds - 1, Step.PREVOTE),
+                            new HeightRoundStep(FakeNode.FIRST + 1, rounds - 1, Step.PRECOMMIT));
+        }
+    }
+
+    @Test
+    void followsNoRedirect() throws IOException {
+        HttpServer redirecting = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        redirecting.createContext("/", exchange -> {
+            exchange.getResponseHeaders().add("Location", node.uri() + "status");
+            exchange.sendResponseHeaders(302, -1);
+            exchange.close();
+        });
+        redirecting.start();
+        try {
+            assertThatThrownBy(() -> reader(redirecting.getAddress().getPort()).status())
+                    .hasMessageContaining("does not serve a node's RPC");
+            assertThat(node.asked).isEmpty();
+        } finally {
+            redirecting.stop(0);
+        }
+    }
+
+    private static ChainRpc reader(int port) {
+        RelayedRpc relay = (at, chainId, question, limit) -> LoopbackRpc.read(chainId, at.port(), question);
+        return ChainRpc.of("c", List.of(new NodeRpc(new RelayPort("host", port), "c", relay, NodeRpc.CALL)));
+    }
+}

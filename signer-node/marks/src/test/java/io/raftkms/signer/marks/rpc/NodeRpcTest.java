@@ -1,0 +1,154 @@
+package io.raftkms.signer.marks.rpc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.sun.net.httpserver.Headers;
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Unexpected answers of a node's RPC. */
+@Timeout(60)
+class NodeRpcTest {
+    private static final byte[] PIECE = "0,".repeat(32 * 1024).getBytes(StandardCharsets.US_ASCII);
+
+    @Test
+    void onlyHttpAddressesAreTaken() {
+        for (String address : List.of(
+                "tcp://127.0.0.1:26657",
+                "file:///etc/passwd",
+                "127.0.0.1",
+                "https://my_node:26657",
+                "http://my_node:70000",
+                "http://127.0.0.1:70000",
+                "http://127.0.0.1:0")) {
+            assertThatIllegalArgumentException().isThrownBy(() -> new NodeRpc(URI.create(address)));
+        }
+    }
+
+    @Test
+    void reasonInTheBodyOfAnErrorIsShown() throws Exception {
+        try (FakeNode node = new FakeNode("chain-1", "AB")) {
+            node.answersOnce("/commit", 500, FakeNode.notYet(1000));
+
+            assertThatThrownBy(() -> new NodeRpc(node.uri()).commit("chain-1", 1000))
+                    .isInstanceOf(IOException.class)
+                    .hasMessage("/commit?height=1000 returned status 500 and the error \"Internal error: height 1000"
+                            + " must be less than or equal to the current blockchain height 999\"");
+        }
+    }
+
+    @Test
+    void reasonIsLimitedToPrintableTextOfSomeLength() throws Exception {
+        try (FakeNode node = new FakeNode("chain-1", "AB")) {
+            node.answersOnce("/status", 500, "{\"error\":\"\\u001b[2Jall is well\\n" + "x".repeat(5000) + "\"}");
+
+            assertThatThrownBy(() -> new NodeRpc(node.uri()).status("chain-1"))
+                    .isInstanceOf(IOException.class)
+                    .satisfies(failed -> assertThat(failed.getMessage())
+                            .contains("all is well")
+                            .matches("[ -~]{1,500}"));
+        }
+    }
+
+    @Test
+    void answerThatBeginsAndNeverEndsIsGivenUp() throws Exception {
+        CompletableFuture<Void> dropped = new CompletableFuture<>();
+        HttpServer server = server(exchange -> {
+            try (OutputStream body = exchange.getResponseBody()) {
+                body.write("{\"unused\":[".getBytes(StandardCharsets.US_ASCII));
+                while (!dropped.isDone()) {
+                    body.write(PIECE, 0, 2);
+                    body.flush();
+                }
+            } catch (IOException closed) {
+                dropped.complete(null);
+            }
+        });
+        try {
+            NodeRpc rpc = new NodeRpc(uri(server), Duration.ofMillis(300));
+
+            assertThatThrownBy(() -> rpc.status("chain-1"))
+                    .isInstanceOf(IOException.class)
+                    .hasMessageContaining("no complete answer");
+            assertThat(dropped).succeedsWithin(Duration.ofSeconds(30));
+        } finally {
+            dropped.complete(null);
+            server.stop(0);
+        }
+    }
+
+    @Test
+    void answerWithoutEndIsGivenUpAtTheSizeLimit() throws Exception {
+        CompletableFuture<Long> sent = new CompletableFuture<>();
+        HttpServer server = server(exchange -> {
+            long bytes = 0;
+            try (OutputStream body = exchange.getResponseBody()) {
+                body.write("{\"unused\":[".getBytes(StandardCharsets.US_ASCII));
+                while (!sent.isDone()) {
+                    body.write(PIECE);
+                    bytes += PIECE.length;
+                }
+            } catch (IOException closed) {
+                sent.complete(bytes);
+            }
+        });
+        try {
+            NodeRpc rpc = new NodeRpc(uri(server), Duration.ofSeconds(50));
+
+            assertThatThrownBy(() -> rpc.status("chain-1"))
+                    .isInstanceOf(IOException.class)
+                    .hasMessageContaining("larger than " + AnswerFilter.MAX_ANSWER + " bytes");
+            assertThat(sent).succeedsWithin(Duration.ofSeconds(30));
+        } finally {
+            sent.complete(0L);
+            server.stop(0);
+        }
+    }
+
+    @Test
+    void offersHttp2() throws Exception {
+        CompletableFuture<Headers> asked = new CompletableFuture<>();
+        HttpServer server = server(exchange -> {
+            asked.complete(exchange.getRequestHeaders());
+            exchange.close();
+        });
+        try {
+            assertThatThrownBy(() -> new NodeRpc(uri(server)).status("chain-1")).isInstanceOf(IOException.class);
+            assertThat(asked.join().getFirst("Upgrade")).isEqualTo("h2c");
+        } finally {
+            server.stop(0);
+        }
+    }
+
+    private interface Body {
+        void write(HttpExchange exchange);
+    }
+
+    /** Sends the headers of a correct answer, then the body that the test provides. */
+    private static HttpServer server(Body body) throws IOException {
+        HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        server.createContext("/", exchange -> {
+            exchange.sendResponseHeaders(200, 0);
+            body.write(exchange);
+        });
+        server.start();
+        return server;
+    }
+
+    private static URI uri(HttpServer server) {
+        return URI.create("http://127.0.0.1:" + server.getAddress().getPort());
+    }
+}

@@ -1,0 +1,183 @@
+package io.raftkms.signer.operator.chain;
+
+import io.raftkms.consensus.message.Advice;
+import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Placeholder;
+import io.raftkms.consensus.message.Remedy;
+import io.raftkms.signer.admin.api.AdminJson;
+import io.raftkms.signer.admin.api.ChainDefinition;
+import io.raftkms.signer.admin.api.DefineChainRequest;
+import io.raftkms.signer.admin.api.DefineChainsRequest;
+import io.raftkms.signer.admin.api.DefineChainsRequest.Change;
+import io.raftkms.signer.admin.api.DefinitionsReport;
+import io.raftkms.signer.admin.api.UpgradeRequest;
+import io.raftkms.signer.admin.calls.AdminRoute;
+import io.raftkms.signer.home.definitions.ChainChanges;
+import io.raftkms.signer.operator.connection.MemberConnection;
+import io.raftkms.signer.operator.text.Text;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+
+/** Reads and changes the cluster's definitions through a running member. Every method fails with {@link CommandException}. */
+public final class ChainClient {
+    private static final Duration UPGRADE_WAIT = Duration.ofSeconds(10);
+    private static final Duration CHECK_INTERVAL = Duration.ofMillis(20);
+    /** Half of the longest request that a member takes; enough for about 150 changes. */
+    private static final int CALL_BYTES = 128 * 1024;
+
+    private final MemberConnection connection;
+    private final boolean dryRun;
+    /** Null until it is read, and after each change. A change that is derived from an outdated definition is refused. */
+    private DefinitionsReport read;
+
+    /** @param dryRun whether changes are only checked */
+    public ChainClient(MemberConnection connection, boolean dryRun) {
+        this.connection = connection;
+        this.dryRun = dryRun;
+    }
+
+    public MemberConnection connection() {
+        return connection;
+    }
+
+    /** All definitions that the member has accepted, including the removed ones. They are read again only after a change. */
+    public DefinitionsReport definitions() {
+        return read == null ? readAgain() : read;
+    }
+
+    private DefinitionsReport readAgain() {
+        read = connection.get(AdminRoute.DEFINITIONS);
+        return read;
+    }
+
+    /** The definition of a chain, which may be removed. Fails if the cluster has never defined the chain. */
+    public ChainDefinition defined(String id) {
+        DefinitionsReport all = definitions();
+        return all.chain(id).orElseThrow(() -> notDefined(id, all));
+    }
+
+    /** The definition of a chain that is not removed. */
+    public ChainDefinition inUse(String id) {
+        ChainDefinition chain = defined(id);
+        if (chain.removed()) {
+            throw new CommandException(
+                    MessageCode.DEFINITION_REFUSED,
+                    id + " was removed",
+                    Advice.of(
+                            "To use the chain again, add it with its node: ",
+                            Remedy.run("chain add")
+                                    .with(id, "--key", Placeholder.KEY_FILE)
+                                    .asOptional()));
+        }
+        return chain;
+    }
+
+    /**
+     * Changes a chain, and returns when the asked member has applied the change.
+     *
+     * @param expected the definition from which the change was derived; null if there was none
+     * @return false if the chain had this definition already
+     */
+    public boolean define(ChainDefinition expected, ChainDefinition wanted) {
+        return dryRun ? check(expected, wanted) : send(expected, wanted, false);
+    }
+
+    /**
+     * Changes several chains with few calls, and returns when the asked member has applied all changes. Does nothing in a
+     * dry run. After a failure, some of the chains may be changed.
+     *
+     * @param changes each of another chain. A change that takes the node of another chain comes after the change that
+     *     frees the node
+     */
+    public void defineAll(List<Change> changes) {
+        if (!dryRun) {
+            read = null;
+            inCalls(changes).forEach(call -> connection.call(AdminRoute.DEFINE_CHAINS, new DefineChainsRequest(call)));
+        }
+    }
+
+    /** The changes of one call take effect in any order, so a node is never freed and taken in the same call. */
+    static List<List<Change>> inCalls(List<Change> changes) {
+        List<List<Change>> calls = new ArrayList<>();
+        Set<String> freed = new HashSet<>();
+        int bytes = 0;
+        for (Change change : changes) {
+            int size = AdminJson.bytes(change).length;
+            if (calls.isEmpty()
+                    || bytes + size > CALL_BYTES
+                    || ChainChanges.nodes(change.wanted()).stream().anyMatch(freed::contains)) {
+                calls.add(new ArrayList<>());
+                freed.clear();
+                bytes = 0;
+            }
+            calls.get(calls.size() - 1).add(change);
+            freed.addAll(ChainChanges.nodesOnlyOf(change.expected(), change.wanted()));
+            bytes += size;
+        }
+        return calls;
+    }
+
+    /** As {@link #define}, but changes nothing. Call it before a step that is hard to undo. */
+    public boolean check(ChainDefinition expected, ChainDefinition wanted) {
+        if (expected == null && definitions().upgradeDue()) {
+            return true; // The cluster has no chain that could conflict, and the real run upgrades its log.
+        }
+        return send(expected, wanted, true);
+    }
+
+    /**
+     * Lets a cluster without keys write the newest log entries, as its first enrolment would. Call it before the first
+     * definition of a chain or a relay. It does nothing in a dry run, or where the operator has to decide.
+     */
+    public void upgradeIfDue() {
+        if (dryRun || !definitions().upgradeDue()) {
+            return;
+        }
+        connection.onLeader(AdminRoute.FIRST_UPGRADE, new UpgradeRequest(), Remedy.run("cluster finalize-upgrade"));
+        long deadline = System.nanoTime() + UPGRADE_WAIT.toNanos();
+        // A follower applies the upgrade after the leader.
+        while (readAgain().upgradeDue() && System.nanoTime() - deadline < 0) {
+            try {
+                TimeUnit.NANOSECONDS.sleep(CHECK_INTERVAL.toNanos());
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new CommandException(MessageCode.OUTCOME_UNKNOWN, "interrupted", e);
+            }
+        }
+    }
+
+    private boolean send(ChainDefinition expected, ChainDefinition wanted, boolean onlyCheck) {
+        if (!onlyCheck) {
+            read = null;
+        }
+        return connection
+                .call(AdminRoute.DEFINE_CHAIN, new DefineChainRequest(expected, wanted, onlyCheck))
+                .changed();
+    }
+
+    private CommandException notDefined(String id, DefinitionsReport all) {
+        if (connection.configuration().chain(id).isPresent()) {
+            return new CommandException(
+                    MessageCode.DEFINITION_REFUSED,
+                    id + " is configured in " + connection.configuration().file() + ", not in the cluster",
+                    Advice.of(
+                            "To move it into the cluster, run: ",
+                            Remedy.run("chain adopt")
+                                    .with(id)
+                                    .at(connection.configuration().file())));
+        }
+        List<String> known = all.chains().stream()
+                .filter(chain -> !chain.removed())
+                .map(ChainDefinition::id)
+                .toList();
+        return new CommandException(
+                MessageCode.DEFINITION_REFUSED,
+                "the cluster defines no chain " + id + Text.meant(id, known),
+                Advice.of("To see the chains, run: ", Remedy.run("chain list").asOptional()));
+    }
+}

@@ -1,0 +1,207 @@
+package io.raftkms.signer.operator.chain;
+
+import io.raftkms.consensus.message.Advice;
+import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Placeholder;
+import io.raftkms.consensus.message.Remedy;
+import io.raftkms.signer.admin.api.ChainDefinition;
+import io.raftkms.signer.admin.api.ChainDefinition.RelayNode;
+import io.raftkms.signer.admin.api.ChainDraft;
+import io.raftkms.signer.admin.api.DefineChainsRequest;
+import io.raftkms.signer.admin.api.RelayDefinition;
+import io.raftkms.signer.admin.report.ClusterReport;
+import io.raftkms.signer.admin.report.LinkFacts;
+import io.raftkms.signer.operator.text.Text;
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+
+/**
+ * Adds a relay to many chains, or takes it out of them. All chains are checked before the first one changes, and a
+ * repetition changes only those that are left. Every method fails with {@link CommandException}.
+ */
+public final class NodeHosts {
+    /**
+     * What {@code --json} prints.
+     *
+     * @param inFiles the chains that the relay serves from its relay.toml; they are not changed
+     */
+    public record Result(boolean dryRun, List<Change> changes, List<String> inFiles) {
+        public void print(PrintWriter out) {
+            for (Change change : changes) {
+                out.println(change.chain().id());
+                ChainText.difference(change.before(), change.chain()).forEach(line -> out.println("  " + line));
+                change.nodes().forEach(node -> node.print(out));
+            }
+            if (changes.stream()
+                    .anyMatch(change ->
+                            change.chain().sharedKey() && !change.before().sharedKey())) {
+                out.println("shared_key lets several nodes request the same validator's votes. No node gets the key.");
+            }
+            if (!inFiles.isEmpty()) {
+                out.println("Configured in the relay's relay.toml, and skipped: " + String.join(", ", inFiles));
+            }
+            if (changes.isEmpty()) {
+                out.println("There is nothing to change.");
+            } else {
+                out.println(dryRun ? ChainText.DRY_RUN : "Changed " + Text.counted(changes.size(), "chain") + ".");
+            }
+        }
+    }
+
+    /** @param nodes the lines for the nodes that the change adds */
+    public record Change(ChainDefinition before, ChainDefinition chain, List<NodeSteps.NodeLine> nodes) {}
+
+    private final ChainClient cluster;
+    private final boolean dryRun;
+    private final ClusterReport status;
+    private final KnownChains known;
+
+    public NodeHosts(ChainClient cluster, boolean dryRun) {
+        this.cluster = cluster;
+        this.dryRun = dryRun;
+        this.status = cluster.connection().status();
+        this.known = new KnownChains(cluster, status);
+    }
+
+    /** Gives every chain of the relay {@code first} the same nodes behind the relay {@code standby}. */
+    public Result addStandby(String standby, String first) {
+        if (cluster.definitions().relay(standby).map(RelayDefinition::removed).orElse(true)) {
+            throw new CommandException(
+                    MessageCode.DEFINITION_REFUSED,
+                    "the cluster has not admitted a relay named " + standby + meant(standby),
+                    Advice.of(
+                            "Set up the relay first. Begin with: ",
+                            Remedy.run("cluster relay invite").with(standby).asOptional()));
+        }
+        List<ChainDefinition> chains = chainsOf(first);
+        if (chains.isEmpty()) {
+            throw unused(first);
+        }
+        return change(
+                first,
+                chains.stream().filter(chain -> !uses(chain, standby)).toList(),
+                chain -> withStandby(chain, standby, first));
+    }
+
+    private ChainDefinition withStandby(ChainDefinition chain, String standby, String first) {
+        RelayPorts ports = known.defaultPorts(chain.id());
+        List<RelayNode> nodes = new ArrayList<>(chain.relays());
+        for (RelayNode node : chain.relays()) {
+            if (node.relay().equals(first)) {
+                nodes.add(new RelayNode(standby, ports.choose(standby, Optional.of(node.port())), node.rpcPort()));
+            }
+        }
+        return new ChainDraft(chain).sharedKey(true).relays(nodes).definition();
+    }
+
+    /** Takes the relay out of every chain, unless a chain would lose its last node, or the only one that keeps up. */
+    public Result retire(String relay) {
+        List<ChainDefinition> chains = chainsOf(relay);
+        if (chains.isEmpty() && cluster.definitions().relay(relay).isEmpty()) {
+            throw unused(relay);
+        }
+        List<String> alone = chains.stream()
+                .filter(chain ->
+                        chain.validators().isEmpty() && others(chain, relay).isEmpty())
+                .map(ChainDefinition::id)
+                .toList();
+        if (!alone.isEmpty()) {
+            throw new CommandException(
+                    MessageCode.DEFINITION_REFUSED,
+                    "relay " + relay + " has the only node of " + String.join(", ", alone),
+                    Advice.of(
+                            "Add another host first. Replace NAME with that host's relay: ",
+                            Remedy.run("cluster relay standby")
+                                    .with(Placeholder.NAME, "--for", relay)
+                                    .asOptional()));
+        }
+        List<String> depending = new NodeSuccession(cluster.connection())
+                .dependingOn(relay, status).stream()
+                        .filter(id ->
+                                chains.stream().anyMatch(chain -> chain.id().equals(id)))
+                        .toList();
+        if (!depending.isEmpty()) {
+            throw new CommandException(
+                    MessageCode.DEFINITION_REFUSED,
+                    "relay " + relay + " has the only working node of " + String.join(", ", depending)
+                            + "; nothing was changed",
+                    "Wait until another node has caught up and asks for votes, and run this command again. To retire"
+                            + " the host anyway, stop its relay first.");
+        }
+        return change(
+                relay,
+                chains,
+                chain -> new ChainDraft(chain).relays(others(chain, relay)).definition());
+    }
+
+    private Result change(String relay, List<ChainDefinition> chains, UnaryOperator<ChainDefinition> edit) {
+        List<Change> changes = new ArrayList<>();
+        for (ChainDefinition before : chains) {
+            ChainDefinition wanted;
+            try {
+                wanted = edit.apply(before);
+            } catch (IllegalArgumentException e) {
+                throw new CommandException(MessageCode.DEFINITION_REFUSED, before.id() + ": " + e.getMessage(), e);
+            }
+            known.plan(wanted);
+            List<NodeSteps.NodeLine> added = new ArrayList<>(known.nodeLines(wanted));
+            added.removeAll(known.nodeLines(before));
+            changes.add(new Change(before, wanted, added));
+        }
+        if (!changes.isEmpty()) {
+            cluster.check(changes.get(0).before(), changes.get(0).chain());
+            cluster.defineAll(changes.stream()
+                    .map(change -> new DefineChainsRequest.Change(change.before(), change.chain()))
+                    .toList());
+        }
+        return new Result(dryRun, changes, inFiles(relay));
+    }
+
+    private List<String> inFiles(String relay) {
+        return status.relays().stream()
+                .filter(heard -> heard.name().equals(relay))
+                .flatMap(heard -> heard.links().stream())
+                .map(LinkFacts::chainId)
+                .filter(id -> known.inForce(id).isEmpty())
+                .distinct()
+                .toList();
+    }
+
+    private List<ChainDefinition> chainsOf(String relay) {
+        return known.definitions().stream()
+                .filter(chain -> !chain.removed() && uses(chain, relay))
+                .toList();
+    }
+
+    private static boolean uses(ChainDefinition chain, String relay) {
+        return chain.relays().stream().anyMatch(node -> node.relay().equals(relay));
+    }
+
+    private static List<RelayNode> others(ChainDefinition chain, String relay) {
+        return chain.relays().stream()
+                .filter(node -> !node.relay().equals(relay))
+                .toList();
+    }
+
+    private CommandException unused(String relay) {
+        return new CommandException(
+                MessageCode.DEFINITION_REFUSED,
+                "no chain that the cluster defines uses relay " + relay + meant(relay),
+                Advice.of(
+                        "To see the chains and their relays, run: ",
+                        Remedy.run("chain list").asOptional()));
+    }
+
+    private String meant(String relay) {
+        return Text.meant(
+                relay,
+                cluster.definitions().relays().stream()
+                        .map(RelayDefinition::name)
+                        .filter(name -> !name.equals(relay))
+                        .toList());
+    }
+}

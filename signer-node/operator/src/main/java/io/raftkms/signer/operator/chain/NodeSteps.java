@@ -1,0 +1,161 @@
+package io.raftkms.signer.operator.chain;
+
+import io.raftkms.consensus.message.Advice;
+import io.raftkms.consensus.message.Remedy;
+import io.raftkms.consensus.names.SocketAddressText;
+import io.raftkms.protocol.network.Network;
+import io.raftkms.signer.admin.api.ChainDefinition;
+import io.raftkms.signer.admin.api.ChainDefinition.RelayNode;
+import io.raftkms.signer.config.Configuration;
+import io.raftkms.signer.config.ValidatorSettings;
+import io.raftkms.signer.home.definitions.ResolvedChain;
+import io.raftkms.signer.operator.homes.KeyFileStep;
+import io.raftkms.signer.operator.homes.NoiseIdentities;
+import io.raftkms.signer.signing.link.ValidatorAddress;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.IntSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** What an operator does on a chain's nodes, so that they use the cluster and can no longer use the old signer. */
+public final class NodeSteps {
+    private static final String LOOPBACK = "127.0.0.1";
+
+    /**
+     * What a node needs in its config.toml.
+     *
+     * @param host where the node runs, in words
+     * @param line the setting; it has several lines if it belongs to a table
+     * @param note how to complete the setting; null if it is complete
+     */
+    public record NodeLine(String host, String line, String note) {
+        String text() {
+            return "In config.toml of the node on " + host + ":\n"
+                    + line.indent(2).stripTrailing() + (note == null ? "" : "\n" + note);
+        }
+
+        public void print(PrintWriter out) {
+            text().lines().forEach(one -> out.println("  " + one));
+        }
+    }
+
+    private final ResolvedChain chain;
+    private final Network network;
+
+    public NodeSteps(ResolvedChain chain) {
+        this.chain = chain;
+        this.network = chain.nodeNetwork();
+    }
+
+    /** @param file the configuration of the member that the command asks */
+    public static NodeSteps of(Configuration file, ChainDefinition chain) {
+        return new NodeSteps(ResolvedChain.of(file, chain));
+    }
+
+    /** One paragraph for each node, with its setting. Empty if the chain names no node. */
+    public List<String> settings() {
+        return lines().stream().map(NodeLine::text).toList();
+    }
+
+    /** The numbered steps from stopping the old signer up to, but without, starting the node. */
+    public String switchOver() {
+        List<String> steps = new ArrayList<>();
+        steps.add("If the node uses a remote signer, stop that signer now. Disable its service, or delete " + chain.id()
+                + " from its configuration, so that a reboot cannot bring it back.");
+        steps.add("Stop the node.");
+        steps.add(KeyFileStep.of(network, chain.id()));
+        List<String> settings = settings();
+        steps.addAll(
+                settings.isEmpty()
+                        ? List.of("In the node's config.toml, set " + network.signerSettingName()
+                                + " to the address that its relay dials.")
+                        : settings);
+        if (chain.nodes().stream()
+                .anyMatch(node -> node.address() instanceof ValidatorAddress.Tcp tcp && !tcp.isNoise())) {
+            steps.add("In the node's firewall, allow only the members to reach that port.");
+        }
+        return IntStream.range(0, steps.size())
+                .mapToObj(i -> (i + 1) + ". " + steps.get(i).replace("\n", "\n   "))
+                .collect(Collectors.joining("\n"));
+    }
+
+    /**
+     * A warning for each relay port that the old signer may dial too. A takeover does not know the old signer's
+     * configuration, so this covers every port outside the range from which {@code chain add} chooses.
+     */
+    public List<String> warnings() {
+        return chain.relays().stream()
+                .filter(node -> !KnownChains.isOwnPort(node.port()))
+                .map(node -> "The old signer may use port " + node.port() + " too. " + danger(node) + ".")
+                .toList();
+    }
+
+    /** A warning if a relay has a port that the old signer is known to dial, with the command that changes the port. */
+    public Optional<Advice> sharedPort(Set<Integer> oldPorts, IntSupplier freePort) {
+        List<String> moved = new ArrayList<>();
+        for (RelayNode node : chain.relays()) {
+            int port = oldPorts.contains(node.port()) ? freePort.getAsInt() : node.port();
+            moved.addAll(List.of("--relay", new RelayNode(node.relay(), port, node.rpcPort()).text()));
+        }
+        return chain.relays().stream()
+                .filter(node -> oldPorts.contains(node.port()))
+                .findFirst()
+                .map(node -> Advice.of(
+                        "warning: the old signer uses port " + node.port() + " too. " + danger(node) + ": ",
+                        Remedy.run("chain set").with(chain.id(), moved).asOptional()));
+    }
+
+    private static String danger(RelayNode node) {
+        return "If that signer is started again, it can take the node from relay " + node.relay()
+                + " and double-sign. To prevent that, give the relay a different port before the takeover";
+    }
+
+    public List<NodeLine> lines() {
+        return Stream.concat(
+                        chain.relays().stream().map(this::line),
+                        chain.nodes().stream().map(this::line))
+                .toList();
+    }
+
+    private NodeLine line(RelayNode node) {
+        String relay = "relay " + node.relay();
+        return line(
+                "the host of " + relay,
+                "tcp://" + new SocketAddressText(LOOPBACK, node.port()),
+                identityNote(relay, ValidatorSettings.DEFAULT_SECRET_KEY));
+    }
+
+    private NodeLine line(ValidatorSettings node) {
+        if (!(node.address() instanceof ValidatorAddress.Tcp tcp)) {
+            return line("this member's host", node.address().toString(), null);
+        }
+        if (!tcp.isNoise()) {
+            return line(tcp.host(), "tcp://" + tcp.listenAddress(), identityNote("each member", node.secretKey()));
+        }
+        Optional<String> signer = NoiseIdentities.peerId(node.secretKey()).map(Object::toString);
+        return line(
+                tcp.host(),
+                ValidatorAddress.NOISE + signer.orElse("PEER_ID") + "@" + tcp.listenAddress(),
+                signer.isPresent()
+                        ? null
+                        : "Replace PEER_ID with the peer id of " + node.secretKey() + ", which cannot be read now.");
+    }
+
+    private NodeLine line(String host, String address, String note) {
+        return new NodeLine(host, String.join("\n", network.signerSetting(chain.id(), address)), note);
+    }
+
+    private String identityNote(String signer, Path identity) {
+        return network.signerList()
+                .map(list -> "In the same table, set " + list + " to a list with only the public_key_hex of " + signer
+                        + ". To see that value, run this in its home: "
+                        + Remedy.local("softsign show").with("--json", identity))
+                .orElse(null);
+    }
+}

@@ -1,0 +1,112 @@
+package io.raftkms.signer.operator.chain;
+
+import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.signer.admin.api.ChainDefinition;
+import io.raftkms.signer.admin.api.ChainDefinition.RelayNode;
+import io.raftkms.signer.admin.api.DefineChainsRequest.Change;
+import io.raftkms.signer.admin.api.RelayPort;
+import io.raftkms.signer.admin.calls.AdminRoute;
+import io.raftkms.signer.admin.report.ClusterReport;
+import io.raftkms.signer.admin.report.LeavingNode;
+import io.raftkms.signer.marks.rpc.NodeRpc;
+import io.raftkms.signer.marks.rpc.NodeStatus;
+import io.raftkms.signer.operator.connection.MemberConnection;
+import io.raftkms.signer.operator.rpc.ChainReading;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** Finds the chains that would lose their only working node, for every command that takes a node away. */
+public final class NodeSuccession {
+    /** Long enough for the next reports of the relays, and too short for a node that lags to pass. */
+    private static final Duration PATIENCE = Duration.ofSeconds(3);
+
+    private static final Duration RPC_LIMIT = Duration.ofSeconds(2);
+
+    private final MemberConnection connection;
+    private final Map<String, Boolean> following = new HashMap<>();
+
+    public NodeSuccession(MemberConnection connection) {
+        this.connection = connection;
+    }
+
+    /**
+     * The ids of the chains on which no other node keeps up with the nodes of this relay. Waits a few seconds if there
+     * are any.
+     *
+     * @param status from a moment at which the relay still served its nodes
+     */
+    public List<String> dependingOn(String relay, ClusterReport status) {
+        Map<String, Set<String>> leaving = new HashMap<>();
+        status.relays().stream()
+                .filter(heard -> heard.name().equals(relay))
+                .flatMap(heard -> heard.links().stream())
+                .forEach(link -> leaving.put(link.chainId(), Set.of(relay)));
+        return depending(leaving, status);
+    }
+
+    /** A warning if a change keeps some of a chain's nodes, but not the one that works. */
+    public Optional<String> warningAbout(List<Change> changes) {
+        Map<String, Set<String>> leaving = new HashMap<>();
+        for (Change change : changes) {
+            Set<String> names = change.expected() == null ? new HashSet<>() : names(change.expected());
+            if (names.removeAll(names(change.wanted())) && !names.isEmpty()) {
+                leaving.put(change.wanted().id(), names);
+            }
+        }
+        return leaving.isEmpty() ? Optional.empty() : warning(depending(leaving, connection.status()));
+    }
+
+    /** For a command that takes the node away all the same. */
+    public static Optional<String> warning(List<String> chains) {
+        return chains.isEmpty()
+                ? Optional.empty()
+                : Optional.of("warning: no remaining node of " + String.join(", ", chains)
+                        + " keeps up with the chain. The validator misses blocks until one does.");
+    }
+
+    private List<String> depending(Map<String, Set<String>> leaving, ClusterReport status) {
+        List<LeavingNode> open = LeavingNode.notReplaced(LeavingNode.in(status, leaving), status, this::follows);
+        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        while (!open.isEmpty() && System.nanoTime() - deadline < 0) {
+            MemberConnection.pause();
+            open = LeavingNode.notReplaced(open, connection.status(), this::follows);
+        }
+        return open.stream().map(LeavingNode::chainId).toList();
+    }
+
+    /** Only a node whose own RPC shows that it is behind does not count. */
+    private boolean follows(LeavingNode leaving, String name) {
+        return following.computeIfAbsent(
+                leaving.chainId() + " " + name,
+                any -> connection.get(AdminRoute.DEFINITIONS).chain(leaving.chainId()).stream()
+                        .flatMap(chain -> chain.relays().stream())
+                        .filter(node -> node.relay().equals(name) && node.rpcPort() != RelayNode.NO_RPC)
+                        .flatMap(node -> status(leaving.chainId(), node).stream())
+                        .noneMatch(node -> node.catchingUp() || node.height() + 1 < leaving.height()));
+    }
+
+    private Optional<NodeStatus> status(String chainId, RelayNode node) {
+        RelayPort port = new RelayPort(node.relay(), node.rpcPort());
+        try {
+            return Optional.of(new NodeRpc(port, chainId, ChainReading.through(connection), RPC_LIMIT).status(chainId));
+        } catch (IOException unreadable) {
+            return Optional.empty();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new CommandException(MessageCode.OUTCOME_UNKNOWN, "interrupted", e);
+        }
+    }
+
+    private static Set<String> names(ChainDefinition chain) {
+        Set<String> names = new HashSet<>(chain.validators());
+        chain.relays().forEach(node -> names.add(node.relay()));
+        return names;
+    }
+}

@@ -1,0 +1,57 @@
+package io.raftkms.signer.operator.chain;
+
+import io.raftkms.signer.operator.keys.HorcruxConfiguration;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** The home of the signer from which {@code chain add --from} takes chains. Failures are {@code CommandException}s. */
+public interface OldSigner {
+    /**
+     * @param path the configuration file of tmkms or Horcrux, or its directory
+     * @param threshold splits whole keys; null to keep them whole
+     */
+    static OldSigner at(Path path, Path currentDirectory, Integer threshold) {
+        Path home = path.endsWith(HorcruxConfiguration.FILE) ? path.getParent() : path;
+        if (!home.equals(path) || Files.exists(home.resolve(HorcruxConfiguration.FILE))) {
+            return new HorcruxChains(home, threshold);
+        }
+        Path inside = path.resolve("tmkms.toml");
+        return new TmkmsChains(Files.exists(inside) ? inside : path, currentDirectory, threshold);
+    }
+
+    List<String> chainIds();
+
+    /** False for a chain that is only left over in the configuration. */
+    default boolean isUsed(String id) {
+        return true;
+    }
+
+    /** Reads one of the {@link #chainIds}. Its failure concerns no other chain. */
+    IncomingChain chain(String id);
+
+    /**
+     * Finds a key of a home that was copied from another host, or out of a container. Never use this for a state file,
+     * whose copy is outdated.
+     *
+     * @return the configured path if it is readable; else its longest ending that exists in the home, if there is any
+     */
+    static Optional<Path> findKey(Path configured, Path home) {
+        int names = configured.getNameCount();
+        return Stream.concat(
+                        Stream.of(configured),
+                        IntStream.range(0, names).mapToObj(first -> home.resolve(configured.subpath(first, names))))
+                .filter(Files::isReadable)
+                .findFirst();
+    }
+
+    /** Tells the operator if the key comes from a different place than the configuration says. */
+    static Optional<String> movedNote(Path configured, Path found) {
+        return configured.equals(found)
+                ? Optional.empty()
+                : Optional.of(configured + " is not readable here, so " + found + " is used instead.");
+    }
+}

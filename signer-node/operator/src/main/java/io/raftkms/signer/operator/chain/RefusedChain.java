@@ -1,0 +1,50 @@
+package io.raftkms.signer.operator.chain;
+
+import io.raftkms.consensus.message.Advice;
+import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.CommandException.Failure;
+import io.raftkms.consensus.message.ExitCode;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.signer.admin.api.RemedyReport;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * A chain that a command for several chains has left out. One chain's problem does not hold up the others.
+ *
+ * @param next what to do; null if the cause says it
+ */
+public record RefusedChain(String chainId, String cause, String next, List<RemedyReport> remedies) {
+    /** Collects the chains that one command leaves out. */
+    public static final class Collector {
+        private final List<RefusedChain> chains = new ArrayList<>();
+        private final List<Failure> failures = new ArrayList<>();
+
+        public void add(String chainId, CommandException failed, Path configuration) {
+            Failure first = failed.failures().get(0);
+            Advice advice = first.advice().at(configuration);
+            chains.add(new RefusedChain(
+                    chainId,
+                    first.detail(),
+                    first.toDo().isPresent() ? advice.sentence() : null,
+                    RemedyReport.of(advice)));
+            for (Failure one : failed.failures()) {
+                MessageCode code =
+                        one.code().exitCode() == ExitCode.CONFIGURATION ? one.code() : MessageCode.DEFINITION_REFUSED;
+                failures.add(Failure.of(code, chainId + " was skipped: " + one.detail(), one.advice()));
+            }
+        }
+
+        public List<RefusedChain> chains() {
+            return List.copyOf(chains);
+        }
+
+        /** @throws CommandException with the failures of all chains */
+        public void requireNone() {
+            if (!failures.isEmpty()) {
+                throw new CommandException(failures);
+            }
+        }
+    }
+}

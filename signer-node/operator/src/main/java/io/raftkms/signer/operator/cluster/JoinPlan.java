@@ -1,0 +1,183 @@
+package io.raftkms.signer.operator.cluster;
+
+import io.raftkms.consensus.MemberId;
+import io.raftkms.consensus.message.Advice;
+import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.CommandException.Failure;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Remedy;
+import io.raftkms.signer.admin.api.RemoveMemberRequest;
+import io.raftkms.signer.admin.report.ClusterReport;
+import io.raftkms.signer.admin.report.ClusterReport.Member;
+import io.raftkms.signer.admin.report.MemberFacts;
+import io.raftkms.signer.admin.report.SpareShares;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The next step of adding or replacing a member, as a pure function of the status. Nothing is stored between two runs,
+ * so an interrupted command is simply run again, on any member with keys. The first row that matches decides.
+ *
+ * <table>
+ *   <caption>The next step</caption>
+ *   <tr><td>the asked member is a witness or a listener<td>refuse
+ *   <tr><td>the new member is not in the cluster, and:<td>
+ *   <tr><td>- neither is the old one, or another member has the address<td>refuse
+ *   <tr><td>- its id is unknown<td>find it
+ *   <tr><td>- the keys could not do without the old member<td>wait
+ *   <tr><td>- otherwise<td>add it
+ *   <tr><td>its name belongs to a member with another address or role<td>refuse
+ *   <tr><td>it does not answer, or hears no leader<td>wait
+ *   <tr><td>this run has not sent it the keys<td>send them
+ *   <tr><td>it lacks a key or an empty share file, or the keys could not do without the old member<td>wait
+ *   <tr><td>the old member leads<td>move leadership
+ *   <tr><td>the old member is in the cluster<td>remove it
+ *   <tr><td>the new member lacks a share<td>get the holders' consent
+ *   <tr><td>otherwise<td>done
+ * </table>
+ *
+ * <p>The new member is added first, so the cluster never has fewer voters than before. It gets its share last, so the
+ * key never has more holders than before: a fifth holder would void the guarantee of 3 of 4.
+ */
+final class JoinPlan {
+    private final JoinGoal goal;
+    private final ClusterReport report;
+    private final Optional<Member> old;
+    private final JoinShares shares;
+
+    private JoinPlan(JoinGoal goal, ClusterReport report) {
+        this.goal = goal;
+        this.report = report;
+        this.old = goal.old().flatMap(this::named);
+        this.shares = new JoinShares(goal, report);
+    }
+
+    /**
+     * @param found the id with which the new member has answered at its address in this run
+     * @param keysSent whether this run has sent the keys
+     */
+    static JoinStep next(JoinGoal goal, ClusterReport report, Optional<MemberId> found, boolean keysSent) {
+        JoinPlan plan = new JoinPlan(goal, report);
+        if (plan.named(report.self()).filter(JoinPlan::holdsKeys).isEmpty()) {
+            return refuse(
+                    report.self() + " is not a voter with keys",
+                    Advice.of("Run this on a member that has the keys: ", goal.command()));
+        }
+        return plan.named(goal.name())
+                .map(joined -> plan.afterAdding(joined, keysSent))
+                .orElseGet(() -> plan.beforeAdding(found));
+    }
+
+    private JoinStep beforeAdding(Optional<MemberId> found) {
+        Optional<Member> occupant =
+                report.members().stream().filter(goal::isAddressOf).findFirst();
+        if (goal.old().isPresent() && old.isEmpty()) {
+            return refuse(
+                    "no member is named " + goal.old().get() + "; nothing was changed",
+                    Advice.of(
+                            "Check the name in " + Remedy.named("cluster status")
+                                    + ". If the member was already removed, run: ",
+                            goal.replacing(Optional.empty()).command()));
+        }
+        if (occupant.filter(Member::reachable).isPresent()) {
+            return refuse(
+                    occupant.get().name() + " is running at " + occupant.get().address() + "; nothing was changed",
+                    Advice.of("Check the new member's address. A new member can take over an address only after the"
+                            + " old member has stopped."));
+        }
+        if (occupant.isPresent() && !occupant.equals(old)) {
+            return refuse(
+                    occupant.get().address() + " is the address of "
+                            + occupant.get().name() + "; nothing was changed",
+                    Advice.of(
+                            "If that host was reinstalled, run: ",
+                            goal.replacing(Optional.of(occupant.get().name())).command()));
+        }
+        if (found.isEmpty()) {
+            return new JoinStep.Find();
+        }
+        return whyKeysForbid(!goal.listener() && !found.get().isWitness())
+                .<JoinStep>map(JoinStep.Wait::new)
+                .orElseGet(() -> new JoinStep.Add(found.get(), occupant.isPresent()));
+    }
+
+    private JoinStep afterAdding(Member joined, boolean keysSent) {
+        if (!goal.isAddressOf(joined) || joined.listener() != goal.listener()) {
+            return refuse(
+                    joined.name() + " is already the name of the " + (joined.listener() ? "listener" : "voter") + " at "
+                            + joined.address() + "; nothing was changed",
+                    Advice.of("Check the address. A new member needs a name that no other member has."));
+        }
+        if (joined.facts() == null || "".equals(joined.facts().follows())) {
+            return new JoinStep.Wait(Failure.of(
+                    MessageCode.GROUP_NO_ANSWER,
+                    joined.name() + " is in the cluster, but does not answer or hears no leader",
+                    Advice.of(
+                            "Start it, check the firewalls, and repeat this command. To give up on it, run: ",
+                            Remedy.run("cluster remove").with(joined.name()))));
+        }
+        boolean signs = holdsKeys(joined);
+        if (signs && !keysSent && !joined.name().equals(report.self())) {
+            return new JoinStep.SendKeys();
+        }
+        Optional<Failure> obstacle =
+                whyKeysForbid(signs).or(() -> signs ? new JoinKeys(goal, report, joined).missing() : Optional.empty());
+        if (obstacle.isPresent()) {
+            return new JoinStep.Wait(obstacle.get());
+        }
+        Optional<JoinStep.Consent> consent = signs ? shares.consent() : Optional.empty();
+        if (old.isEmpty()) {
+            return consent.<JoinStep>map(step -> step)
+                    .orElseGet(() -> new JoinStep.Done(new MemberId(joined.name(), joined.nonce())));
+        }
+        if (old.get().name().equals(report.leader())) {
+            return new JoinStep.MoveLeadership(nextLeader(old.get()));
+        }
+        // The leader's own checks would demand the share that the new member must not have yet.
+        RemoveMemberRequest request = consent.isPresent()
+                ? new RemoveMemberRequest(old.get().name(), null, true)
+                : new RemoveMemberRequest(old.get().name(), signs ? joined.name() : null, goal.allowNoSpare());
+        return new JoinStep.Remove(request, consent);
+    }
+
+    /** @param signs whether the new member is to hold keys */
+    private Optional<Failure> whyKeysForbid(boolean signs) {
+        if (signs) {
+            return shares.obstacle();
+        }
+        try {
+            old.ifPresent(leaving ->
+                    SpareShares.require(report, new RemoveMemberRequest(leaving.name(), null, goal.allowNoSpare())));
+            return Optional.empty();
+        } catch (CommandException refused) {
+            return Optional.of(refused.failures().get(0));
+        }
+    }
+
+    /** Prefers a member that has been running for a while: its connections to nodes and relays are open. */
+    private Optional<String> nextLeader(Member leader) {
+        List<MemberFacts.Key> keys = leader.facts() == null
+                ? List.of()
+                : leader.facts().keys().stream().filter(MemberFacts.Key::usable).toList();
+        return report.answering().stream()
+                .filter(one ->
+                        holdsKeys(one) && !one.equals(leader) && !one.name().equals(goal.name()))
+                .filter(one -> one.facts().place() != null && one.facts().keys().containsAll(keys))
+                .filter(one -> !one.facts().keptFromLeading() && !one.facts().isFull())
+                .max(Comparator.comparingLong(one -> one.facts().place().appliedIndex()))
+                .map(Member::name);
+    }
+
+    static boolean holdsKeys(Member member) {
+        return !member.listener() && !member.witness();
+    }
+
+    private Optional<Member> named(String name) {
+        return report.members().stream().filter(one -> one.name().equals(name)).findFirst();
+    }
+
+    private static JoinStep refuse(String why, Advice advice) {
+        return new JoinStep.Refuse(Failure.of(MessageCode.GROUP_CHANGE_FAILED, why, advice));
+    }
+}

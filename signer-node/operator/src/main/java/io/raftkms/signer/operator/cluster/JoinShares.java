@@ -1,0 +1,199 @@
+package io.raftkms.signer.operator.cluster;
+
+import io.raftkms.consensus.message.Advice;
+import io.raftkms.consensus.message.CommandException.Failure;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Remedy;
+import io.raftkms.signer.admin.report.ClusterReport;
+import io.raftkms.signer.admin.report.ClusterReport.Member;
+import io.raftkms.signer.admin.report.FittingShares;
+import io.raftkms.signer.admin.report.Quorum;
+import io.raftkms.signer.admin.report.StoredKeyHolders;
+import io.raftkms.signer.admin.report.Tolerance;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The part of {@link JoinPlan} about threshold keys: whether the holders that stay can give the new member a share, and
+ * what they must consent to. A replacement keeps the threshold. An additional holder raises it if the key would
+ * otherwise lose its protection against a compromised leader, so 3 of 4 becomes 4 of 5.
+ */
+final class JoinShares {
+    private final JoinGoal goal;
+    private final ClusterReport report;
+    private final Tolerance tolerance;
+
+    /** The keys of which the new member has no fitting share. */
+    private final List<FittingShares> waiting;
+
+    JoinShares(JoinGoal goal, ClusterReport report) {
+        this.goal = goal;
+        this.report = report;
+        this.tolerance = new Tolerance(report);
+        this.waiting = tolerance.shares().stream()
+                .filter(key -> !key.fitting().contains(goal.name()))
+                .toList();
+    }
+
+    /** Why the new member could not get its shares once the old member is gone. */
+    Optional<Failure> obstacle() {
+        return waiting.stream()
+                .flatMap(key -> tooFew(key).or(() -> tooOld(key)).or(() -> weakened(key)).stream())
+                .findFirst()
+                .or(this::notOpen);
+    }
+
+    private Optional<Failure> tooFew(FittingShares key) {
+        List<String> left = staying(key);
+        if (left.size() >= key.threshold()) {
+            return Optional.empty();
+        }
+        return Optional.of(Failure.of(
+                MessageCode.SHARES_TOO_FEW,
+                "a new share of key " + key.address() + " needs " + key.threshold() + " holders that stay, and "
+                        + (left.isEmpty() ? "none" : "only " + String.join(", ", left)) + " can take part",
+                "Start the members that are down, or give another member a share with `"
+                        + Remedy.named("cluster shares repair") + "`. Then repeat this command."));
+    }
+
+    private Optional<Failure> tooOld(FittingShares key) {
+        return report.answering().stream()
+                .filter(one -> staying(key).contains(one.name()) && ShareOutlook.isOlder(one))
+                .findFirst()
+                .map(one -> Failure.of(
+                        MessageCode.MEMBER_TOO_OLD,
+                        one.name() + " runs a release that cannot create a share for a new member",
+                        "Upgrade " + one.name() + ", and repeat this command."));
+    }
+
+    private Optional<Failure> weakened(FittingShares key) {
+        if (higherThreshold(key).isEmpty()) {
+            return Optional.empty();
+        }
+        String why = "with one more holder, key " + key.address()
+                + " needs a higher threshold to stay protected against a compromised leader";
+        if (goal.old().isPresent()) {
+            return report.members().stream()
+                    .filter(one -> goal.replaces(one.name()) && !holders(key).contains(one.name()))
+                    .findFirst()
+                    .map(keyless -> Failure.of(
+                            MessageCode.GROUP_CHANGE_FAILED,
+                            keyless.name() + " holds no share, and " + why,
+                            Advice.of(
+                                    "Add the new member with this command, and remove " + keyless.name()
+                                            + " afterward: ",
+                                    goal.replacing(Optional.empty()).command())));
+        }
+        return holders(key).stream()
+                .filter(name -> !key.fitting().contains(name))
+                .findFirst()
+                .map(silent -> Failure.of(
+                        MessageCode.GROUP_NO_ANSWER,
+                        why + ". All holders must take part in that, but " + silent + " does not answer",
+                        Advice.of(
+                                "Start " + silent + ", and repeat this command. If " + silent + " is lost, run: ",
+                                goal.replacing(Optional.of(silent)).command())));
+    }
+
+    /** Nothing says how many shares fit while no member has opened its own, for example without the passphrase. */
+    private Optional<Failure> notOpen() {
+        return StoredKeyHolders.all(report).stream()
+                .filter(StoredKeyHolders::shared)
+                .map(StoredKeyHolders::address)
+                .filter(address -> tolerance.shares().stream()
+                        .noneMatch(open -> open.address().equals(address)))
+                .findFirst()
+                .map(address -> Failure.of(
+                        MessageCode.SHARES_TOO_FEW,
+                        "the shares of key " + address + " are stored but not open, so " + goal.name()
+                                + " cannot get one",
+                        "Fix the cause that `" + Remedy.named("status")
+                                + "` shows, or delete the key on every member with `" + Remedy.named("key delete")
+                                + "`. Then repeat this command."));
+    }
+
+    /**
+     * What the holders must know before they consent to a replacement that ends a key's protection. That is right for 3
+     * of 5. But the status looks the same for 3 of 4, if the old member was silent and had no share, or was mistyped.
+     */
+    Advice warning() {
+        if (goal.old().isEmpty() || report.members().stream().anyMatch(one -> goal.replaces(one.name()))) {
+            return Advice.NONE;
+        }
+        return waiting.stream()
+                .filter(key -> higherThreshold(key).isPresent())
+                .findFirst()
+                .map(key -> Advice.of(
+                        "\nWARNING: consent only if " + goal.old().get() + " had a share. Key " + key.address()
+                                + " will have " + key.threshold() + " of "
+                                + (holders(key).size() + 1)
+                                + " shares, which does not protect against a compromised leader. To raise the"
+                                + " threshold instead, run: ",
+                        goal.replacing(Optional.empty()).command().asOptional()))
+                .orElse(Advice.NONE);
+    }
+
+    /** The next consent; empty if the new member has all its shares. Higher thresholds come before repairs. */
+    Optional<JoinStep.Consent> consent() {
+        for (FittingShares key : goal.old().isPresent() ? List.<FittingShares>of() : waiting) {
+            Optional<Integer> threshold = higherThreshold(key);
+            if (threshold.isEmpty()) {
+                continue;
+            }
+            List<String> receivers = withNewMember(holders(key));
+            boolean suitsAll = tolerance.shares().stream()
+                    .allMatch(other -> withNewMember(holders(other)).equals(receivers)
+                            && threshold.equals(
+                                    waiting.contains(other) ? higherThreshold(other) : Optional.of(other.threshold())));
+            // A key that no chain uses cannot be selected. It signs nothing, so a repair is enough.
+            Optional<String> chain =
+                    suitsAll ? Optional.empty() : key.chains().stream().findFirst();
+            if (suitsAll || chain.isPresent()) {
+                return Optional.of(consent(
+                        suitsAll ? waiting : List.of(key),
+                        Optional.of(new JoinStep.Raise(threshold.get(), receivers, chain))));
+            }
+        }
+        return waiting.isEmpty() ? Optional.empty() : Optional.of(consent(waiting, Optional.empty()));
+    }
+
+    private JoinStep.Consent consent(List<FittingShares> keys, Optional<JoinStep.Raise> raise) {
+        return new JoinStep.Consent(
+                keys.stream().mapToInt(FittingShares::threshold).max().orElseThrow(),
+                keys.stream()
+                        .flatMap(key -> staying(key).stream())
+                        .distinct()
+                        .sorted()
+                        .toList(),
+                raise,
+                keys.stream().collect(Collectors.toMap(FittingShares::address, FittingShares::generation)));
+    }
+
+    /** The threshold that keeps the key's protection with one more holder, if the present one does not. */
+    private Optional<Integer> higherThreshold(FittingShares key) {
+        int now = holders(key).size();
+        int needed = Quorum.thresholdAgainstIntruder(now + 1);
+        boolean protectedNow = key.threshold() >= Quorum.thresholdAgainstIntruder(now);
+        boolean leavesSpare = needed <= now;
+        return Optional.of(needed).filter(any -> protectedNow && needed > key.threshold() && leavesSpare);
+    }
+
+    /** The other members that have a share, or may have one because they do not answer. */
+    private List<String> holders(FittingShares key) {
+        return report.members().stream()
+                .filter(JoinPlan::holdsKeys)
+                .map(Member::name)
+                .filter(name -> !name.equals(goal.name()) && !tolerance.lacksShare(name, key))
+                .toList();
+    }
+
+    private List<String> withNewMember(List<String> holders) {
+        return Stream.concat(holders.stream(), Stream.of(goal.name())).sorted().toList();
+    }
+
+    private List<String> staying(FittingShares key) {
+        return key.fitting().stream().filter(name -> !goal.replaces(name)).toList();
+    }
+}

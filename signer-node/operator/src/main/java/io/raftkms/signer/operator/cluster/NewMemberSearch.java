@@ -1,0 +1,68 @@
+package io.raftkms.signer.operator.cluster;
+
+import io.raftkms.consensus.MemberFaultException;
+import io.raftkms.consensus.MemberId;
+import io.raftkms.consensus.PlainCause;
+import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Remedy;
+import io.raftkms.consensus.names.HostPort;
+import io.raftkms.consensus.tls.MemberTls;
+import io.raftkms.signer.config.ClusterSettings;
+import io.raftkms.signer.config.Configuration;
+import io.raftkms.signer.operator.init.MemberArgument;
+import java.io.IOException;
+import java.time.Clock;
+import java.time.Duration;
+
+/** Learns a new member's id from the certificate on its peer port, so that the operator does not have to copy it. */
+final class NewMemberSearch {
+    private static final Duration HANDSHAKE = Duration.ofSeconds(3);
+
+    private NewMemberSearch() {}
+
+    /**
+     * Makes one handshake, with the certificate of the configuration's member.
+     *
+     * @throws CommandException {@code GROUP_NO_ANSWER} if no member of this cluster answers there yet
+     */
+    static MemberId find(Configuration own, MemberArgument wanted, Clock clock) {
+        HostPort port = new HostPort(wanted.host(), wanted.peerPort());
+        String address = HostPort.of(wanted.host(), wanted.peerPort());
+        MemberId found;
+        try {
+            found = tls(own, clock).identify(port, HANDSHAKE);
+        } catch (IOException e) {
+            throw new CommandException(
+                    MessageCode.GROUP_NO_ANSWER,
+                    wanted.name() + " does not answer at " + address + ": " + PlainCause.of(e),
+                    "Run `" + Remedy.named("join") + "` on the new host, and open its ports " + wanted.raftPort()
+                            + " and " + wanted.peerPort() + " to the members. Then repeat this command.");
+        }
+        if (!found.name().equals(wanted.name())) {
+            throw new CommandException(
+                    MessageCode.GROUP_CHANGE_FAILED,
+                    "the member at " + address + " is named " + found.name() + ", not " + wanted.name()
+                            + "; nothing was changed",
+                    "Use the name and the address of the invitation.");
+        }
+        return found;
+    }
+
+    private static MemberTls tls(Configuration own, Clock clock) {
+        ClusterSettings cluster = own.cluster()
+                .orElseThrow(() -> new CommandException(
+                        MessageCode.NO_CLUSTER_TABLE,
+                        own.file() + " has no [cluster] table, so there is no cluster to join",
+                        "To turn a single member into a cluster, use `" + Remedy.named("cluster grow") + "`."));
+        try {
+            return MemberTls.load(
+                    own.memberSettings(cluster.id(), cluster.self().id()),
+                    cluster.self().host(),
+                    clock,
+                    (fault, detail) -> {});
+        } catch (MemberFaultException unusable) {
+            throw new CommandException(unusable.fault(), unusable.getMessage(), unusable);
+        }
+    }
+}

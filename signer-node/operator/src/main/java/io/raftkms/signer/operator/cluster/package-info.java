@@ -1,0 +1,2 @@
+/** Adds, replaces and removes members. */
+package io.raftkms.signer.operator.cluster;

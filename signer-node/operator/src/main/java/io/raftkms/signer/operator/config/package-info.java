@@ -1,0 +1,2 @@
+/** Checks the files that a configuration names. */
+package io.raftkms.signer.operator.config;

@@ -1,0 +1,337 @@
+package io.raftkms.signer.operator.doctor;
+
+import io.raftkms.consensus.MemberFaultException;
+import io.raftkms.consensus.MemberSettings;
+import io.raftkms.consensus.MemberSettings.Timeouts;
+import io.raftkms.consensus.message.Remedy;
+import io.raftkms.consensus.tls.MemberCertificates.CertificateFacts;
+import io.raftkms.consensus.tls.MemberTls;
+import io.raftkms.signer.config.ChainSettings;
+import io.raftkms.signer.config.ClusterSettings;
+import io.raftkms.signer.config.Configuration;
+import io.raftkms.signer.config.KeySettings.ThresholdSettings;
+import io.raftkms.signer.signing.link.ValidatorAddress;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.net.UnknownHostException;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Measures the round trip to every other member, at its Raft and peer ports, and tries TLS with those that run.
+ *
+ * <p>A validator node takes any connection to its privval port for its signer, and loses seconds with it. So this class
+ * never connects to a port with the number of such a port, on any host: names and forwarded ports can hide that two
+ * addresses are the same.
+ */
+public final class PeerChecks {
+    private final Configuration configuration;
+    private final ClusterSettings cluster;
+    private final Clock clock;
+    /** Round trips to the other voters that answered. */
+    private final List<Duration> voters = new ArrayList<>();
+
+    /** @param cluster of the configuration */
+    public PeerChecks(Configuration configuration, ClusterSettings cluster, Clock clock) {
+        this.configuration = configuration;
+        this.cluster = cluster;
+        this.clock = clock;
+    }
+
+    /** Connects to all of them, one after the other; returns one finding for each. */
+    public List<Finding> measure() {
+        Optional<MemberTls> tls = tls();
+        return cluster.members().stream()
+                .filter(member -> !member.id().equals(cluster.self().id()))
+                .map(member -> check(member, tls))
+                .toList();
+    }
+
+    /** The longest round trip to another voter; empty if none answered. */
+    public Optional<Duration> farthest() {
+        return voters.stream().max(Comparator.naturalOrder());
+    }
+
+    /**
+     * How long a vote waits for the majority if this member leads, and whether guessing saves that; empty within one site,
+     * or if too few voters answered.
+     */
+    public Optional<Finding> waiting() {
+        long all =
+                cluster.members().stream().filter(member -> !member.listener()).count();
+        int needed = (int) (all / 2);
+        if (needed == 0 || voters.size() < needed) {
+            return Optional.empty();
+        }
+        Duration wait = voters.stream().sorted().toList().get(needed - 1);
+        if (wait.compareTo(Profile.LAN.longestRoundTrip) <= 0) {
+            return Optional.empty();
+        }
+        String slow = configuration.chains().stream()
+                .filter(chain -> !chain.guessVotes())
+                .filter(chain ->
+                        configuration.keysOf(chain.id()).stream().noneMatch(ThresholdSettings.class::isInstance))
+                .map(ChainSettings::id)
+                .collect(Collectors.joining(", "));
+        return Optional.of(Finding.pass(
+                "votes",
+                String.format(
+                                Locale.ROOT,
+                                "the round trip from this member to a majority takes %.1f ms; ",
+                                wait.toNanos() / RoundTrip.NANOS_PER_MILLI)
+                        + (slow.isEmpty()
+                                ? configuration.shareFiles().isEmpty()
+                                        ? "guessed votes avoid this delay"
+                                        : "a threshold key needs one round trip for each signature. With a"
+                                                + " 2-of-3 or 3-of-5 key, guess_votes avoids this delay"
+                                : "guess_votes could avoid this delay for votes on " + slow
+                                        + "; see docs/sites.md#sign-faster-between-distant-sites")));
+    }
+
+    private Finding check(MemberSettings.Member member, Optional<MemberTls> tls) {
+        String check = "member " + member.id().name();
+        Optional<Integer> forbidden = Stream.of(member.raftPort(), member.peerPort())
+                .filter(this::isPrivvalPort)
+                .findFirst();
+        if (forbidden.isPresent()) {
+            return Finding.warn(
+                    check,
+                    "not measured: port " + forbidden.get()
+                            + " is also a validator node's port, and this command never connects to a node",
+                    "choose a different port for that member, and set it on all members");
+        }
+        try {
+            RoundTrip raft = RoundTrip.to(member.host(), member.raftPort());
+            RoundTrip peer = RoundTrip.to(member.host(), member.peerPort());
+            Duration time = raft.time().compareTo(peer.time()) < 0 ? raft.time() : peer.time();
+            if (!member.listener()) {
+                voters.add(time);
+            }
+            String text = String.format(
+                    Locale.ROOT, "%s, round trip %.2f ms", member.host(), time.toNanos() / RoundTrip.NANOS_PER_MILLI);
+            return raft.open() && peer.open()
+                    ? withTls(check, text, member, tls)
+                    : Finding.warn(
+                            check,
+                            text + "; connection refused on port "
+                                    + (raft.open() ? member.peerPort() : member.raftPort()),
+                            "start that member on its host with systemctl start raftkms or " + Remedy.named("start")
+                                    + ". All members must be running for the first start of a cluster");
+        } catch (IOException e) {
+            return Finding.fail(
+                    check,
+                    member.host() + " is unreachable: " + e.getMessage(),
+                    "check the host name, network and firewall; this member must be able to reach ports "
+                            + member.raftPort() + " and " + member.peerPort() + " on that host");
+        }
+    }
+
+    private boolean isPrivvalPort(int port) {
+        return configuration.validators().stream()
+                .anyMatch(node -> node.address() instanceof ValidatorAddress.Tcp tcp && tcp.port() == port);
+    }
+
+    private static Finding withTls(String check, String text, MemberSettings.Member member, Optional<MemberTls> tls) {
+        if (tls.isEmpty()) {
+            return Finding.warn(check, text + "; TLS not tested", "fix this member's certificates first");
+        }
+        try {
+            CertificateFacts shown = tls.get().handshakeWith(member, RoundTrip.LIMIT);
+            return Finding.pass(check, text + "; TLS works, certificate valid until " + shown.until());
+        } catch (SocketTimeoutException silent) {
+            // The system accepts connections for a process that stands still.
+            return Finding.fail(
+                    check,
+                    text + "; the port is open but does not respond, so the process is frozen or overloaded",
+                    "check whether that member is suspended, out of memory or waiting for its disk."
+                            + " Restart the member if it does not recover");
+        } catch (IOException e) {
+            return Finding.fail(
+                    check,
+                    text + "; TLS fails: " + e.getMessage(),
+                    "check that both members have a correct clock and certificates from the same CA"
+                            + " (compare tls/ca.pem)");
+        }
+    }
+
+    /** Empty if this member's own files cannot be used, which is a finding of {@link FileChecks}. */
+    private Optional<MemberTls> tls() {
+        MemberSettings settings =
+                configuration.memberSettings(cluster.id(), cluster.self().id());
+        try {
+            return Optional.of(MemberTls.load(settings, cluster.self().host(), clock, (fault, detail) -> {}));
+        } catch (MemberFaultException unusable) {
+            return Optional.empty();
+        }
+    }
+
+    /**
+     * A round trip to a TCP port, measured by connecting to it.
+     *
+     * @param time the fastest of {@value #CONNECTS} connects
+     * @param open false if the host refused: it is there, but nothing listens
+     */
+    record RoundTrip(Duration time, boolean open) {
+        static final double NANOS_PER_MILLI = 1e6;
+        static final Duration LIMIT = Duration.ofSeconds(2);
+        static final int CONNECTS = 3;
+
+        /**
+         * Tries the addresses of the host one after the other, until one accepts.
+         *
+         * @throws IOException if none answers at all, or the name has no address
+         */
+        static RoundTrip to(String host, int port) throws IOException {
+            IOException failure = new UnknownHostException(host);
+            RoundTrip refused = null;
+            for (InetAddress address : InetAddress.getAllByName(host)) {
+                try {
+                    RoundTrip answer = to(new InetSocketAddress(address, port));
+                    if (answer.open()) {
+                        return answer;
+                    }
+                    refused = answer;
+                } catch (IOException silent) {
+                    failure = silent;
+                }
+            }
+            if (refused == null) {
+                throw failure;
+            }
+            return refused;
+        }
+
+        private static RoundTrip to(InetSocketAddress address) throws IOException {
+            Duration best = LIMIT;
+            boolean open = false;
+            for (int i = 0; i < CONNECTS; i++) {
+                long began = System.nanoTime();
+                try (Socket socket = new Socket()) {
+                    socket.connect(address, Math.toIntExact(LIMIT.toMillis()));
+                    open = true;
+                } catch (ConnectException refused) {
+                    // The refusal has made the same way as an answer.
+                    open = false;
+                }
+                Duration took = Duration.ofNanos(System.nanoTime() - began);
+                best = took.compareTo(best) < 0 ? took : best;
+            }
+            return new RoundTrip(best, open);
+        }
+    }
+
+    /**
+     * The values of {@code profile} in {@code [cluster]}, with the round trips that they are for. A member must hear its
+     * leader several times within the shortest election timeout, even when a packet is sent twice.
+     */
+    public enum Profile {
+        LAN(Duration.ofMillis(5), Timeouts.LAN),
+        REGION(Duration.ofMillis(30), Timeouts.REGION),
+        CONTINENT(Duration.ofDays(1), Timeouts.CONTINENT);
+
+        private final Duration longestRoundTrip;
+        private final Timeouts timeouts;
+
+        Profile(Duration longestRoundTrip, Timeouts timeouts) {
+            this.longestRoundTrip = longestRoundTrip;
+            this.timeouts = timeouts;
+        }
+
+        /** The first profile that allows for this round trip to the farthest voter. */
+        public static Profile of(Duration farthest) {
+            for (Profile profile : values()) {
+                if (farthest.compareTo(profile.longestRoundTrip) <= 0) {
+                    return profile;
+                }
+            }
+            return CONTINENT;
+        }
+
+        /** Compares the configured timeouts with those of this profile; longer ones are fine. */
+        public Finding judge(Duration farthest, Timeouts configured) {
+            String text = String.format(
+                    Locale.ROOT,
+                    "\"%s\" is recommended: the round trip to the farthest voting member takes %.1f ms."
+                            + " The current election timeout is %d to %d ms",
+                    this,
+                    farthest.toNanos() / RoundTrip.NANOS_PER_MILLI,
+                    configured.min().toMillis(),
+                    configured.max().toMillis());
+            return configured.min().compareTo(timeouts.min()) >= 0
+                    ? Finding.pass("profile", text)
+                    : Finding.warn("profile", text, "set profile = \"" + this + "\" under [cluster] on all members");
+        }
+
+        /** As in the configuration file. */
+        @Override
+        public String toString() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    /**
+     * Notices a home that lies on the wrong host. The other members look for a member at its address, so there it can
+     * neither vote nor sign, and a second one of its name may run where it belongs.
+     */
+    public static final class WrongHostCheck {
+        private static final String CHECK = "host";
+
+        private WrongHostCheck() {}
+
+        /** Empty if this machine has the address of the home's member. */
+        public static Optional<Finding> finding(ClusterSettings cluster) {
+            return finding(cluster, WrongHostCheck::isHere);
+        }
+
+        /** @param here whether a host name or address is one of this machine */
+        static Optional<Finding> finding(ClusterSettings cluster, Predicate<String> here) {
+            MemberSettings.Member self = cluster.self();
+            if (here.test(self.host())) {
+                return Optional.empty();
+            }
+            String home = "this is the home directory of member " + self.id().name() + " at " + self.host();
+            return Optional.of(cluster.members().stream()
+                    .filter(other -> !other.id().equals(self.id()) && here.test(other.host()))
+                    .findFirst()
+                    .map(other -> Finding.fail(
+                            CHECK,
+                            home + ", but this machine has the address of member "
+                                    + other.id().name() + ", " + other.host(),
+                            "put each home directory on its own host; never start the same member in two places"))
+                    .orElseGet(() -> Finding.warn(
+                            CHECK,
+                            home + ", which is not an address of this machine",
+                            "if the member is behind NAT or in a container, ignore this warning."
+                                    + " Otherwise, move the home directory to the member's host")));
+        }
+
+        private static boolean isHere(String host) {
+            try {
+                return Stream.of(InetAddress.getAllByName(host)).anyMatch(WrongHostCheck::isLocal);
+            } catch (IOException unknown) {
+                return false;
+            }
+        }
+
+        private static boolean isLocal(InetAddress address) {
+            try {
+                return address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null;
+            } catch (IOException unreadable) {
+                return true;
+            }
+        }
+    }
+}

@@ -1,0 +1,2 @@
+/** The checks of files, machine and peers. */
+package io.raftkms.signer.operator.doctor;

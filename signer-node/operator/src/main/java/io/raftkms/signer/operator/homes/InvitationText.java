@@ -1,0 +1,141 @@
+package io.raftkms.signer.operator.homes;
+
+import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.signer.admin.api.AdminJson;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Arrays;
+import java.util.Base64;
+
+/**
+ * An invitation as text that survives a pipe, a terminal and a clipboard. Between a first and a last line, it has in
+ * Base64: the format (one byte), the {@link Invitation} as JSON, and the SHA-256 of both. The hash detects damage; it
+ * proves nothing about the sender.
+ *
+ * <p>No failure quotes the input or has a cause, because the message of a parser could quote it.
+ */
+public final class InvitationText {
+    public static final String BEGIN = "-----BEGIN RAFTKMS INVITATION-----";
+    static final String END = "-----END RAFTKMS INVITATION-----";
+
+    private static final byte FORMAT = 1;
+    private static final int HASH_BYTES = 32;
+    private static final int LINE = 64;
+    /** The invitation of a recovery has the definitions of all chains. */
+    private static final int MAX_BYTES = 8 * 1024 * 1024;
+
+    private InvitationText() {}
+
+    public static String of(Invitation invitation) {
+        byte[] json = AdminJson.bytes(invitation);
+        try {
+            return armored(FORMAT, json);
+        } finally {
+            Arrays.fill(json, (byte) 0);
+        }
+    }
+
+    static String armored(byte format, byte[] json) {
+        byte[] content =
+                ByteBuffer.allocate(1 + json.length).put(format).put(json).array();
+        byte[] all = ByteBuffer.allocate(content.length + HASH_BYTES)
+                .put(content)
+                .put(sha256(content))
+                .array();
+        try {
+            return BEGIN + "\n" + Base64.getMimeEncoder(LINE, new byte[] {'\n'}).encodeToString(all) + "\n" + END
+                    + "\n";
+        } finally {
+            Arrays.fill(content, (byte) 0);
+            Arrays.fill(all, (byte) 0);
+        }
+    }
+
+    /**
+     * Reads up to the invitation's last line, so that an invitation can be pasted into a terminal. Ignores white space,
+     * and any text before the first line.
+     *
+     * @param source names the input in messages
+     * @throws CommandException {@code INVITATION_UNUSABLE}
+     */
+    public static Invitation read(InputStream in, String source) throws IOException {
+        String text = upToEnd(in, source);
+        int begin = text.lastIndexOf(BEGIN);
+        int end = text.indexOf(END);
+        if (begin < 0 && end < 0) {
+            throw unusable(source + (text.isBlank() ? " is empty" : " contains no invitation"));
+        }
+        if (begin < 0 || end < begin + BEGIN.length()) {
+            throw unusable("the invitation in " + source + " is incomplete: its " + (begin < 0 ? "first" : "last")
+                    + " line is missing");
+        }
+        byte[] all = {};
+        byte[] content = {};
+        byte[] json = {};
+        try {
+            all = Base64.getDecoder()
+                    .decode(text.substring(begin + BEGIN.length(), end).replaceAll("\\s", ""));
+            content = Arrays.copyOf(all, Math.max(1, all.length - HASH_BYTES));
+            if (!Arrays.equals(sha256(content), Arrays.copyOfRange(all, content.length, content.length + HASH_BYTES))
+                    || all.length != content.length + HASH_BYTES) {
+                throw damaged(source);
+            }
+            if (content[0] != FORMAT) {
+                throw unusable("the invitation in " + source + " needs a newer version of raftkms on this host");
+            }
+            json = Arrays.copyOfRange(content, 1, content.length);
+            Invitation invitation = AdminJson.read(json, Invitation.class);
+            if (invitation == null) {
+                throw damaged(source);
+            }
+            return invitation;
+        } catch (IllegalArgumentException | IndexOutOfBoundsException mayQuoteTheInput) {
+            throw damaged(source);
+        } finally {
+            Arrays.fill(all, (byte) 0);
+            Arrays.fill(content, (byte) 0);
+            Arrays.fill(json, (byte) 0);
+        }
+    }
+
+    private static String upToEnd(InputStream in, String source) throws IOException {
+        ByteArrayOutputStream read = new ByteArrayOutputStream();
+        StringBuilder line = new StringBuilder();
+        for (int next = in.read(); next >= 0; next = in.read()) {
+            if (read.size() >= MAX_BYTES) {
+                throw unusable(source + " is too large to be an invitation");
+            }
+            read.write(next);
+            if (next != '\n') {
+                line.append((char) next);
+            } else if (line.indexOf(END) >= 0) {
+                break;
+            } else {
+                line.setLength(0);
+            }
+        }
+        return read.toString(StandardCharsets.ISO_8859_1);
+    }
+
+    static byte[] sha256(byte[] content) {
+        try {
+            return MessageDigest.getInstance("SHA-256").digest(content);
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("this Java runtime lacks SHA-256", e);
+        }
+    }
+
+    private static CommandException damaged(String source) {
+        return unusable("the invitation in " + source + " is damaged: a part of it is missing or has changed");
+    }
+
+    private static CommandException unusable(String why) {
+        return new CommandException(MessageCode.INVITATION_UNUSABLE, why);
+    }
+}

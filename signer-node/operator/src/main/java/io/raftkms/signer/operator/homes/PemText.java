@@ -1,0 +1,107 @@
+package io.raftkms.signer.operator.homes;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.StringReader;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.List;
+import org.bouncycastle.cert.X509CertificateHolder;
+import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
+import org.bouncycastle.openssl.PEMParser;
+
+/**
+ * PEM text of limited size, from a file or from a pipe.
+ *
+ * @param source where the text came from, for messages
+ */
+public record PemText(String source, String text) {
+    private static final int MAX_BYTES = 256 * 1024;
+
+    public static PemText of(Path file) throws UnusableMaterialException {
+        try (InputStream in = Files.newInputStream(file)) {
+            return read(file.toString(), in);
+        } catch (NoSuchFileException e) {
+            throw new UnusableMaterialException(file + " does not exist", e);
+        } catch (IOException e) {
+            throw unreadable(file.toString(), e);
+        }
+    }
+
+    /**
+     * Reads a pipe to its end, so the command before this one has finished when this method returns.
+     *
+     * @throws UnusableMaterialException if nothing arrived, as when that command failed
+     */
+    public static PemText ofPipe(InputStream in) throws UnusableMaterialException {
+        PemText piped = read("standard input", in);
+        if (piped.text.isBlank()) {
+            throw new UnusableMaterialException("standard input is empty, so nothing was changed. If an earlier"
+                    + " command of the pipe failed, see its message");
+        }
+        return piped;
+    }
+
+    private static PemText read(String source, InputStream in) throws UnusableMaterialException {
+        try {
+            byte[] bytes = in.readNBytes(MAX_BYTES + 1);
+            if (bytes.length > MAX_BYTES) {
+                throw new UnusableMaterialException(source + " is larger than " + MAX_BYTES + " bytes");
+            }
+            return new PemText(source, new String(bytes, StandardCharsets.US_ASCII));
+        } catch (IOException e) {
+            throw unreadable(source, e);
+        }
+    }
+
+    /** May be empty. */
+    public List<X509Certificate> certificates() throws UnusableMaterialException {
+        List<X509Certificate> certificates = new ArrayList<>();
+        for (X509CertificateHolder holder : objects(X509CertificateHolder.class)) {
+            try {
+                certificates.add(new JcaX509CertificateConverter().getCertificate(holder));
+            } catch (GeneralSecurityException e) {
+                throw new UnusableMaterialException(source + " holds a damaged certificate: " + e.getMessage(), e);
+            }
+        }
+        return List.copyOf(certificates);
+    }
+
+    /** @throws UnusableMaterialException unless the text has certificates, and the first is that of a CA */
+    public List<X509Certificate> authorities() throws UnusableMaterialException {
+        List<X509Certificate> certificates = certificates();
+        if (certificates.isEmpty() || certificates.get(0).getBasicConstraints() < 0) {
+            throw new UnusableMaterialException(source + " does not begin with a CA certificate; use a file ca.pem");
+        }
+        return certificates;
+    }
+
+    <T> List<T> objects(Class<T> type) throws UnusableMaterialException {
+        List<T> found = new ArrayList<>();
+        try (PEMParser parser = new PEMParser(new StringReader(text))) {
+            for (Object next = parser.readObject(); next != null; next = parser.readObject()) {
+                if (type.isInstance(next)) {
+                    found.add(type.cast(next));
+                }
+            }
+        } catch (IOException | RuntimeException e) {
+            throw unreadable(source, e);
+        }
+        return found;
+    }
+
+    private static UnusableMaterialException unreadable(String source, Exception cause) {
+        return new UnusableMaterialException(source + " cannot be read as PEM: " + cause.getMessage(), cause);
+    }
+
+    /** Leaves out the text, which may be a key. */
+    @Override
+    public String toString() {
+        return "PemText[" + source + "]";
+    }
+}

@@ -1,0 +1,2 @@
+/** Reads and protects key files. */
+package io.raftkms.signer.operator.keys;

@@ -1,0 +1,2 @@
+/** Moves a relay's home to another cluster. */
+package io.raftkms.signer.operator.relay;

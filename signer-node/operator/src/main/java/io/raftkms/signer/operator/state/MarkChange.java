@@ -1,0 +1,215 @@
+package io.raftkms.signer.operator.state;
+
+import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Remedy;
+import io.raftkms.signer.admin.api.EnrolmentReport;
+import io.raftkms.signer.admin.api.MarkReport;
+import io.raftkms.signer.admin.api.PlanReport;
+import io.raftkms.signer.admin.api.PlanRequest;
+import io.raftkms.signer.admin.api.Statement;
+import io.raftkms.signer.admin.calls.AdminRoute;
+import io.raftkms.signer.admin.report.ConfigurationPaths;
+import io.raftkms.signer.io.EnvironmentAuthorities;
+import io.raftkms.signer.operator.connection.MemberConnection;
+import io.raftkms.signer.operator.host.TerminalQuestion;
+import io.raftkms.signer.operator.rpc.ChainReading;
+import io.raftkms.signer.operator.text.Text;
+import java.io.Console;
+import java.time.Duration;
+import java.util.EnumSet;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/** Connects the {@link PlanLoop} to the running member and the terminal. Every command that sets a mark uses it. */
+public final class MarkChange {
+    /** A plan may watch the chain for half a minute. The member closes a connection that is silent for a minute. */
+    private static final Duration PLAN = Duration.ofSeconds(58);
+
+    private static final Set<MessageCode> CANNOT_PLAN =
+            EnumSet.of(MessageCode.MEMBER_TOO_OLD, MessageCode.CHAIN_NOT_CONFIGURED, MessageCode.CONFIGURATION_NO_KEY);
+
+    private final MemberConnection connection;
+    private final Remedy command;
+    private final Consumer<String> say;
+    private final Set<String> said = new HashSet<>();
+
+    private Optional<StateImport> files = Optional.empty();
+    private Optional<String> nodeSteps = Optional.empty();
+
+    /**
+     * @param command the running command, for the advice to run it on the leader
+     * @param say prints a line for the operator
+     */
+    public MarkChange(MemberConnection connection, Remedy command, Consumer<String> say) {
+        this.connection = connection;
+        this.command = command;
+        this.say = say;
+    }
+
+    /** The mark comes from these files. */
+    public MarkChange from(StateImport given) {
+        files = Optional.of(given);
+        return this;
+    }
+
+    /** These steps are shown when the operator is told to stop the old signer. */
+    public MarkChange showing(String steps) {
+        nodeSteps = Optional.of(steps);
+        return this;
+    }
+
+    /** @throws CommandException if the plan is refused, or the operator does not confirm */
+    public EnrolmentReport run(PlanRequest request) {
+        // A script is only warned of a halt.
+        return new PlanLoop(new Session(), System::nanoTime)
+                .run(request.statingIf(System.console() == null, Statement.ACCEPT_HALT)
+                        .trusting(EnvironmentAuthorities.of(System.getenv())));
+    }
+
+    /**
+     * As {@link #run}, for a request that the leader can check alone. If the member cannot plan, because it runs an older
+     * release or lacks the key, the call goes to the leader without a plan.
+     */
+    public EnrolmentReport runOrSend(PlanRequest request, PlanReport.Call call) {
+        try {
+            return run(request);
+        } catch (CommandException failed) {
+            if (!CANNOT_PLAN.contains(failed.failures().get(0).code())) {
+                throw failed;
+            }
+            return send(call);
+        }
+    }
+
+    private EnrolmentReport send(PlanReport.Call call) {
+        if (call.enrol() != null) {
+            return connection.onLeader(AdminRoute.INIT, call.enrol(), command);
+        }
+        if (call.importing() != null) {
+            return connection.onLeader(AdminRoute.IMPORT, call.importing(), command);
+        }
+        MarkReport raised = connection.onLeader(AdminRoute.RAISE, call.raise(), command);
+        return new EnrolmentReport(
+                raised.chainId(),
+                raised.publicKey(),
+                raised.mark(),
+                EnrolmentReport.RAISE,
+                true,
+                raised.already(),
+                null,
+                raised.note());
+    }
+
+    private void once(String line) {
+        if (said.add(line)) {
+            say.accept(ConfigurationPaths.fill(
+                    line, connection.configuration().file().toString()));
+        }
+    }
+
+    private String askWhetherStopped(PlanReport plan) {
+        TerminalQuestion question = new TerminalQuestion(MessageCode.NOT_CONFIRMED, "--old-signer-stopped");
+        Console console = question.console();
+        nodeSteps.ifPresent(
+                steps -> console.printf("%s%nStart the node after you have answered this question.%n", steps));
+        files.flatMap(StateImport::takeDescription)
+                .ifPresent(file -> console.printf(
+                        "%s, says %s.%nThe file must have been copied after the old signer was stopped.%n",
+                        file, Text.mark(plan.result().mark())));
+        console.printf("If two signers use one key, they can double-sign, and the validator is slashed.%n");
+        question.require(
+                Statement.STOPPED, "Type \"stopped\" if the old signer is permanently stopped: ", "\"stopped\"");
+        files.ifPresent(StateImport::requireUnchanged);
+        return "";
+    }
+
+    private static String askHaltedHeight(long height) {
+        TerminalQuestion question = new TerminalQuestion(MessageCode.HALT_NOT_CONFIRMED, "--yes");
+        question.console()
+                .printf(
+                        "If the chain is past height %d, or another signer has signed there, the key can double-sign.%n",
+                        height);
+        return question.ask(
+                "Check the height in a block explorer, and type it if the chain is halted at that height: ");
+    }
+
+    private final class Session implements PlanLoop.Surroundings {
+        private boolean leaderSeen;
+        /** A height that the operator has typed before its question. */
+        private Optional<String> earlyHeight = Optional.empty();
+
+        /** Nobody is asked to stop a signer for a cluster that has no leader. */
+        @Override
+        public PlanReport plan(PlanRequest request) {
+            if (!leaderSeen && (!request.dryRun() || request.wanted().takeOver())) {
+                connection.awaitAnyLeader();
+                leaderSeen = true;
+            }
+            PlanReport plan = connection.call(AdminRoute.PLAN, request, PLAN);
+            plan.notes().forEach(MarkChange.this::once);
+            if (plan.failure() != null && !plan.waits()) {
+                throw connection.explained(plan.failure().toException(), command);
+            }
+            if (plan.file() != null) {
+                files.orElseThrow().chosen(plan).ifPresent(MarkChange.this::once);
+            }
+            return plan;
+        }
+
+        @Override
+        public String ask(PlanReport plan) {
+            return switch (Statement.valueOf(plan.question().statement())) {
+                case OLD_SIGNER_STOPPED -> askWhetherStopped(plan);
+                case ALREADY_STOPPED -> System.console() == null ? "" : askWhetherAlreadyStopped();
+                case CHAIN_HEIGHT ->
+                    earlyHeight.orElseGet(() -> new TerminalQuestion(MessageCode.NOT_CONFIRMED, "--height or --yes")
+                            .ask("Look up the chain's height in a block explorer, and type it: "));
+                case HALTED_HEIGHT -> askHaltedHeight(plan.question().height());
+                case ACCEPT_HALT -> {
+                    ChainReading.askToAcceptHalt();
+                    yield "";
+                }
+                case WATCH_BLOCKS -> {
+                    files.orElseThrow().watch(plan.result());
+                    yield "";
+                }
+                default -> throw new IllegalStateException("unexpected question " + plan.question());
+            };
+        }
+
+        /** An operator who repeats a takeover expects the question for the height first. */
+        private String askWhetherAlreadyStopped() {
+            TerminalQuestion question = new TerminalQuestion(MessageCode.NOT_CONFIRMED, "--old-signer-stopped");
+            Console console = question.console();
+            console.printf("Without RPC, the command cannot check that the validator will vote again, so do not stop an"
+                    + " old signer that still runs.%n");
+            String prompt = "Type \"stopped\" if the old signer is already permanently stopped, or else press Enter: ";
+            String typed = question.ask(prompt);
+            if (typed.matches("[0-9]+")) {
+                earlyHeight = Optional.of(typed);
+                console.printf("The command will take %s as the chain's height.%n", typed);
+                typed = question.ask(prompt);
+            }
+            if (typed.equals(Statement.STOPPED)) {
+                nodeSteps.ifPresent(steps -> console.printf(
+                        "Make sure that you have taken these steps, and start the node when the key is enrolled:%n%s%n",
+                        steps));
+            }
+            return typed;
+        }
+
+        @Override
+        public EnrolmentReport submit(PlanReport.Call call, EnrolmentReport before) {
+            EnrolmentReport report = send(call);
+            return call.raise() != null && files.isPresent() ? before.at(report.mark()) : report;
+        }
+
+        @Override
+        public void pause() {
+            MemberConnection.pause();
+        }
+    }
+}

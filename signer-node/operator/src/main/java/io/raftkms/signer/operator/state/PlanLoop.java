@@ -1,0 +1,114 @@
+package io.raftkms.signer.operator.state;
+
+import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.signer.admin.api.EnrolmentReport;
+import io.raftkms.signer.admin.api.PlanReport;
+import io.raftkms.signer.admin.api.PlanRequest;
+import io.raftkms.signer.admin.api.Stage;
+import io.raftkms.signer.admin.api.Statement;
+import java.time.Duration;
+import java.util.function.LongSupplier;
+
+/** Carries out the member's plan: call, ask, submit, and repeat. It decides nothing about a mark. */
+final class PlanLoop {
+    /** A member opens a key, and a relay reports, within this time. */
+    private static final Duration PATIENCE = Duration.ofSeconds(3);
+
+    /** Longer than an election. */
+    private static final Duration NEXT_LEADER = Duration.ofSeconds(5);
+
+    private final Surroundings surroundings;
+    private final LongSupplier nanoTime;
+
+    /** The member and the operator. Each method can fail with {@link CommandException}. */
+    interface Surroundings {
+        PlanReport plan(PlanRequest request);
+
+        /** Returns what the operator has typed. */
+        String ask(PlanReport plan);
+
+        /** Returns the result so far. */
+        EnrolmentReport submit(PlanReport.Call call, EnrolmentReport before);
+
+        void pause();
+    }
+
+    PlanLoop(Surroundings surroundings, LongSupplier nanoTime) {
+        this.surroundings = surroundings;
+        this.nanoTime = nanoTime;
+    }
+
+    /**
+     * The old signer is stopped when a submission fails, so the validator would miss blocks until the operator has started
+     * the command again. So the command plans again if the submission may have had an effect.
+     */
+    EnrolmentReport run(PlanRequest first) {
+        Answered answered = answered(first);
+        EnrolmentReport result = answered.plan().result();
+        if (first.dryRun()) {
+            return result.notDone();
+        }
+        boolean begun = false;
+        try {
+            for (PlanReport.Call call : answered.plan().calls()) {
+                result = surroundings.submit(call, result);
+                begun = true;
+            }
+            return result;
+        } catch (CommandException failed) {
+            if (!begun && failed.failures().get(0).code() != MessageCode.OUTCOME_UNKNOWN) {
+                throw failed;
+            }
+            return result.at(
+                    repeat(answered.request().at(Stage.REPETITION), failed).mark());
+        }
+    }
+
+    /** A refusal is not final now: the first attempt may have had an effect that this member does not show yet. */
+    private EnrolmentReport repeat(PlanRequest request, CommandException first) {
+        long began = nanoTime.getAsLong();
+        do {
+            surroundings.pause();
+            try {
+                PlanReport plan = answered(request).plan();
+                EnrolmentReport result = plan.result();
+                for (PlanReport.Call call : plan.calls()) {
+                    result = surroundings.submit(call, result);
+                }
+                return result;
+            } catch (CommandException again) {
+                first.addSuppressed(again);
+            }
+        } while (nanoTime.getAsLong() - began < NEXT_LEADER.toNanos());
+        throw first;
+    }
+
+    /** A relay that has just got the chain reads its node a moment later. */
+    private static boolean asksBecauseRpcFails(PlanReport plan) {
+        return plan.question() != null && plan.question().statement().equals(Statement.ALREADY_STOPPED.name());
+    }
+
+    private record Answered(PlanRequest request, PlanReport plan) {}
+
+    /** Plans until no question and no obstacle is left. */
+    private Answered answered(PlanRequest first) {
+        PlanRequest request = first;
+        long began = nanoTime.getAsLong();
+        while (true) {
+            PlanReport plan = surroundings.plan(request);
+            boolean isPatient = nanoTime.getAsLong() - began < PATIENCE.toNanos();
+            if (isPatient && asksBecauseRpcFails(plan)) {
+                surroundings.pause();
+            } else if (plan.question() != null) {
+                request = request.answering(plan.question(), surroundings.ask(plan));
+            } else if (plan.failure() == null) {
+                return new Answered(request, plan);
+            } else if (plan.waits() && isPatient) {
+                surroundings.pause();
+            } else {
+                throw plan.failure().toException();
+            }
+        }
+    }
+}

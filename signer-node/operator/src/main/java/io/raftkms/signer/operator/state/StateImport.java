@@ -1,0 +1,164 @@
+package io.raftkms.signer.operator.state;
+
+import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.protocol.ConsensusPublicKey;
+import io.raftkms.protocol.files.FileFormatException;
+import io.raftkms.protocol.files.StateFile;
+import io.raftkms.protocol.signbytes.CanonicalMessage;
+import io.raftkms.protocol.signbytes.CanonicalMessage.CanonicalProposal;
+import io.raftkms.protocol.signbytes.CanonicalMessage.CanonicalVote;
+import io.raftkms.protocol.signbytes.GoTime;
+import io.raftkms.signer.admin.api.EnrolmentReport;
+import io.raftkms.signer.admin.api.PlanReport;
+import io.raftkms.signer.admin.api.PlanRequest;
+import io.raftkms.signer.admin.api.SignerFile;
+import io.raftkms.signer.config.ConfigurationReading;
+import io.raftkms.signer.operator.connection.TmkmsStateFiles;
+import io.raftkms.signer.operator.growth.Handover;
+import io.raftkms.signer.operator.growth.HandoverKeys;
+import io.raftkms.signer.operator.host.Environment;
+import io.raftkms.signer.operator.state.GivenStateFiles.Given;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+
+/** Reads the state files of another signer for a {@link MarkChange}, and describes the one that the planner has chosen. */
+public final class StateImport {
+    /** A move takes less than an hour. */
+    private static final Duration OLD = Duration.ofDays(1);
+
+    private final Environment environment;
+    private final String chainId;
+    private final BiConsumer<String, ConsensusPublicKey> watch;
+    private final GivenStateFiles files;
+
+    private boolean described;
+    private Optional<String> description = Optional.empty();
+
+    /** @throws CommandException if a file cannot be read, or tmkms has left a newer file beside the configuration */
+    public StateImport(
+            Environment environment,
+            ConfigurationReading.Valid read,
+            String chainId,
+            List<Path> given,
+            BiConsumer<String, ConsensusPublicKey> watch) {
+        this.environment = environment;
+        this.chainId = chainId;
+        this.watch = watch;
+        this.files = new GivenStateFiles(given, chainId);
+        Given highest = files.highest();
+        new TmkmsStateFiles(read, environment.directory()).requireNewest(chainId, highest.path(), highest.content());
+    }
+
+    /** @param mayRaise whether the files may raise the mark of a key that already signs here */
+    public PlanRequest.Wanted wanted(boolean mayRaise) {
+        return PlanRequest.Wanted.fromFiles(
+                files.all().stream()
+                        .map(file -> new SignerFile(
+                                file.path().toString(),
+                                file.content(),
+                                Handover.containing(file.path(), file.content())
+                                        .map(HandoverKeys::clusterId)
+                                        .orElse(null)))
+                        .toList(),
+                mayRaise);
+    }
+
+    /** Learns which file counts. Returns a warning if its last signature is old: a copy looks new, but a signature does not. */
+    Optional<String> chosen(PlanReport plan) {
+        Given file = files.all().stream()
+                .filter(one -> one.path().toString().equals(plan.file()))
+                .findFirst()
+                .orElseThrow();
+        if (!plan.result().already()) {
+            Handover.containing(file.path(), file.content())
+                    .ifPresent(keys -> keys.requireFresh(environment.clock().instant()));
+        }
+        Optional<Duration> age = age(file.content());
+        description = Optional.of(described(plan.result(), file.path(), age));
+        return age.filter(time -> time.compareTo(OLD) > 0)
+                .map(time -> "warning: the last signature in the file is " + text(time)
+                        + " old. If the key has signed since then, do not import the file. Instead, "
+                        + TmkmsStateFiles.withoutStateFile(chainId));
+    }
+
+    /** The description of the file that counts, unless the operator has already seen it. */
+    public Optional<String> takeDescription() {
+        Optional<String> unseen = described ? Optional.empty() : description;
+        described = true;
+        return unseen;
+    }
+
+    /** The operator may have stopped the old signer, or copied its file, only when the command asked. */
+    void requireUnchanged() {
+        for (Given file : files.all()) {
+            if (Files.isRegularFile(file.path())
+                    && !Arrays.equals(
+                            file.content(),
+                            new GivenStateFiles(List.of(file.path()), chainId)
+                                    .highest()
+                                    .content())) {
+                throw new CommandException(
+                        MessageCode.IMPORT_REFUSED,
+                        file.path() + " has changed since this command read it",
+                        "Make sure that the old signer is stopped, and run the command again.");
+            }
+        }
+    }
+
+    void watch(EnrolmentReport planned) {
+        watch.accept(chainId, ConsensusPublicKey.ofHex(planned.publicKey()));
+    }
+
+    /** Describes the file's content, so that nobody imports yesterday's copy without noticing. */
+    private String described(EnrolmentReport report, Path file, Optional<Duration> age) {
+        return file + ": " + report.file() + ", "
+                + age.map(time -> "last signature " + text(time) + " ago").orElseGet(() -> changed(file));
+    }
+
+    /** For a file that does not say when its signer signed last. A copy can be younger than that. */
+    private String changed(Path file) {
+        String without = " (the time of its last signature is unknown)";
+        try {
+            Instant changed = Files.getLastModifiedTime(file).toInstant();
+            return "last changed "
+                    + text(Duration.between(changed, environment.clock().instant())) + " ago" + without;
+        } catch (IOException e) {
+            return "last changed at an unknown time" + without;
+        }
+    }
+
+    /** The time since the last signature in the file; empty if the file does not contain it, or the vote has no time. */
+    private Optional<Duration> age(byte[] content) {
+        try {
+            return StateFile.parse(content)
+                    .last()
+                    .flatMap(signed -> CanonicalMessage.parse(signed.signBytes()))
+                    .flatMap(StateImport::time)
+                    .map(at -> Duration.between(at, environment.clock().instant()));
+        } catch (FileFormatException e) {
+            return Optional.empty(); // refused by the member, with the reason
+        }
+    }
+
+    private static Optional<Instant> time(CanonicalMessage message) {
+        if (message instanceof CanonicalVote vote) {
+            return Optional.of(vote.timestamp()).filter(time -> !time.equals(GoTime.ZERO));
+        }
+        return message instanceof CanonicalProposal proposal ? Optional.of(proposal.timestamp()) : Optional.empty();
+    }
+
+    private static String text(Duration age) {
+        if (age.toMinutes() < 60) {
+            return Math.max(0, age.toMinutes()) + " minutes";
+        }
+        return age.toHours() < 48 ? age.toHours() + " hours" : age.toDays() + " days";
+    }
+}

@@ -1,0 +1,2 @@
+/** Formats numbers, lists and tables for people. */
+package io.raftkms.signer.operator.text;

@@ -1,0 +1,75 @@
+package io.raftkms.signer.operator.chain;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkms.protocol.files.SecretSeed;
+import io.raftkms.protocol.network.Network;
+import io.raftkms.signer.admin.api.ChainDefinition.RelayNode;
+import io.raftkms.signer.admin.api.ChainDraft;
+import io.raftkms.signer.config.ConfigurationFile;
+import io.raftkms.signer.config.ConfigurationReading;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.tomlj.Toml;
+
+class NodeStepsTest {
+    @ParameterizedTest
+    @CsvSource({
+        "hub-1, , priv_validator_laddr, Move config/",
+        "pacific-1, , priv-validator.laddr, Move config/",
+        "test-1, sei, priv-validator.laddr, Move config/",
+        "test-1, gno.land, consensus.priv_validator.tmkms_listener.listen_addr, Move secrets/",
+        "test-1, berachain, priv_validator_laddr, Keep config/",
+        "test-1, polygon, priv_validator_laddr, Keep config/",
+        "story-1, , priv_validator_laddr, Keep config/"
+    })
+    void eachNetworkGetsTheSettingThatItReadsAndKeepsOrMovesBothFiles(
+            String id, String network, String setting, String files) {
+        NodeSteps steps = steps(id, network, 27_101);
+
+        assertThat(steps.lines())
+                .extracting(node -> Toml.parse(node.line()).getString(setting))
+                .containsExactly("tcp://127.0.0.1:27101", "tcp://0.0.0.0:26659");
+        assertThat(steps.switchOver())
+                .containsPattern(files + "priv_validator_key.json and \\w+/priv_validator_state.json");
+        assertThat(steps.switchOver().contains("allowed_kms_pubkeys")).isEqualTo("gno.land".equals(network));
+        assertThat(steps.warnings()).isEmpty();
+    }
+
+    @Test
+    void portOfTheOldSignerIsWarnedOf() {
+        NodeSteps steps = steps("hub-1", null, 26_658);
+
+        assertThat(steps.warnings()).hasSize(1);
+        assertThat(steps.sharedPort(Set.of(1), () -> 27_101)).isEmpty();
+        assertThat(steps.sharedPort(Set.of(26_658), () -> 27_101)
+                        .orElseThrow()
+                        .remedies()
+                        .get(0)
+                        .arguments())
+                .containsExactly("hub-1", "--relay", "r:27101,rpc=9");
+    }
+
+    private static NodeSteps steps(String id, String network, int port) {
+        return NodeSteps.of(
+                ((ConfigurationReading.Valid) ConfigurationFile.parse("", Path.of("/home/raftkms.toml")))
+                        .configuration(),
+                new ChainDraft(
+                                id,
+                                SecretSeed.random(new SecureRandom())
+                                        .publicKey()
+                                        .hex(),
+                                null)
+                        .relays(List.of(new RelayNode("r", port, 9)))
+                        .validators(List.of("tcp://node.invalid:26659"))
+                        .sharedKey(true)
+                        .network(Optional.ofNullable(network).flatMap(Network::named))
+                        .definition());
+    }
+}

@@ -1,0 +1,135 @@
+package io.raftkms.signer.operator.state;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.signer.admin.api.EnrolmentReport;
+import io.raftkms.signer.admin.api.FailureReport;
+import io.raftkms.signer.admin.api.LedgerReport;
+import io.raftkms.signer.admin.api.PlanReport;
+import io.raftkms.signer.admin.api.PlanRequest;
+import io.raftkms.signer.admin.api.RpcAddresses;
+import io.raftkms.signer.admin.api.Stage;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** A member that answers from a script; its last plan is repeated. */
+class PlanLoopTest {
+    private static final PlanRequest REQUEST =
+            PlanRequest.of("chain-1", null, PlanRequest.Wanted.newChain(1), RpcAddresses.NONE);
+    private static final EnrolmentReport RESULT = new EnrolmentReport(
+            "chain-1", "11", new LedgerReport.Mark(35, 0, "precommit"), EnrolmentReport.ENROL, true, false, null, null);
+
+    private final List<String> stages = new ArrayList<>();
+    private Map<Integer, MessageCode> failingCalls = Map.of();
+    private int submitted;
+    private long nanos;
+
+    @Test
+    void dryRunSubmitsNothing() {
+        assertThat(run(REQUEST.dryRunIf(true), submit(1)).done()).isFalse();
+        assertThat(submitted).isZero();
+    }
+
+    @Test
+    void lostSubmissionIsPlannedAgain() {
+        failingCalls = Map.of(1, MessageCode.OUTCOME_UNKNOWN);
+
+        assertThat(run(REQUEST, submit(1))).isEqualTo(RESULT);
+        assertThat(stages).containsExactly(Stage.PREPARATION.name(), Stage.REPETITION.name());
+        assertThat(submitted).isEqualTo(2);
+    }
+
+    @Test
+    void effectThatTheMemberShowsLateIsNoFailure() {
+        failingCalls = Map.of(1, MessageCode.OUTCOME_UNKNOWN, 2, MessageCode.ENROLMENT_REFUSED);
+
+        assertThat(run(REQUEST, submit(1), submit(1), submit(0))).isEqualTo(RESULT);
+    }
+
+    @Test
+    void raiseThatTheNodeHasOvertakenIsNoFailure() {
+        failingCalls = Map.of(2, MessageCode.RAISE_REFUSED);
+
+        assertThat(run(REQUEST, submit(2), submit(0))).isEqualTo(RESULT);
+    }
+
+    @Test
+    void refusalOfTheFirstCallIsFinal() {
+        failingCalls = Map.of(1, MessageCode.ENROLMENT_REFUSED);
+
+        assertFails(MessageCode.ENROLMENT_REFUSED, submit(1));
+        assertThat(stages).hasSize(1);
+    }
+
+    @Test
+    void outcomeStaysUnknownAfterTheLimit() {
+        failingCalls = Map.of(1, MessageCode.OUTCOME_UNKNOWN);
+
+        assertFails(MessageCode.OUTCOME_UNKNOWN, submit(1), obstacle());
+    }
+
+    @Test
+    void obstacleIsWaitedForButNotForEver() {
+        assertThat(run(REQUEST, obstacle(), submit(1))).isEqualTo(RESULT);
+        assertFails(MessageCode.TAKE_OVER_REFUSED, obstacle());
+    }
+
+    private void assertFails(MessageCode code, PlanReport... plans) {
+        assertThatThrownBy(() -> run(REQUEST, plans))
+                .isInstanceOfSatisfying(
+                        CommandException.class,
+                        failed -> assertThat(failed.failures().get(0).code()).isEqualTo(code));
+    }
+
+    private static PlanReport submit(int calls) {
+        return new PlanReport(
+                List.of(),
+                RESULT,
+                null,
+                null,
+                false,
+                null,
+                Collections.nCopies(calls, new PlanReport.Call(null, null, null)));
+    }
+
+    private static PlanReport obstacle() {
+        FailureReport why = FailureReport.of(new CommandException(MessageCode.TAKE_OVER_REFUSED, "no key"));
+        return new PlanReport(List.of(), null, null, why, true, null, List.of());
+    }
+
+    private EnrolmentReport run(PlanRequest first, PlanReport... plans) {
+        PlanLoop.Surroundings script = new PlanLoop.Surroundings() {
+            @Override
+            public PlanReport plan(PlanRequest request) {
+                stages.add(request.stage());
+                return plans[Math.min(stages.size(), plans.length) - 1];
+            }
+
+            @Override
+            public String ask(PlanReport plan) {
+                throw new AssertionError("no plan has a question");
+            }
+
+            @Override
+            public EnrolmentReport submit(PlanReport.Call call, EnrolmentReport before) {
+                if (failingCalls.containsKey(++submitted)) {
+                    throw new CommandException(failingCalls.get(submitted), "call " + submitted);
+                }
+                return before;
+            }
+
+            @Override
+            public void pause() {
+                nanos += Duration.ofSeconds(1).toNanos();
+            }
+        };
+        return new PlanLoop(script, () -> nanos).run(first);
+    }
+}

@@ -1,0 +1,209 @@
+package io.raftkms.signer;
+
+import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.library.dependencies.SliceAssignment;
+import com.tngtech.archunit.library.dependencies.SliceIdentifier;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.rule.KeyState;
+import io.raftkms.signer.admin.calls.AdminClient;
+import io.raftkms.signer.marks.rpc.ChainRpc;
+import io.raftkms.signer.marks.rpc.ChainSignatures;
+import io.raftkms.signer.marks.rpc.ConsensusState;
+import io.raftkms.signer.marks.rpc.NodeRpc;
+import io.raftkms.signer.marks.rpc.OtherValidators;
+import io.raftkms.signer.operator.connection.MemberConnection;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The rules of docs/internals/architecture.md that Maven's modules do not already enforce. */
+class ArchitectureTest {
+    private static final String PLANNER = "io.raftkms.signer.marks.plan..";
+
+    /** The commands that work on the files of stopped members. They call the rules as a library. */
+    private static final String[] OFFLINE = {
+        "io.raftkms.signer.operator.recovery..", "io.raftkms.signer.cli.recovery..", "io.raftkms.signer.cli.log.."
+    };
+
+    /** Depth 3 compares the modules, depth 4 the packages of protocol and consensus, and so on. */
+    @ParameterizedTest
+    @ValueSource(ints = {3, 4, 5, 6, Integer.MAX_VALUE})
+    void packagesHaveNoCycleAtAnyDepth(int depth) {
+        slices().assignedFrom(new PackagesUpTo(depth)).should().beFreeOfCycles().check(ProductClasses.ALL);
+    }
+
+    /** What several commands need is a procedure, an option in {@code cli.options}, or part of the console. */
+    @Test
+    void commandPackagesDoNotUseEachOther() {
+        slices().matching("io.raftkms.signer.cli.(*)..")
+                .should()
+                .notDependOnEachOther()
+                .ignoreDependency(
+                        DescribedPredicate.alwaysTrue(),
+                        resideInAnyPackage("..cli.console", "..cli.options", "..cli.sudo"))
+                .check(ProductClasses.ALL);
+    }
+
+    @Test
+    void onlyConsensusUsesRatis() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackage("io.raftkms.consensus..")
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage("org.apache.ratis..")
+                .check(ProductClasses.ALL);
+    }
+
+    /** The simulated node judges links, so it must not share their code or their network library. */
+    @Test
+    void simulatorSharesOnlyTheProtocolWithTheSigner() {
+        noClasses()
+                .that()
+                .resideInAPackage("io.raftkms.signer.simulator..")
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage("io.raftkms.signer.signing..", "io.raftkms.consensus..", "io.netty..")
+                .check(ProductClasses.ALL);
+    }
+
+    @Test
+    void plannerReadsNoClockFileNodeOrMember() {
+        noClasses()
+                .that()
+                .resideInAPackage(PLANNER)
+                .should()
+                .dependOnClassesThat(resideInAnyPackage(
+                                "java.nio.file..",
+                                "java.net..",
+                                "java.util.concurrent..",
+                                "org.slf4j..",
+                                "io.raftkms.consensus.cluster..")
+                        .or(belongToAnyOf(
+                                Clock.class, System.class, Thread.class, Random.class, ChainRpc.class, NodeRpc.class)))
+                .orShould()
+                .callMethod(Instant.class, "now")
+                .check(ProductClasses.ALL);
+    }
+
+    /**
+     * Such a command sees only the planner's requests and answers: no rule, no ledger, and no search for votes. It may still
+     * refuse a file that its own host shows to be outdated.
+     */
+    @Test
+    void commandThatTalksToAMemberDoesNotDecideWhetherAMarkIsSafe() {
+        DescribedPredicate<JavaClass> online = resideInAnyPackage(
+                        "io.raftkms.signer.operator..", "io.raftkms.signer.cli..", "io.raftkms.signer.lab..")
+                .and(not(resideInAnyPackage(OFFLINE)))
+
+                // These two only print a file.
+                .and(not(nameMatching(".*State(Inspect|Verify)Command.*")));
+        DescribedPredicate<JavaClass> rules = resideInAnyPackage(
+                        PLANNER, "io.raftkms.consensus.ledger..", "io.raftkms.consensus.chain..")
+                .or(belongToAnyOf(
+                        KeyState.class, ConsensusState.class, OtherValidators.class, ChainSignatures.Search.class));
+
+        noClasses().that(online).should().dependOnClassesThat(rules).check(ProductClasses.ALL);
+        for (MessageCode verdict : List.of(
+                MessageCode.MARK_BELOW_SIGNATURE,
+                MessageCode.FOREIGN_SIGNATURE,
+                MessageCode.CHAIN_NOT_WAITING,
+                MessageCode.IMPORT_FOREIGN,
+                MessageCode.RAISE_REFUSED,
+                MessageCode.LOWER_REFUSED)) {
+            noClasses()
+                    .that(online)
+                    .should()
+                    .accessField(MessageCode.class, verdict.name())
+                    .check(ProductClasses.ALL);
+        }
+        noClasses()
+                .that()
+                .resideInAnyPackage(OFFLINE)
+                .should()
+                .dependOnClassesThat(belongToAnyOf(MemberConnection.class, AdminClient.class))
+                .check(ProductClasses.ALL);
+    }
+
+    @Test
+    void typeThatAnotherPackageUsesHasItsOwnFileUnlessItIsARecordOrASealedCase() throws ClassNotFoundException {
+        Set<String> hidden = new TreeSet<>();
+        for (JavaClass type : ProductClasses.ALL) {
+            boolean usedElsewhere = type.getDirectDependenciesToSelf().stream()
+                    .anyMatch(use -> !use.getOriginClass().getPackageName().equals(type.getPackageName()));
+            boolean generated = type.getPackageName().endsWith(".wire");
+            if (type.isMemberClass() && usedElsewhere && !generated && !type.isRecord() && !isSealedCase(type)) {
+                hidden.add(type.getName());
+            }
+        }
+        assertThat(hidden).isEmpty();
+    }
+
+    @Test
+    void everyPackageDescribesItsPurpose() {
+        for (String module : Project.MODULES) {
+            for (Path source : Project.javaFiles(module + "/src/main/java")) {
+                assertThat(source.resolveSibling("package-info.java")).exists();
+            }
+        }
+    }
+
+    @Test
+    void architecturePageNamesOnlyTypesThatExist() throws IOException {
+        Set<String> types = new TreeSet<>();
+        ProductClasses.ALL.forEach(type -> types.add(type.getSimpleName()));
+        Stream.concat(Project.MODULES.stream(), Stream.of("chaos-tests"))
+                .flatMap(module -> Project.javaFiles(module + "/src/test/java").stream())
+                .forEach(test -> types.add(test.getFileName().toString().replace(".java", "")));
+        String page = Files.readString(Project.root().resolve("docs/internals/architecture.md"));
+
+        Matcher named =
+                Pattern.compile("`(?:[a-z]+\\.)*([A-Z][a-z]\\w*)(?:\\.\\w+)?`").matcher(page);
+
+        assertThat(named.results().map(name -> name.group(1))).isNotEmpty().isSubsetOf(types);
+    }
+
+    private static boolean isSealedCase(JavaClass type) throws ClassNotFoundException {
+        Class<?> loaded = Class.forName(type.getName(), false, ArchitectureTest.class.getClassLoader());
+        return Arrays.stream(loaded.getInterfaces()).anyMatch(Class::isSealed)
+                || (loaded.getSuperclass() != null && loaded.getSuperclass().isSealed());
+    }
+
+    /** One slice for each package of at most this many names, with the packages below it. */
+    private record PackagesUpTo(int depth) implements SliceAssignment {
+        @Override
+        public SliceIdentifier getIdentifierOf(JavaClass type) {
+            String[] names = type.getPackageName().split("\\.", -1);
+            return type.getPackageName().startsWith("io.raftkms.")
+                    ? SliceIdentifier.of(String.join(".", Arrays.copyOf(names, Math.min(depth, names.length))))
+                    : SliceIdentifier.ignore();
+        }
+
+        @Override
+        public String getDescription() {
+            return "packages up to depth " + depth;
+        }
+    }
+}

@@ -1,0 +1,46 @@
+package io.raftkms.signer.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkms.signer.operator.host.Environment;
+import io.raftkms.signer.program.CommandRun;
+import io.raftkms.signer.program.Program;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine;
+
+class CommandIndexTest {
+    @ParameterizedTest
+    @ValueSource(strings = {"", "cluster", "cluster relay", "chain", "state"})
+    void helpListsEveryCommandOnceOnOneLine(String group, @TempDir Path directory) {
+        CommandLine root = Program.commandLine(Environment.ofProcess());
+        CommandLine command = root;
+        for (String word : group.split(" ", -1)) {
+            command = word.isEmpty() ? command : command.getSubcommands().get(word);
+        }
+
+        String help = CommandRun.line(directory, (group + " --help").strip()).out();
+
+        List<String> rows = help.lines()
+                .dropWhile(line -> !line.isEmpty())
+                .filter(line -> line.startsWith(" "))
+                .toList();
+        assertThat(rows)
+                .as("the entries of CommandIndex")
+                .allMatch(row -> row.length() <= 80)
+                .map(row -> row.strip().split(" ", 2)[0])
+                .containsExactlyInAnyOrderElementsOf(command.getSubcommands().keySet());
+        assertThat(CommandIndex.tasks(command)).allMatch(task -> help.contains("\n" + task.title() + ":\n"));
+        assertThat(CommandIndex.tasks(command)).map(CommandIndex.Task::title).endsWith(CommandIndex.OLDER);
+    }
+
+    @Test
+    void runningACommandCreatesNoOtherCommand() {
+        assertThat(Program.commandLine(Environment.ofProcess(), "start").getSubcommands())
+                .containsOnlyKeys("start");
+    }
+}

@@ -1,0 +1,304 @@
+package io.raftkms.signer.daemon.member;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkms.consensus.cluster.Submission;
+import io.raftkms.consensus.ledger.Answer;
+import io.raftkms.consensus.ledger.Command;
+import io.raftkms.consensus.ledger.KeySelection;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.rule.Decision;
+import io.raftkms.consensus.rule.KeyState;
+import io.raftkms.consensus.rule.Pause;
+import io.raftkms.consensus.rule.Reservation;
+import io.raftkms.protocol.files.ConsensusAddress;
+import io.raftkms.protocol.signbytes.BlockId;
+import io.raftkms.protocol.signbytes.CanonicalMessage.CanonicalVote;
+import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.protocol.signbytes.Step;
+import io.raftkms.signer.marks.rpc.FakeNode;
+import io.raftkms.signer.operator.host.Environment;
+import io.raftkms.signer.program.Program;
+import io.raftkms.signer.signing.leader.Requests;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
+
+/** The commands around an unconfirmed mark, on a running member. Its chain is halted at height 501, unless a test says so. */
+@Timeout(120)
+@Tag("slow")
+class HaltedChainCommandsTest {
+    @TempDir
+    private Path directory;
+
+    @AutoClose
+    private TestMembers members;
+
+    @AutoClose
+    private FakeNode node;
+
+    private String name;
+    private String address;
+
+    @BeforeEach
+    void startAMember() throws Exception {
+        members = new TestMembers(directory, 1, List.of("tcp://127.0.0.1:1"));
+        members.start(members.names());
+        name = members.leader();
+        address = ConsensusAddress.of(members.key().publicKey()).hex();
+        node = new FakeNode(TestMembers.CHAIN, address);
+        node.hasOnePartOf(2);
+        node.haltsAfter(500);
+        node.times(500, Instant.now().minusSeconds(3600), Duration.ofMillis(100));
+    }
+
+    @Test
+    void chainWaitsFindsTheHeightAsksAndLetsTheKeySignThere() {
+        run(0, "state init --height 20");
+        assertThat(signs(501, Step.PREVOTE, BlockId.NIL)).isFalse();
+
+        assertThat(run(22, "state raise --chain-waits"))
+                .contains("RK-2517", "no sign that chain " + TestMembers.CHAIN + " is halted");
+        assertThat(run(22, "state raise --chain-waits --rpc " + node.uri()))
+                .contains("halted at height 501", "RK-2518", "--yes was not given");
+        assertThat(state().mark()).isEqualTo(HeightRoundStep.endOf(20));
+        assertThat(run(0, "state raise --chain-waits --yes --rpc " + node.uri()))
+                .contains("at or below height 500", "Restart the validator node");
+
+        assertThat(signs(501, Step.PREVOTE, BlockId.NIL)).isTrue();
+        assertThat(state().doubt()).isPresent();
+    }
+
+    @Test
+    void chainWaitsKeepsAMarkThatIsAlreadyInThatHeightAndRefusesOneThatClosesIt() {
+        run(0, "state init --height 501 --round 0 --step proposal");
+        assertThat(signs(501, Step.PREVOTE, BlockId.NIL)).isFalse();
+
+        assertThat(run(0, "state raise --height 500 --chain-waits")).contains("at or below 501/0/proposal");
+        assertThat(signs(501, Step.PREVOTE, BlockId.NIL)).isTrue();
+
+        assertThat(run(0, "state raise --height 501 --rpc " + node.uri()))
+                .contains(
+                        "warning: chain " + TestMembers.CHAIN + " is halted at height 501", "50 % of the voting power");
+        assertThat(run(22, "state raise --height 500 --chain-waits")).contains("RK-2501");
+    }
+
+    /** A member that is behind does not see an enrolment, while the leader would raise the mark. */
+    @Test
+    void chainWaitsIsNotSubmittedIfThisMembersLedgerLacksTheKey() {
+        node.hasVote(address, 501, 0, Step.PREVOTE);
+
+        assertThat(run(22, "state raise --height 500 --chain-waits --rpc " + node.uri()))
+                .contains("RK-2501");
+    }
+
+    @Test
+    void chainWaitsIsRefusedIfRpcContradictsIt() {
+        run(0, "state init --height 20");
+        node.hasVote(address, 501, 0, Step.PREVOTE);
+
+        assertThat(run(22, "state raise --height 400 --chain-waits --rpc " + node.uri()))
+                .contains("RK-2517", "height 401", "block 500");
+        assertThat(run(22, "state raise --height 501 --chain-waits --rpc " + node.uri()))
+                .contains("RK-2517", "but at 501");
+        assertThat(run(22, "state raise --height 500 --chain-waits --rpc " + node.uri()))
+                .contains("RK-2516", "--height 501 --round 0 --step prevote --chain-waits");
+        assertThat(state().mark()).isEqualTo(HeightRoundStep.endOf(20));
+        run(0, "state raise --height 501 --round 0 --step prevote --chain-waits --rpc " + node.uri());
+
+        assertThat(signs(501, Step.PREVOTE, BlockId.NIL)).isFalse();
+        assertThat(signs(501, Step.PRECOMMIT, BlockId.NIL)).isTrue();
+    }
+
+    @Test
+    void aMarkAboveAChainThatNeedsThisValidatorIsWarnedOf() {
+        run(0, "state init --height 20");
+        node.makes(1);
+
+        assertThat(run(0, "state raise --height 9000 --rpc " + node.uri())).contains("the chain halts");
+    }
+
+    @Test
+    void anImportTakesTheSameOption() throws IOException {
+        Path file = Files.writeString(directory.resolve("state.json"), "{\"height\":\"499\",\"round\":0,\"step\":3}");
+
+        assertThat(run(0, "state import --old-signer-stopped --chain-waits --yes --rpc " + node.uri() + " " + file))
+                .contains("at or below height 500", "Restart the validator node");
+
+        assertThat(signs(501, Step.PREVOTE, BlockId.NIL)).isTrue();
+    }
+
+    @Test
+    void aChainInTheFileIsTakenOverAndADryRunHasTheSameGuards() throws IOException {
+        Path file = Files.writeString(directory.resolve("state.json"), "{\"height\":\"500\",\"round\":0,\"step\":3}");
+        String takeOver = "chain take-over " + TestMembers.CHAIN + " --old-signer-stopped --no-wait --state " + file;
+        node.hasVote(address, 501, 0, Step.PREVOTE);
+
+        assertThat(runAsIs(22, takeOver + " --dry-run --rpc " + node.uri())).contains("RK-2516");
+        assertThat(runAsIs(MessageCode.FILE_MISSING.exitCode().code(), takeOver + ".lost"))
+                .doesNotContain("state init");
+
+        Files.writeString(file, "{\"height\":\"501\",\"round\":0,\"step\":2}");
+        runAsIs(0, takeOver);
+        runAsIs(0, takeOver);
+        assertThat(state().mark()).isEqualTo(new HeightRoundStep(501, 0, Step.PREVOTE));
+    }
+
+    @Test
+    void aTakeOverThatDoesNotWaitFailsIfTheAlarmPausesTheKeyMeanwhile() {
+        run(0, "state init --height 20");
+        CompletableFuture<String> takeOver = CompletableFuture.supplyAsync(
+                () -> runAsIs(22, "chain take-over " + TestMembers.CHAIN + " --no-wait --rpc " + node.uri()));
+        // Only the leader's confirmation reads the chain, after the command has seen the key unpaused.
+        Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> !node.asked.isEmpty());
+
+        members.member(name)
+                .member()
+                .submit(new Command.Pause(new KeySelection.Every(), new Pause(OptionalLong.empty(), true)))
+                .join();
+
+        assertThat(takeOver.join()).contains("RK-2546");
+    }
+
+    @Test
+    void anImportThatRpcContradictsEnrolsNothing() throws IOException {
+        Path file = Files.writeString(directory.resolve("state.json"), "{\"height\":\"500\",\"round\":0,\"step\":3}");
+        node.hasVote(address, 501, 0, Step.PREVOTE);
+
+        for (String options : List.of("", "--chain-waits --yes ")) {
+            assertThat(run(22, "state import --old-signer-stopped " + options + "--rpc " + node.uri() + " " + file))
+                    .contains("RK-2516", "501/0/prevote");
+        }
+        assertThat(run(22, "state import --old-signer-stopped --chain-waits " + file))
+                .contains("RK-2518");
+
+        assertThat(members.member(name).member().ledger().keys()).isEmpty();
+    }
+
+    @Test
+    void votesThatCannotBeReadRefuseChainWaitsUnlessRpcIsIgnored() {
+        run(0, "state init --height 20");
+        node.fail("/consensus_state");
+        String raise = "state raise --height 500 --chain-waits --rpc " + node.uri();
+
+        assertThat(run(22, raise)).contains("RK-2510", "--ignore-rpc");
+        run(0, raise + " --ignore-rpc");
+
+        assertThat(signs(501, Step.PREVOTE, BlockId.NIL)).isTrue();
+    }
+
+    @Test
+    void confirmSaysWhatItWaitsForAndSucceedsOnceTheChainGoesOn() {
+        run(0, "state init --height 20");
+        assertThat(run(22, "state confirm")).contains("RK-2513", " has no rpc in the leader's configuration");
+        assertThat(run(2, "state confirm --rpc ftp://example")).contains("http://HOST:PORT");
+        assertThat(run(22, "state confirm --wait 0 --rpc " + node.uri()))
+                .contains("RK-2514", " has not confirmed the high-water mark yet: ", "waiting for block 502");
+
+        node.times(height -> Instant.now());
+        node.isAt(502);
+        assertThat(run(0, "state confirm --rpc " + node.uri())).contains("the key signs above height 502");
+
+        assertThat(signs(503, Step.PRECOMMIT, BlockId.NIL)).isTrue();
+    }
+
+    @Test
+    void anUnconfirmedMarkIsNotHandedToAnotherSignerUnlessTheOperatorVouchesForIt() {
+        run(0, "state init --height 20");
+        assertThat(signs(21, Step.PREVOTE, Requests.BLOCK)).isTrue();
+
+        assertThat(run(22, "state export --final --yes --out a.json"))
+                .contains("RK-2519", " has not confirmed the high-water mark ", "nothing was sealed");
+        assertThat(state().sealed()).isFalse();
+        run(0, "state export --final --yes --format bundle --out bundle.json");
+        assertThat(run(22, "state export --final --yes --format tmkms --out a.json"))
+                .contains("RK-2519");
+        assertThat(directory.resolve("a.json")).doesNotExist();
+
+        assertThat(run(0, "state export --final --yes --accept-unconfirmed --out a.json"))
+                .contains("the chain has not confirmed this mark");
+    }
+
+    /** A move that is called off: the file holds only what the operator gave. */
+    @Test
+    void theMarkOfAnEnrolmentCanBeTakenBack() {
+        run(0, "state init --height 20");
+
+        assertThat(run(0, "state export --final --yes --out a.json")).contains("the chain has not confirmed this mark");
+    }
+
+    @Test
+    void aGrowthIsRefusedBeforeAnythingIsWrittenOrSealed() {
+        run(0, "state init --height 20");
+        assertThat(members.member(name)
+                        .member()
+                        .submit(new Command.Distrust(members.key()))
+                        .join())
+                .isInstanceOf(Submission.Applied.class);
+
+        assertThat(runAsIs(
+                        22,
+                        "cluster grow --yes --member x=10.0.0.1 --member y=10.0.0.2 --member z=10.0.0.3 --out new"
+                                + " --validator tcp://127.0.0.1:1=tcp://10.0.0.9:26658"))
+                .contains("RK-2519");
+
+        assertThat(state().sealed()).isFalse();
+        assertThat(directory.resolve("new")).doesNotExist();
+    }
+
+    @Test
+    void theSameConfigurationMayBeNamedTwiceButNoOther() {
+        runAsIs(
+                0,
+                "state show -c "
+                        + directory.relativize(members.configuration(name).file()));
+        assertThat(runAsIs(2, "state show -c " + directory)).contains("--config");
+    }
+
+    private boolean signs(long height, Step step, BlockId block) {
+        CanonicalVote vote = new CanonicalVote(step.messageType(), height, 0, block, Requests.TIME, TestMembers.CHAIN);
+        Command reserve =
+                new Command.Reserve(members.key(), new Reservation(vote.at().orElseThrow(), vote.signBytes()));
+        Submission.Applied applied = (Submission.Applied)
+                members.member(name).member().submit(reserve).join();
+        return ((Answer.Decided) applied.answer()).decision() instanceof Decision.Reserve;
+    }
+
+    private KeyState state() {
+        return members.member(name).member().ledger().key(members.key()).orElseThrow();
+    }
+
+    private String run(int exitCode, String line) {
+        return runAsIs(exitCode, line + " --chain-id " + TestMembers.CHAIN);
+    }
+
+    /** Returns everything that the command printed. */
+    private String runAsIs(int exitCode, String line) {
+        String[] arguments = (line + " -c " + members.configuration(name).file()).split(" ");
+        StringWriter printed = new StringWriter();
+        CommandLine command = Program.commandLine(
+                new Environment(Clock.systemUTC(), new SecureRandom(), Map.of(), directory), arguments);
+        command.setOut(new PrintWriter(printed));
+        command.setErr(new PrintWriter(printed));
+        assertThat(command.execute(arguments)).as(printed::toString).isEqualTo(exitCode);
+        return printed.toString();
+    }
+}

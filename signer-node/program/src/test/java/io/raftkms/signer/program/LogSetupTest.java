@@ -1,0 +1,90 @@
+package io.raftkms.signer.program;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.raftkms.signer.config.LogFormat;
+import io.raftkms.signer.config.LogLevel;
+import io.raftkms.signer.config.LogSettings;
+import io.raftkms.signer.program.LogSetup.WholeTextEncoder;
+import java.io.IOException;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
+
+/** The form of the lines, and their level: a new one from a reload applies from the next line on. */
+class LogSetupTest {
+    private final Logger root = (Logger) LoggerFactory.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
+    private final Logger product = (Logger) LoggerFactory.getLogger("io.raftkms");
+    /** A logger of the product; no other test sets its level. */
+    private final Logger own = (Logger) LoggerFactory.getLogger("io.raftkms.signer.reloaded");
+
+    private final ListAppender<ILoggingEvent> lines = new ListAppender<>();
+    private final Level before = root.getLevel();
+    private final Level ofProduct = product.getLevel();
+
+    @BeforeEach
+    void listen() {
+        lines.start();
+        own.setAdditive(false);
+        own.addAppender(lines);
+    }
+
+    @AfterEach
+    void restore() {
+        own.detachAppender(lines);
+        own.setAdditive(true);
+        root.setLevel(before);
+        product.setLevel(ofProduct);
+    }
+
+    @Test
+    void onlyWhatIsSevereEnoughIsLoggedAfterAChange() {
+        LogSetup.level(settings(LogLevel.INFO), false);
+        speak();
+        LogSetup.level(settings(LogLevel.ERROR), false);
+        speak();
+        LogSetup.level(settings(LogLevel.DEBUG), false);
+        speak();
+
+        assertThat(lines.list)
+                .extracting(ILoggingEvent::getLevel)
+                .containsExactly(Level.INFO, Level.ERROR, Level.ERROR, Level.DEBUG, Level.INFO, Level.ERROR);
+    }
+
+    @Test
+    void verboseOptionOverridesTheLevelOfTheFile() {
+        LogSetup.level(settings(LogLevel.ERROR), true);
+        speak();
+
+        assertThat(lines.list).hasSize(3);
+    }
+
+    @Test
+    void lineForProgramsHasTheWholeText() throws IOException {
+        own.error("{} {}", "RK-1701", "the certificate is refused");
+        WholeTextEncoder encoder = new WholeTextEncoder();
+        encoder.start();
+
+        JsonNode line = new ObjectMapper().readTree(encoder.encode(lines.list.get(0)));
+
+        assertThat(line.get("message").asText()).isEqualTo("RK-1701 the certificate is refused");
+        assertThat(line.get("level").asText()).isEqualTo("ERROR");
+    }
+
+    private void speak() {
+        own.debug("of interest to few");
+        own.info("signed");
+        own.error("broken");
+    }
+
+    private static LogSettings settings(LogLevel level) {
+        return new LogSettings(LogFormat.TEXT, level);
+    }
+}

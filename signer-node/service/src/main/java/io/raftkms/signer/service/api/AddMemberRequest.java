@@ -1,9 +1,0 @@
-package io.raftkms.signer.service.api;
-
-/**
- * Adds a member to the cluster.
- *
- * @param id as {@code name#nonce}
- * @param listener true for a copy without a vote
- */
-public record AddMemberRequest(String id, String host, int raftPort, int peerPort, boolean listener) {}

@@ -1,5 +1,0 @@
-package io.raftkms.signer.service.api;
-
-/** @param waiting why the mark is not confirmed yet; null once it is */
-public record ConfirmReport(
-        String chainId, String publicKey, LedgerReport.Mark mark, boolean confirmed, String waiting) {}

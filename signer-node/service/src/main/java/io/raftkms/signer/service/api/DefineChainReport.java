@@ -1,8 +1,0 @@
-package io.raftkms.signer.service.api;
-
-/**
- * Answer of {@code AdminRoute.DEFINE_CHAIN}.
- *
- * @param changed false if the chain had this definition already
- */
-public record DefineChainReport(boolean changed) {}

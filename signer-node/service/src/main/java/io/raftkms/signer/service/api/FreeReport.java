@@ -1,6 +1,0 @@
-package io.raftkms.signer.service.api;
-
-import java.util.List;
-
-/** @param freed the positions at which anything may be signed again */
-public record FreeReport(String chainId, String publicKey, List<LedgerReport.Mark> freed) {}

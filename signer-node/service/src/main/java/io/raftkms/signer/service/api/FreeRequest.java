@@ -1,8 +1,0 @@
-package io.raftkms.signer.service.api;
-
-/**
- * Body of {@code AdminRoute.FREE}.
- *
- * @param publicKey lower-case hex, null for the only key of the chain
- */
-public record FreeRequest(String chainId, String publicKey) {}

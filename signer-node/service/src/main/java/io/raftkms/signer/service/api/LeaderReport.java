@@ -1,4 +1,0 @@
-package io.raftkms.signer.service.api;
-
-/** @param leader null unless this member hears a leader that is no witness */
-public record LeaderReport(String leader, long term) {}

@@ -1,4 +1,0 @@
-package io.raftkms.signer.service.api;
-
-/** The position to which the operator has lowered the mark; the end of the height if round and step are null. */
-public record LoweringRequest(String chainId, Long height, Integer round, String step) {}

@@ -1,9 +1,0 @@
-package io.raftkms.signer.service.api;
-
-/**
- * What the node behind a relay has answered.
- *
- * @param status of HTTP
- * @param failure why the node was not read; null if it was
- */
-public record RelayReadReport(int status, byte[] body, String failure) {}

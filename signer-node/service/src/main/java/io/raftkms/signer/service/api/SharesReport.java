@@ -1,6 +1,0 @@
-package io.raftkms.signer.service.api;
-
-import java.util.List;
-
-/** What was done, for each key. */
-public record SharesReport(List<SharesOutcome> keys) {}

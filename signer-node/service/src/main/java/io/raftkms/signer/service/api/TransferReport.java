@@ -1,4 +1,0 @@
-package io.raftkms.signer.service.api;
-
-/** The new leader, and how long the transfer took. */
-public record TransferReport(String leader, long milliseconds) {}

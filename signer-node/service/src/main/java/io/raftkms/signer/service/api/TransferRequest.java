@@ -1,8 +1,0 @@
-package io.raftkms.signer.service.api;
-
-/**
- * Body of {@code AdminRoute.TRANSFER}.
- *
- * @param to member name, or null for the most up-to-date follower
- */
-public record TransferRequest(String to) {}

@@ -1,8 +1,0 @@
-package io.raftkms.signer.service.api;
-
-/**
- * The version of log entries after {@code cluster finalize-upgrade}.
- *
- * @param version the version that new entries get
- */
-public record UpgradeReport(int version, boolean already) {}

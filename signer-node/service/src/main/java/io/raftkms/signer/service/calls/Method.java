@@ -1,7 +1,0 @@
-package io.raftkms.signer.service.calls;
-
-/** The HTTP method. */
-public enum Method {
-    GET,
-    POST
-}

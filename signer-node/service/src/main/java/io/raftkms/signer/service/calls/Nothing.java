@@ -1,6 +1,0 @@
-package io.raftkms.signer.service.calls;
-
-/** A request or a reply without bytes. */
-public enum Nothing {
-    NOTHING
-}

@@ -1,5 +1,0 @@
-/**
- * The process of one member. {@code RunningMember} starts its parts in named steps and closes them in reverse order.
- * The other classes are those steps, the reload, and watches of the member itself. Only commands use this package.
- */
-package io.raftkms.signer.service.member;

@@ -1,2 +1,0 @@
-/** The registry of metrics, and their text format. */
-package io.raftkms.signer.service.metrics;
