@@ -54,6 +54,7 @@
     <vertx.version>5.2.3</vertx.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.10</logback.version>
+    <jspecify.version>1.0.1</jspecify.version>
     <errorprone-annotations.version>2.42.0</errorprone-annotations.version>
 
     <junit.version>5.14.4</junit.version>
@@ -66,6 +67,7 @@
 
     <!-- The newest Error Prone that runs on 17; the jdk25 profile takes a newer one. -->
     <errorprone.version>2.42.0</errorprone.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
 
     <!-- Launchers and tests pass these to every JVM of ours; the jdk24 profile adds what newer JDKs ask for. -->
@@ -430,8 +432,15 @@
     </dependencies>
   </dependencyManagement>
 
-  <!-- Test libraries of every module. -->
+  <!-- Libraries of every module. -->
   <dependencies>
+    <!-- Says what may be null. Only the compiler needs it. -->
+    <dependency>
+      <groupId>org.jspecify</groupId>
+      <artifactId>jspecify</artifactId>
+      <version>${jspecify.version}</version>
+      <scope>provided</scope>
+    </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
@@ -697,13 +706,19 @@
               <compilerArgs combine.children="append">
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
-                <arg>-Xplugin:ErrorProne ${raftkms.errorprone} -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-.*</arg>
+                <arg>-Xplugin:ErrorProne ${raftkms.errorprone} -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-.*</arg>
               </compilerArgs>
               <annotationProcessorPaths combine.children="append">
                 <path>
                   <groupId>com.google.errorprone</groupId>
                   <artifactId>error_prone_core</artifactId>
                   <version>${errorprone.version}</version>
+                </path>
+                <!-- Checks the types that are @NullMarked. -->
+                <path>
+                  <groupId>com.uber.nullaway</groupId>
+                  <artifactId>nullaway</artifactId>
+                  <version>${nullaway.version}</version>
                 </path>
               </annotationProcessorPaths>
             </configuration>

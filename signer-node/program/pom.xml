@@ -248,6 +248,8 @@
                       <ignoreClasses>
                         <ignoreClass>META-INF/*</ignoreClass>
                         <ignoreClass>module-info</ignoreClass>
+                        <!-- Ratis' jar has a copy, and ours is not shipped. -->
+                        <ignoreClass>org.jspecify.*</ignoreClass>
                       </ignoreClasses>
                       <findAllDuplicates>true</findAllDuplicates>
                     </banDuplicateClasses>

@@ -6,8 +6,10 @@ import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.protocol.signbytes.Step;
 import java.util.List;
 import java.util.function.Supplier;
+import org.jspecify.annotations.NullMarked;
 
 /** Checks values that a command and a member both receive. */
+@NullMarked
 public final class Arguments {
 
     private Arguments() {}

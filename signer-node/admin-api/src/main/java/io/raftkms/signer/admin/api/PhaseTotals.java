@@ -1,6 +1,7 @@
 package io.raftkms.signer.admin.api;
 
 import java.util.List;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * The total duration of each phase of signatures since the start of a member, in the order of the phases. The JSON
@@ -8,6 +9,7 @@ import java.util.List;
  *
  * @param phases the phases that have occurred
  */
+@NullMarked
 public record PhaseTotals(List<Total> phases) {
     /**
      * @param phase the name of the phase

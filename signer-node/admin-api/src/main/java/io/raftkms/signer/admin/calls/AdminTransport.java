@@ -8,8 +8,10 @@ import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
+import org.jspecify.annotations.NullMarked;
 
 /** What both ends of the admin socket need. */
+@NullMarked
 public final class AdminTransport {
 
     private AdminTransport() {}

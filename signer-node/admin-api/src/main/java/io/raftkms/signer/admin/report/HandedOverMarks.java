@@ -4,8 +4,10 @@ import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.files.ConsensusAddress;
+import org.jspecify.annotations.NullMarked;
 
 /** Where {@code cluster grow} leaves the marks of the old member, and how the new cluster gets them. */
+@NullMarked
 public final class HandedOverMarks {
 
     private HandedOverMarks() {}

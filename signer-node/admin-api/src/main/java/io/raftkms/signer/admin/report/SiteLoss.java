@@ -9,8 +9,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.NullMarked;
 
 /** The limits of a site drill, and whether the cluster can sign without a site. */
+@NullMarked
 public final class SiteLoss {
     public static final long FEWEST_SECONDS = 5;
 

@@ -65,7 +65,7 @@ final class CertificateShowCommand extends BaseCommand {
 
     @Override
     public Integer call() {
-        try (MemberConnection connection = new MemberConnection(config.configuration(), err())) {
+        try (MemberConnection connection = new MemberConnection(config.configuration(), environment.poller(), err())) {
             CertificateReport report = connection.get(AdminRoute.CERTIFICATES);
             List<CertificateFacts> authorities = report.authorities().stream()
                     .map(one -> new CertificateFacts(

@@ -12,6 +12,7 @@ import io.raftkms.signer.admin.report.ToleranceKind;
 import io.raftkms.signer.operator.connection.MemberConnection;
 import io.raftkms.signer.operator.host.Environment;
 import java.util.List;
+import org.jspecify.annotations.NullMarked;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -21,6 +22,7 @@ import picocli.CommandLine.Option;
         description = "Drain this member before maintenance on its host. The member gives up leadership, and no"
                 + " longer tries to become the leader. It still takes part in signing and in Raft votes. The"
                 + " member stays drained, even after a restart, until you run `cluster undrain`.")
+@NullMarked
 public final class ClusterDrainCommand extends DrainingCommand {
     @Option(
             names = "--allow-outage",

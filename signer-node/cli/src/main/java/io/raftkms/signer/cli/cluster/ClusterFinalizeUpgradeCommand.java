@@ -9,6 +9,7 @@ import io.raftkms.signer.cli.options.MemberCommand;
 import io.raftkms.signer.operator.connection.MemberConnection;
 import io.raftkms.signer.operator.host.Environment;
 import java.io.PrintWriter;
+import org.jspecify.annotations.NullMarked;
 import picocli.CommandLine.Command;
 
 /** {@code raftkms cluster finalize-upgrade}. */
@@ -28,6 +29,7 @@ import picocli.CommandLine.Command;
             ExitHelp.REFUSED + "a member does not answer or runs an older version",
             ExitHelp.NO_LEADER_IN_TIME
         })
+@NullMarked
 public final class ClusterFinalizeUpgradeCommand extends MemberCommand<UpgradeReport> {
     ClusterFinalizeUpgradeCommand(Environment environment) {
         super(environment);

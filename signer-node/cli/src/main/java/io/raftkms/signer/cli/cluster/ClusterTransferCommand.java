@@ -9,6 +9,8 @@ import io.raftkms.signer.cli.options.MemberCommand;
 import io.raftkms.signer.operator.connection.MemberConnection;
 import io.raftkms.signer.operator.host.Environment;
 import java.io.PrintWriter;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -23,12 +25,13 @@ import picocli.CommandLine.Option;
             ExitHelp.NOT_RUNNING_OR_OLD_LEADER,
             ExitHelp.NO_LEADER + "leadership did not move"
         })
+@NullMarked
 public final class ClusterTransferCommand extends MemberCommand<TransferReport> {
     @Option(
             names = "--to",
             paramLabel = "MEMBER",
             description = "Transfer leadership to this member. Default: the most up-to-date follower.")
-    private String to;
+    private @Nullable String to;
 
     ClusterTransferCommand(Environment environment) {
         super(environment);

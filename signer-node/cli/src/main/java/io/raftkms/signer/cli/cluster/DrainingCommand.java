@@ -8,6 +8,7 @@ import io.raftkms.signer.cli.options.MemberCommand;
 import io.raftkms.signer.operator.connection.MemberConnection;
 import io.raftkms.signer.operator.host.Environment;
 import java.io.PrintWriter;
+import org.jspecify.annotations.NullMarked;
 import picocli.CommandLine.Command;
 
 /** What {@code cluster drain} and {@code cluster undrain} have in common. */
@@ -20,6 +21,7 @@ import picocli.CommandLine.Command;
             ExitHelp.REFUSED + "refused: no other member could lead, or too few shares would be left",
             ExitHelp.NO_LEADER + "leadership did not move"
         })
+@NullMarked
 abstract class DrainingCommand extends MemberCommand<DrainReport> {
     private final AdminRoute<AdminRequest, DrainReport> route;
 

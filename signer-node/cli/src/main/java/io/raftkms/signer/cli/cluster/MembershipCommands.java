@@ -134,7 +134,8 @@ public final class MembershipCommands {
                 joining.requireAbsent(this);
                 if (authority == null) {
                     JoiningMember joiner = JoiningMember.parse(member());
-                    try (MemberConnection connection = new MemberConnection(configuration, err())) {
+                    try (MemberConnection connection =
+                            new MemberConnection(configuration, environment.poller(), err())) {
                         join(connection, joiner);
                     }
                 } else {
@@ -150,7 +151,7 @@ public final class MembershipCommands {
         private void finish(Configuration configuration) {
             JoinGoal goal = goal();
             joining.requireValid(goal, this);
-            try (MemberConnection connection = new MemberConnection(configuration, err())) {
+            try (MemberConnection connection = new MemberConnection(configuration, environment.poller(), err())) {
                 ShareFollowUp shares =
                         new ShareFollowUp(connection, connection.status(), result.asJson() ? err() : out());
                 GroupReport report = joining.finish(goal, connection, environment, err());
@@ -600,7 +601,8 @@ public final class MembershipCommands {
 
         @Override
         public Integer call() {
-            try (MemberConnection connection = new MemberConnection(config.configuration(), err())) {
+            try (MemberConnection connection =
+                    new MemberConnection(config.configuration(), environment.poller(), err())) {
                 ShareFollowUp shares =
                         new ShareFollowUp(connection, connection.status(), result.asJson() ? err() : out());
                 GroupReport report = connection.onLeader(

@@ -65,7 +65,7 @@ public final class ReloadCommand extends BaseCommand {
     }
 
     private ReloadReport ofMember() {
-        try (MemberConnection connection = new MemberConnection(config.configuration(), err())) {
+        try (MemberConnection connection = new MemberConnection(config.configuration(), environment.poller(), err())) {
             return connection.reload();
         }
     }

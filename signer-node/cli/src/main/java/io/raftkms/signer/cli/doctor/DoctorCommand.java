@@ -140,7 +140,7 @@ public final class DoctorCommand extends BaseCommand {
 
     /** Asks over the admin socket; empty if no member runs here, or if it does not answer. */
     private Optional<RunningMember> running(Configuration configuration, List<Finding> findings) {
-        try (MemberConnection connection = new MemberConnection(configuration, err())) {
+        try (MemberConnection connection = new MemberConnection(configuration, environment.poller(), err())) {
             return Optional.of(new RunningMember(
                     connection.status(), connection.get(AdminRoute.PROCESS).pid()));
         } catch (CommandException silent) {

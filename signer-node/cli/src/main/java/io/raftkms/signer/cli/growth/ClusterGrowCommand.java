@@ -174,7 +174,7 @@ public final class ClusterGrowCommand extends BaseCommand {
     /** Checks this with the old member if it still runs, as it does until the operator has read the next steps. */
     private void requireUnchangedSinceHandover(
             Configuration configuration, Path directory, Growth growth, HandoverKeys keys) {
-        try (MemberConnection connection = new MemberConnection(configuration, err())) {
+        try (MemberConnection connection = new MemberConnection(configuration, environment.poller(), err())) {
             ClusterReport old = connection.status();
             growth.requireMadeFor(directory, old.clusterId(), name(old));
             new GrowthSeal(connection, new Handover(directory)).requireStillSealed(keys);
@@ -191,7 +191,7 @@ public final class ClusterGrowCommand extends BaseCommand {
             GrowthHomes homes,
             Optional<Growth> before,
             Handover handover) {
-        try (MemberConnection connection = new MemberConnection(configuration, err())) {
+        try (MemberConnection connection = new MemberConnection(configuration, environment.poller(), err())) {
             ClusterReport old = connection.awaitLeader();
             requireAlone(old);
             Growth planned = before.orElseGet(() -> homes.plan(old));

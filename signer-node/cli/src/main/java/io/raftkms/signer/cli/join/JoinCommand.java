@@ -313,7 +313,7 @@ public final class JoinCommand extends BaseCommand {
     }
 
     private boolean answers(Configuration configuration) {
-        try (MemberConnection connection = new MemberConnection(configuration, err())) {
+        try (MemberConnection connection = new MemberConnection(configuration, environment.poller(), err())) {
             connection.members(List.of());
             return true;
         } catch (CommandException notYet) {

@@ -33,7 +33,7 @@ public abstract class MemberCommand<T> extends BaseCommand {
     public Integer call() {
         Configuration configuration = config.configuration();
         check(configuration);
-        try (MemberConnection connection = new MemberConnection(configuration, err())) {
+        try (MemberConnection connection = new MemberConnection(configuration, environment.poller(), err())) {
             T report;
             try {
                 report = ask(connection);

@@ -110,7 +110,7 @@ final class StateExportCommand extends BaseCommand {
         require(!exit.hasFiles() || form.readByOtherSigners(), "--state needs --final, and a format other than bundle");
         ExportFile file = new ExportFile(environment.path(out), form);
         file.check(form.readByOtherSigners());
-        try (MemberConnection connection = new MemberConnection(configuration, err())) {
+        try (MemberConnection connection = new MemberConnection(configuration, environment.poller(), err())) {
             Written written = plan(connection, file)
                     .map(planned -> leave(connection, planned, file))
                     .orElseGet(() -> export(connection, file));
@@ -194,7 +194,7 @@ final class StateExportCommand extends BaseCommand {
     }
 
     private boolean isEnrolled(Configuration configuration) {
-        try (MemberConnection connection = new MemberConnection(configuration, err())) {
+        try (MemberConnection connection = new MemberConnection(configuration, environment.poller(), err())) {
             return connection.ledger().keys().stream()
                     .anyMatch(one -> one.chainId().equals(key.chainId()));
         } catch (CommandException noAnswer) {

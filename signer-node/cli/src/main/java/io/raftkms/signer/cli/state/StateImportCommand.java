@@ -111,7 +111,7 @@ final class StateImportCommand extends BaseCommand {
         ConfigurationReading.Valid read = config.load();
         List<Path> files = given.stream().map(environment::path).toList();
         StateImport importing = new StateImport(environment, read, key.chainId(), files, watch::watch);
-        try (MemberConnection connection = new MemberConnection(read.configuration(), err())) {
+        try (MemberConnection connection = new MemberConnection(read.configuration(), environment.poller(), err())) {
             Optional<String> pending = Optional.empty();
             if (dryRun) {
                 pending = InheritedChains.pendingKey(connection, files, key.chainId())

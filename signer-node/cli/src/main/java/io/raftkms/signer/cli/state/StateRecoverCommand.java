@@ -139,7 +139,7 @@ final class StateRecoverCommand extends BaseCommand {
         List<RecoverReport.Key> keys = new ArrayList<>();
         List<ReturnReport.Chain> chains;
         boolean defined;
-        try (MemberConnection connection = new MemberConnection(configuration, err())) {
+        try (MemberConnection connection = new MemberConnection(configuration, environment.poller(), err())) {
             if (withMargin.isEmpty()) {
                 record.requireFor(connection.awaitLeader().clusterId());
             } else {

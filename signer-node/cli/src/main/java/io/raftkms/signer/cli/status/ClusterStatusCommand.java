@@ -72,7 +72,7 @@ public final class ClusterStatusCommand extends BaseCommand {
         }
         Configuration configuration = config.configuration();
         ClusterReport report;
-        try (MemberConnection connection = new MemberConnection(configuration, err())) {
+        try (MemberConnection connection = new MemberConnection(configuration, environment.poller(), err())) {
             report = connection.status();
         }
         if (health) {

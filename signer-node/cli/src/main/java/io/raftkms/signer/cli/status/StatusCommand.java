@@ -51,7 +51,7 @@ public final class StatusCommand extends BaseCommand {
     public Integer call() {
         Configuration configuration = config.configuration();
         ClusterReport report;
-        try (MemberConnection connection = new MemberConnection(configuration, err())) {
+        try (MemberConnection connection = new MemberConnection(configuration, environment.poller(), err())) {
             report = connection.status();
         }
         Overview overview = report.overview();

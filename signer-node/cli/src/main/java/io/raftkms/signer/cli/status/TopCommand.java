@@ -42,7 +42,7 @@ public final class TopCommand extends BaseCommand {
 
     @Override
     public Integer call() throws InterruptedException {
-        try (MemberConnection connection = new MemberConnection(config.configuration(), err())) {
+        try (MemberConnection connection = new MemberConnection(config.configuration(), environment.poller(), err())) {
             List<String> page = page(connection);
             if (TerminalScreen.isPossible(environment.variables())) {
                 watch(connection, page);

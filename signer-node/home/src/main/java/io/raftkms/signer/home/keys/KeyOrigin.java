@@ -1,7 +1,9 @@
 package io.raftkms.signer.home.keys;
 
+import org.jspecify.annotations.NullMarked;
 
 /** How the member came to have the file. */
+@NullMarked
 public enum KeyOrigin {
     /** It is in {@code pushed-keys/}. */
     PUSHED,

@@ -24,9 +24,12 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
 
 /** Writes the files of one push. */
+@NullMarked
 public final class PushedKeyWriter {
     private static final int SALT_BYTES = 16;
     /** A broken member must not fill the disks of the others. */
@@ -157,8 +160,9 @@ public final class PushedKeyWriter {
                         file.getParent() + " already contains " + MOST_FILES + " files; delete unused keys with "
                                 + Remedy.named("key delete"));
             }
-            if (!Files.isDirectory(file.getParent())) {
-                DurableFiles.createDirectory(file.getParent());
+            Path directory = Objects.requireNonNull(file.getParent());
+            if (!Files.isDirectory(directory)) {
+                DurableFiles.createDirectory(directory);
             }
             DurableFiles.replace(file, content);
         } catch (IOException e) {

@@ -19,10 +19,12 @@ import java.time.Clock;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** What a relay reads from its home when it starts. Commands check a home with the same code. */
+@NullMarked
 public final class RelayStart {
     private static final Logger LOG = LoggerFactory.getLogger(RelayStart.class);
 

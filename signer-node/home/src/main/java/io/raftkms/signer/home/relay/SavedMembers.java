@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,6 +21,7 @@ import org.slf4j.LoggerFactory;
  *
  * @param writing writes the file, so that no request waits for the disk
  */
+@NullMarked
 public record SavedMembers(Path file, Executor writing) {
     private static final Logger LOG = LoggerFactory.getLogger(SavedMembers.class);
 

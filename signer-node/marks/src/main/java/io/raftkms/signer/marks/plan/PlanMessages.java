@@ -21,8 +21,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
 
 /** Translates between the planner's types and the messages of the admin API. */
+@NullMarked
 public final class PlanMessages {
     private PlanMessages() {}
 

@@ -9,6 +9,7 @@ import io.raftkms.consensus.tls.MemberCertificates.CertificateFacts;
 import io.raftkms.consensus.tls.RelayTls;
 import io.raftkms.signer.admin.api.RelayDefinition;
 import io.raftkms.signer.admin.calls.AdminRoute;
+import io.raftkms.signer.admin.calls.Poller;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.home.authority.AuthorityChange;
 import io.raftkms.signer.operator.connection.MemberConnection;
@@ -54,7 +55,7 @@ public record ChangeGuard(boolean allowAbsent, PrintWriter err) {
         // A relay that trusts the next CA stays connected, whichever CA has issued its own certificate.
         Predicate<AuthorityChange.Host> cutOff = host -> host.isKnown() && !host.trusts(next);
         List<AuthorityChange.Host> behind;
-        try (MemberConnection connection = new MemberConnection(configuration, err)) {
+        try (MemberConnection connection = new MemberConnection(configuration, Poller.SYSTEM, err)) {
             while (true) {
                 AuthorityChange change = ask(connection);
                 if (AuthorityChange.replaces(present, next) && change.allMembersUse(present)) {

@@ -7,6 +7,7 @@ import io.raftkms.signer.admin.api.AdminRequest;
 import io.raftkms.signer.admin.api.ReloadReport;
 import io.raftkms.signer.admin.calls.AdminClient;
 import io.raftkms.signer.admin.calls.AdminRoute;
+import io.raftkms.signer.admin.calls.Poller;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.config.RelayConfiguration;
 import io.raftkms.signer.home.authority.AuthorityFile;
@@ -104,7 +105,7 @@ public sealed interface TlsHome {
 
         @Override
         public ReloadReport askToReload(PrintWriter err) {
-            try (MemberConnection connection = new MemberConnection(configuration, err)) {
+            try (MemberConnection connection = new MemberConnection(configuration, Poller.SYSTEM, err)) {
                 return connection.reload();
             }
         }

@@ -11,6 +11,7 @@ import io.raftkms.signer.admin.api.LedgerReport;
 import io.raftkms.signer.admin.api.ReloadReport;
 import io.raftkms.signer.admin.calls.AdminClient;
 import io.raftkms.signer.admin.calls.AdminRoute;
+import io.raftkms.signer.admin.calls.Poller;
 import io.raftkms.signer.admin.report.ClusterReport;
 import io.raftkms.signer.admin.report.ConfigurationPaths;
 import io.raftkms.signer.admin.report.MembersReport;
@@ -44,12 +45,14 @@ public final class MemberConnection implements AutoCloseable {
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(250);
 
     private final Configuration configuration;
+    private final Poller poller;
     private final PrintWriter err;
     private final AdminClient client;
     private final BundleNote bundle = new BundleNote();
 
     /** @param err for what the operator should know while a command waits */
-    public MemberConnection(Configuration configuration, PrintWriter err) {
+    public MemberConnection(Configuration configuration, Poller poller, PrintWriter err) {
+        this.poller = poller;
         this.configuration = configuration;
         this.err = err;
         this.client = new AdminClient(configuration.admin().socket());
@@ -57,6 +60,11 @@ public final class MemberConnection implements AutoCloseable {
 
     public Configuration configuration() {
         return configuration;
+    }
+
+    /** How to wait for this member. */
+    public Poller poller() {
+        return poller;
     }
 
     public ClusterReport status() {
@@ -168,17 +176,16 @@ public final class MemberConnection implements AutoCloseable {
 
     /** @param limit how long the command itself may take */
     public <Q, T> T onLeader(AdminRoute<Q, T> route, Q request, Duration limit, Remedy command) {
-        long deadline = System.nanoTime() + LEADER_WAIT.toNanos();
+        Poller.Wait wait = poller.start(LEADER_WAIT);
         while (true) {
             String leader = awaitLeader(this::onlyMembers).leader();
             try {
                 return heard(route, request, askLeader(route, request, limit, command));
             } catch (CommandException failed) {
-                if (System.nanoTime() - deadline > 0 || !metHandover(failed, leader)) {
+                if (wait.isOver() || !metHandover(failed, leader) || !wait.again()) {
                     throw failed;
                 }
             }
-            pause();
         }
     }
 
@@ -295,7 +302,7 @@ public final class MemberConnection implements AutoCloseable {
     }
 
     private <T> T awaitLeader(Supplier<T> question, Function<T, MembersReport> membersOf) {
-        long deadline = System.nanoTime() + LEADER_WAIT.toNanos();
+        Poller.Wait wait = poller.start(LEADER_WAIT);
         String said = "";
         while (true) {
             T answer = question.get();
@@ -309,12 +316,11 @@ public final class MemberConnection implements AutoCloseable {
                 err.flush();
                 said = missing;
             }
-            if (System.nanoTime() - deadline > 0) {
+            if (!wait.again()) {
                 throw new CommandException(
                         MessageCode.NO_LEADER,
                         "no leader within " + LEADER_WAIT.toSeconds() + " s; no answer from: " + missing);
             }
-            pause();
         }
     }
 

@@ -2,6 +2,8 @@ package io.raftkms.signer.operator.doctor;
 
 import io.raftkms.consensus.message.CommandException.Failure;
 import io.raftkms.consensus.message.ExitCode;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One line of the report.
@@ -11,7 +13,13 @@ import io.raftkms.consensus.message.ExitCode;
  * @param fix what to do; null if nothing is to be done
  * @param exitCode of a FAIL: the code with which a start or another command would end, 25 if none would; else 0
  */
-public record Finding(String check, FindingLevel level, String text, String fix, int exitCode) {
+@NullMarked
+public record Finding(
+        String check,
+        FindingLevel level,
+        String text,
+        @Nullable String fix,
+        int exitCode) {
 
     public static Finding pass(String check, String text) {
         return new Finding(check, FindingLevel.PASS, text, null, ExitCode.OK.code());

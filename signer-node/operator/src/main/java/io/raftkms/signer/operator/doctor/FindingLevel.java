@@ -1,7 +1,9 @@
 package io.raftkms.signer.operator.doctor;
 
+import org.jspecify.annotations.NullMarked;
 
 /** How much a finding matters. */
+@NullMarked
 public enum FindingLevel {
     /** As it should be. */
     PASS,

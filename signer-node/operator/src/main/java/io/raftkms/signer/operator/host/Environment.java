@@ -1,5 +1,6 @@
 package io.raftkms.signer.operator.host;
 
+import io.raftkms.signer.admin.calls.Poller;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
@@ -18,6 +19,7 @@ import java.util.function.UnaryOperator;
  */
 public record Environment(
         Clock clock,
+        Poller poller,
         SecureRandom random,
         Map<String, String> variables,
         Path directory,
@@ -30,7 +32,7 @@ public record Environment(
             Map<String, String> variables,
             Path directory,
             Optional<Path> packagedHome) {
-        this(clock, random, variables, directory, packagedHome, UnaryOperator.identity());
+        this(clock, Poller.SYSTEM, random, variables, directory, packagedHome, UnaryOperator.identity());
     }
 
     /** For commands that run inside another command or a test: they never find the packaged member. */
@@ -65,7 +67,7 @@ public record Environment(
     }
 
     public Environment withAccess(UnaryOperator<Path> other) {
-        return new Environment(clock, random, variables, directory, packagedHome, other);
+        return new Environment(clock, poller, random, variables, directory, packagedHome, other);
     }
 
     public static Environment ofProcess() {

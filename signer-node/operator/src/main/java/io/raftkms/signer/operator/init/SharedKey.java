@@ -5,12 +5,14 @@ import io.raftkms.consensus.message.Remedy;
 import io.raftkms.signer.admin.report.Quorum;
 import io.raftkms.signer.operator.homes.ClusterPlan;
 import java.io.PrintWriter;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * The threshold key of a new cluster.
  *
  * @param inHomes whether the homes have their shares
  */
+@NullMarked
 public record SharedKey(Quorum quorum, boolean inHomes, boolean encrypted) {
     void print(ClusterPlan plan, PrintWriter out) {
         out.println("Each member" + (quorum.holders() < quorum.voters() ? " except the witnesses" : "")

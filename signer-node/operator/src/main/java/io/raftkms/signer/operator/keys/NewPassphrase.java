@@ -4,8 +4,10 @@ import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.protocol.files.Passphrase;
 import io.raftkms.signer.signing.keys.KeyFaultException;
 import io.raftkms.signer.signing.keys.PassphrasePrompt;
+import org.jspecify.annotations.NullMarked;
 
 /** Asks for the passphrase of a new key file. */
+@NullMarked
 public final class NewPassphrase {
 
     private NewPassphrase() {}

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkms.protocol.files.SecretSeed;
 import io.raftkms.signer.admin.api.ChainDefinition;
+import io.raftkms.signer.admin.calls.Poller;
 import io.raftkms.signer.admin.report.MemberFacts;
 import io.raftkms.signer.daemon.member.StatusScene.Run;
 import io.raftkms.signer.operator.chain.ChainClient;
@@ -100,7 +101,8 @@ class ChainCommandsTest {
     }
 
     private void onlyTheSelectedChainsAreReported() {
-        try (MemberConnection member = new MemberConnection(scene.configuration("b"), new PrintWriter(System.err))) {
+        try (MemberConnection member =
+                new MemberConnection(scene.configuration("b"), Poller.SYSTEM, new PrintWriter(System.err))) {
             Map.of(List.<String>of(), List.of(CHAIN), List.of("two"), List.of(CHAIN, "two"))
                     .forEach((asked, reported) -> soon().untilAsserted(() -> assertThat(
                                     member.members(asked).answering())
@@ -146,7 +148,8 @@ class ChainCommandsTest {
         assertThat(apply("chain = []").out()).contains("Not in the file, and kept: one, two");
         assertThat(works("chain export")).isEqualTo(exported);
 
-        try (MemberConnection member = new MemberConnection(scene.configuration("a"), new PrintWriter(System.err))) {
+        try (MemberConnection member =
+                new MemberConnection(scene.configuration("a"), Poller.SYSTEM, new PrintWriter(System.err))) {
             ChainClient client = new ChainClient(member, false);
             ChainDefinition two = client.inUse("two");
             client.define(two, two.withRemoved(true));
@@ -178,7 +181,8 @@ class ChainCommandsTest {
     }
 
     private String relaysOf(String id) {
-        try (MemberConnection member = new MemberConnection(scene.configuration("a"), new PrintWriter(System.err))) {
+        try (MemberConnection member =
+                new MemberConnection(scene.configuration("a"), Poller.SYSTEM, new PrintWriter(System.err))) {
             return String.join(
                     " ",
                     new ChainClient(member, false)
@@ -366,7 +370,7 @@ class ChainCommandsTest {
     /** {@code --public-key} names only a key that a member has. */
     private void giveBothKeys() {
         PrintWriter unread = new PrintWriter(new StringWriter());
-        try (MemberConnection a = new MemberConnection(scene.configuration("a"), unread)) {
+        try (MemberConnection a = new MemberConnection(scene.configuration("a"), Poller.SYSTEM, unread)) {
             new KeyPush(a, unread, true, List.of(), new SecureRandom())
                     .give(List.of(GivenKey.whole(SEED_1), GivenKey.whole(SEED_2)), false);
         }

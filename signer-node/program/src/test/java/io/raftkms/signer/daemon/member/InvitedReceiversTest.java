@@ -16,6 +16,7 @@ import io.raftkms.signer.admin.api.KeyPushRequest;
 import io.raftkms.signer.admin.api.KeyPushRequest.Delivery;
 import io.raftkms.signer.admin.api.SharesRequest;
 import io.raftkms.signer.admin.calls.AdminRoute;
+import io.raftkms.signer.admin.calls.Poller;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.config.ConfigurationFile;
 import io.raftkms.signer.config.ConfigurationReading;
@@ -76,7 +77,7 @@ class InvitedReceiversTest {
         for (String key : List.of("split", "whole", "later")) {
             works("softsign keygen " + directory.resolve(key));
         }
-        try (MemberConnection a = new MemberConnection(configuration("a"), unread)) {
+        try (MemberConnection a = new MemberConnection(configuration("a"), Poller.SYSTEM, unread)) {
             StatusScene.soon()
                     .until(() -> running.values().stream()
                             .allMatch(one -> one.member().leadership().leader().isPresent()));
@@ -133,7 +134,7 @@ class InvitedReceiversTest {
         worksSoon(on("a", reshare));
         assertThat(unconfirmed(on("b", reshare))).contains(hosts.get("d")).doesNotContain(hosts.get("c"));
         unconfirmed(on("b", "cluster shares repair d" + to("c")));
-        try (MemberConnection b = new MemberConnection(configuration("b"), unread)) {
+        try (MemberConnection b = new MemberConnection(configuration("b"), Poller.SYSTEM, unread)) {
             assertThatThrownBy(() -> b.call(AdminRoute.REPAIR_SHARE, new SharesRequest(null, "d")))
                     .hasMessageContaining("--to");
         }

@@ -23,6 +23,7 @@ import io.raftkms.signer.admin.api.KeyHoldersRequest;
 import io.raftkms.signer.admin.api.KeyPushRequest;
 import io.raftkms.signer.admin.api.KeyPushRequest.Delivery;
 import io.raftkms.signer.admin.calls.AdminRoute;
+import io.raftkms.signer.admin.calls.Poller;
 import io.raftkms.signer.admin.report.ClusterReport;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.daemon.member.StatusScene.Run;
@@ -77,7 +78,7 @@ class KeyPushTest {
     @BeforeEach
     void startThreeMembers() throws Exception {
         scene = new StatusScene(directory, 3, "").start();
-        a = new MemberConnection(scene.configuration("a"), new PrintWriter(listing));
+        a = new MemberConnection(scene.configuration("a"), Poller.SYSTEM, new PrintWriter(listing));
         new ChainClient(a, false).upgradeIfDue();
     }
 

@@ -11,6 +11,7 @@ import io.raftkms.signer.admin.api.ChainDefinition;
 import io.raftkms.signer.admin.api.ChainDefinition.NextKey;
 import io.raftkms.signer.admin.api.KeyDeletionRequest;
 import io.raftkms.signer.admin.calls.AdminRoute;
+import io.raftkms.signer.admin.calls.Poller;
 import io.raftkms.signer.daemon.member.StatusScene.Run;
 import io.raftkms.signer.home.keys.KeyInventory;
 import io.raftkms.signer.operator.chain.ChainClient;
@@ -52,7 +53,7 @@ class StoredKeyCommandsTest {
     @BeforeEach
     void startThreeMembers() throws Exception {
         scene = new StatusScene(directory, 3, "").start();
-        a = new MemberConnection(scene.configuration("a"), new PrintWriter(new StringWriter()));
+        a = new MemberConnection(scene.configuration("a"), Poller.SYSTEM, new PrintWriter(new StringWriter()));
         new ChainClient(a, false).upgradeIfDue();
     }
 
