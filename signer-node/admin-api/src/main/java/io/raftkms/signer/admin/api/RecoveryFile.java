@@ -49,6 +49,13 @@ public record RecoveryFile(int raftkmsRecovery, String sha256, RecoveryRecord re
         return file.recovery();
     }
 
+    /** The file of a member's home, which need not exist. Earlier releases wrote it only next to the homes. */
+    public static Path inOrBeside(Path home) {
+        Path inside = home.resolve(NAME);
+        Path beside = home.resolveSibling(NAME);
+        return !Files.exists(inside) && Files.exists(beside) ? beside : inside;
+    }
+
     /**
      * Reads the file at this path.
      *

@@ -29,7 +29,6 @@ import io.raftkms.signer.operator.text.Text;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -127,7 +126,7 @@ final class StateRecoverCommand extends BaseCommand {
         require(chainId != null || (!chainWaits && rpc.isEmpty()), "--chain-waits and --rpc need --chain-id");
         rpcCa.readFor(this, rpc);
         Configuration configuration = config.configuration();
-        Path file = given != null ? environment.path(given) : inOrBeside(configuration.home());
+        Path file = given != null ? environment.path(given) : RecoveryFile.inOrBeside(configuration.home());
         RecoveryRecord record = read(file);
         List<KeyFloor> selected = record.keys().stream()
                 .filter(key -> chainId == null || chainId.equals(key.chainId()))
@@ -202,13 +201,6 @@ final class StateRecoverCommand extends BaseCommand {
                 chainWaits,
                 rpc.stream().map(URI::toString).toList(),
                 rpcCa.authorities().pem());
-    }
-
-    /** Earlier releases wrote the file only next to the homes. */
-    private static Path inOrBeside(Path home) {
-        Path inside = home.resolve(RecoveryFile.NAME);
-        Path beside = home.resolveSibling(RecoveryFile.NAME);
-        return !Files.exists(inside) && Files.exists(beside) ? beside : inside;
     }
 
     private static RecoveryRecord read(Path file) {
