@@ -3,8 +3,10 @@ package io.raftkms.signer.cli.init;
 import io.raftkms.consensus.message.ExitCode;
 import io.raftkms.signer.cli.console.ExitHelp;
 import io.raftkms.signer.cli.options.NewClusterCommand;
+import io.raftkms.signer.operator.homes.ClusterPlan;
 import io.raftkms.signer.operator.host.Environment;
 import io.raftkms.signer.operator.init.NewClusterReport;
+import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 
@@ -34,7 +36,8 @@ public final class ClusterInitCommand extends NewClusterCommand {
 
     @Override
     public Integer call() {
-        NewClusterReport report = write(plan(), Optional.empty());
+        ClusterPlan plan = plan();
+        NewClusterReport report = newCluster().write(plan, Optional.empty(), Map::of);
         result.print(report.json(), report::print);
         return ExitCode.OK.code();
     }

@@ -153,11 +153,11 @@ final class ShareCommands {
                     .readUnchecked(in, FileKind.CONSENSUS_KEY, content -> ExpandedKey.parse(content, false));
             if (expanded.isPresent()) {
                 try (ExpandedKey key = expanded.get()) {
-                    return shares.split(key, threshold, count, environment.random());
+                    return shares.maker(environment.random()).split(key, threshold, count);
                 }
             }
             try (SecretSeed key = SoftsignCommand.files().readToImport(in, false)) {
-                return shares.split(key, threshold, count, environment.random());
+                return shares.maker(environment.random()).split(key, threshold, count);
             }
         }
 
@@ -215,7 +215,7 @@ final class ShareCommands {
         public Integer call() throws KeyFaultException {
             output.requireUsablePrefix();
             require(isThreshold(threshold), THRESHOLDS);
-            ShareFile file = shares.file(shares.publicKey(publicKey), threshold, List.of(), environment.random());
+            ShareFile file = shares.maker(environment.random()).file(shares.publicKey(publicKey), threshold, List.of());
             ShareKeyFile.create(SecretFile.ofThisProcess(), path, file);
             output.print("wrote an empty share file to " + path, path, file);
             return 0;
@@ -270,7 +270,7 @@ final class ShareCommands {
         ShareFile file;
         if (Content.of(in) == Content.SHARD) {
             KeyShare shard = shard(in, threshold.orElseThrow());
-            file = options.file(shard.publicKey(), shard.threshold(), List.of(shard), random);
+            file = options.maker(random).file(shard.publicKey(), shard.threshold(), List.of(shard));
         } else {
             file = shareFile(in);
             if (threshold.isPresent() && threshold.get() != file.threshold()) {
@@ -280,11 +280,11 @@ final class ShareCommands {
                         "Omit --threshold, because a share file already contains its threshold.");
             }
             if (options.encrypted()) {
-                file = options.file(
-                        file.publicKey(),
-                        file.threshold(),
-                        open(in, Optional.empty()).shares(),
-                        random);
+                file = options.maker(random)
+                        .file(
+                                file.publicKey(),
+                                file.threshold(),
+                                open(in, Optional.empty()).shares());
             }
         }
         if (Content.of(out) == Content.SHARE && shareFile(out).index() == 0) {

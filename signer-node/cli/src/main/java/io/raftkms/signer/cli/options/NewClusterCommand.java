@@ -4,9 +4,6 @@ import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.tls.RelayIdentity;
 import io.raftkms.protocol.ConsensusPublicKey;
-import io.raftkms.protocol.files.FileFormatException;
-import io.raftkms.protocol.files.FileKind;
-import io.raftkms.protocol.files.ImportedKey;
 import io.raftkms.protocol.files.SecretSeed;
 import io.raftkms.signer.cli.console.BaseCommand;
 import io.raftkms.signer.cli.console.ResultOption;
@@ -14,22 +11,16 @@ import io.raftkms.signer.config.ValidatorSettings;
 import io.raftkms.signer.marks.origin.HomeOrigin;
 import io.raftkms.signer.operator.homes.CertificateAuthority;
 import io.raftkms.signer.operator.homes.ClusterHomes;
+import io.raftkms.signer.operator.homes.ClusterHomes.MemberPlan;
 import io.raftkms.signer.operator.homes.ClusterPlan;
-import io.raftkms.signer.operator.homes.HostScripts;
 import io.raftkms.signer.operator.homes.NetworkChoice;
 import io.raftkms.signer.operator.host.Environment;
 import io.raftkms.signer.operator.init.MemberArgument;
+import io.raftkms.signer.operator.init.NewCluster;
 import io.raftkms.signer.operator.init.NewClusterReport;
-import io.raftkms.signer.operator.init.SharedKey;
-import io.raftkms.signer.operator.text.Text;
-import io.raftkms.signer.signing.keys.KeyFaultException;
 import io.raftkms.signer.signing.link.ValidatorAddress;
-import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -170,7 +161,7 @@ public abstract class NewClusterCommand extends BaseCommand {
                 Objects.requireNonNullElse(chainId, "raftkms") + "-"
                         + HexFormat.of().formatHex(suffix),
                 chainId,
-                MemberPlans.of(members, invite, this),
+                memberPlans(this, members, invite),
                 validators,
                 allowEven && members.size() % 2 == 0,
                 Duration.ofDays(caDays),
@@ -194,6 +185,16 @@ public abstract class NewClusterCommand extends BaseCommand {
     /** Whether {@code --chain-id} may be left out. */
     protected boolean canBeginWithoutChain() {
         return false;
+    }
+
+    /** The plans for the {@code --member} arguments of a command. */
+    public static List<MemberPlan> memberPlans(BaseCommand command, List<String> arguments, boolean invited) {
+        try {
+            return new io.raftkms.signer.operator.init.MemberPlans(command.environment.random(), invited)
+                    .plan(arguments.stream().map(MemberArgument::parse).toList());
+        } catch (IllegalArgumentException e) {
+            throw command.usage("--member: " + e.getMessage());
+        }
     }
 
     public static void requireChainId(BaseCommand command, String chainId) {
@@ -232,51 +233,23 @@ public abstract class NewClusterCommand extends BaseCommand {
         return environment.path(out);
     }
 
-    /**
-     * Writes all homes, or nothing.
-     *
-     * @param origin where the keys come from, if the cluster takes them over from another one
-     */
-    public final NewClusterReport write(ClusterPlan planned, Optional<HomeOrigin> origin) {
-        return write(planned, origin, Map::of);
+    /** The procedure that writes the homes. Call {@link #plan} first, which checks the options. */
+    public final NewCluster newCluster() {
+        return new NewCluster(
+                environment,
+                environment.path(out),
+                invite,
+                Optional.ofNullable(environment.path(key)),
+                threshold.split(environment.random()),
+                this::network);
     }
 
-    /** As the other method, with further files. */
     public final NewClusterReport write(
             ClusterPlan planned, Optional<HomeOrigin> origin, Supplier<Map<Path, byte[]>> additions) {
-        try (SecretSeed seed = key == null ? null : consensusKey(environment.path(key))) {
-            ClusterHomes homes = new ClusterHomes(environment.clock(), environment.random(), additions);
-            if (invite) {
-                String fingerprint = homes.writeForInvitations(planned, origin, directory());
-                HostScripts.writeUpgrade(planned, fingerprint, directory());
-                return new NewClusterReport(planned, directory(), fingerprint, false, Optional.empty(), true);
-            }
-            Optional<SecretSeed> given = Optional.ofNullable(seed);
-            ClusterPlan plan = planned.with(network(given.map(SecretSeed::publicKey)));
-            Optional<SharedKey> shared = threshold.sharedKey(plan, key != null);
-            String fingerprint = shared.isPresent()
-                    ? homes.writeWithShares(
-                            plan, threshold.files(plan, given, environment.random()), origin, directory())
-                    : homes.write(plan, given, origin, directory());
-            HostScripts.write(plan, fingerprint, directory());
-            return new NewClusterReport(plan, directory(), fingerprint, key != null, shared);
-        } catch (IOException e) {
-            throw Text.notWritten(directory(), e);
-        }
+        return newCluster().write(planned, origin, additions);
     }
 
-    /** Reads a consensus key in any form that {@link ImportedKey} accepts. */
     public static SecretSeed consensusKey(Path file) {
-        byte[] content = {};
-        try (InputStream in = Files.newInputStream(file)) {
-            content = in.readNBytes(FileKind.CONSENSUS_KEY.maxBytes() + 1);
-            return ImportedKey.parse(content, false);
-        } catch (FileFormatException e) {
-            throw new CommandException(List.of(KeyFaultException.of(file, e).failure()));
-        } catch (IOException e) {
-            throw Text.notRead(file, e);
-        } finally {
-            Arrays.fill(content, (byte) 0);
-        }
+        return NewCluster.consensusKey(file);
     }
 }

@@ -1,22 +1,14 @@
 package io.raftkms.signer.cli.options;
 
-import io.raftkms.consensus.message.CommandException;
-import io.raftkms.protocol.ConsensusPublicKey;
-import io.raftkms.protocol.files.SecretSeed;
-import io.raftkms.protocol.files.ShareFile;
-import io.raftkms.signer.admin.report.Quorum;
 import io.raftkms.signer.cli.console.BaseCommand;
 import io.raftkms.signer.operator.homes.ClusterPlan;
-import io.raftkms.signer.operator.init.SharedKey;
-import io.raftkms.signer.signing.keys.KeyFaultException;
+import io.raftkms.signer.operator.init.NewCluster;
 import java.security.SecureRandom;
-import java.util.Collections;
-import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The options with which a new cluster gets a threshold key, and what the operator is told about it. */
+/** The options with which a new cluster gets a threshold key. */
 public final class ThresholdOptions {
     @Option(
             names = "--threshold",
@@ -68,26 +60,9 @@ public final class ThresholdOptions {
     }
 
     /** Empty without {@code --threshold}. */
-    Optional<SharedKey> sharedKey(ClusterPlan plan, boolean withKey) {
+    Optional<NewCluster.Split> split(SecureRandom random) {
         return Optional.ofNullable(threshold)
-                .map(t -> new Quorum(t, plan.withKeys().size(), plan.members().size()))
-                .map(quorum -> new SharedKey(quorum, withKey, shares.encrypted()));
-    }
-
-    /** A file for each member with keys; none if neither the key nor its public key is given. */
-    List<ShareFile> files(ClusterPlan plan, Optional<SecretSeed> key, SecureRandom random) {
-        int holders = plan.withKeys().size();
-        try {
-            if (key.isPresent()) {
-                return shares.split(key.get(), threshold, holders, random);
-            }
-            if (publicKey == null) {
-                return List.of();
-            }
-            ConsensusPublicKey known = shares.publicKey(publicKey);
-            return Collections.nCopies(holders, shares.file(known, threshold, List.of(), random));
-        } catch (KeyFaultException e) {
-            throw new CommandException(List.of(e.failure()));
-        }
+                .map(given -> new NewCluster.Split(
+                        given, Optional.ofNullable(publicKey).map(shares::publicKey), shares.maker(random)));
     }
 }

@@ -3,7 +3,6 @@ package io.raftkms.signer.operator.init;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftkms.signer.cli.options.MemberPlans;
 import io.raftkms.signer.operator.homes.ClusterHomes.MemberPlan;
 import java.security.SecureRandom;
 import java.util.List;
