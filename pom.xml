@@ -29,6 +29,9 @@
   <properties>
     <!-- Tags of tests that a build leaves out. .ci/run includes "slow", and .ci/slow runs both. -->
     <raftkms.excluded.groups>slow,lifecycle</raftkms.excluded.groups>
+    <!-- One line for each test class, and output only with a failure. The profile named-tests turns it off. -->
+    <raftkms.test.quiet>true</raftkms.test.quiet>
+    <raftkms.test.loud>false</raftkms.test.loud>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- Fixed, so that two builds of one commit give the same bytes. -->
     <project.build.outputTimestamp>2026-11-22T00:00:00Z</project.build.outputTimestamp>
@@ -185,7 +188,7 @@
       </dependency>
       <dependency>
         <groupId>io.raftkms</groupId>
-        <artifactId>raftkms-simulator</artifactId>
+        <artifactId>raftkms-protocol</artifactId>
         <version>${project.version}</version>
         <type>test-jar</type>
       </dependency>
@@ -607,7 +610,10 @@
             <!-- Each takes its ports from a range of its own. -->
             <!-- Without the 0, Maven takes the placeholder for a property of its own, and leaves it empty. -->
             <raftkms.test.fork>0${surefire.forkNumber}</raftkms.test.fork>
+            <raftkms.excluded.groups>${raftkms.excluded.groups}</raftkms.excluded.groups>
+            <raftkms.test.quiet>${raftkms.test.quiet}</raftkms.test.quiet>
           </systemPropertyVariables>
+          <printSummary>${raftkms.test.loud}</printSummary>
           <trimStackTrace>false</trimStackTrace>
         </configuration>
       </plugin>
@@ -626,6 +632,19 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- Whoever names tests with -Dtest wants to see what they print. -->
+      <id>named-tests</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <raftkms.test.quiet>false</raftkms.test.quiet>
+        <raftkms.test.loud>true</raftkms.test.loud>
+      </properties>
+    </profile>
     <profile>
       <!-- chaos-tests/suites/lifecycle: only the tests of that room in chaos-tests, which has the other half of this profile. -->
       <id>lifecycle</id>

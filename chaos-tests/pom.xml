@@ -133,6 +133,13 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <!-- Short output, and the size of random searches. -->
+    <dependency>
+      <groupId>io.raftkms</groupId>
+      <artifactId>raftkms-protocol</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

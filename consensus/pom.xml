@@ -69,6 +69,13 @@
       <artifactId>logback-classic</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- Short output, and the size of random searches. -->
+    <dependency>
+      <groupId>io.raftkms</groupId>
+      <artifactId>raftkms-protocol</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

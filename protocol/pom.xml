@@ -44,6 +44,12 @@
       <groupId>com.google.errorprone</groupId>
       <artifactId>error_prone_annotations</artifactId>
     </dependency>
+    <!-- For QuietRun, which shortens the output of all modules' tests. -->
+    <dependency>
+      <groupId>org.junit.platform</groupId>
+      <artifactId>junit-platform-launcher</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- Property tests of codecs. -->
     <dependency>
       <groupId>net.jqwik</groupId>
@@ -68,6 +74,26 @@
             <goals>
               <goal>generate</goal>
             </goals>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- What the tests of all modules share. Maven asks for this jar also in a build without tests. -->
+            <id>fixtures</id>
+            <goals>
+              <goal>test-jar</goal>
+            </goals>
+            <configuration>
+              <skip>false</skip>
+              <includes>
+                <include>io/raftkms/testing/**</include>
+                <include>META-INF/services/*</include>
+              </includes>
+            </configuration>
           </execution>
         </executions>
       </plugin>

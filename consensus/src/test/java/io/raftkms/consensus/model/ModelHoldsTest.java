@@ -2,6 +2,7 @@ package io.raftkms.consensus.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkms.testing.Effort;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -14,24 +15,25 @@ class ModelHoldsTest {
 
     static Stream<Bounds> parts() {
         return Stream.of(
-                Parts.raft(2, 4),
-                Parts.heights(2, 3),
-                Parts.lateReleases(2, 3),
-                Parts.lateAppends(2, 3),
-                Parts.kills(2, 3),
-                Parts.guesses(1, 4),
-                Parts.guessesAtTwoHeights(1, 4),
-                Parts.guessed(2, 4),
-                Parts.guessesAndKills(2, 3),
-                Parts.guessesAndRestoredDisks(2, 2),
-                Parts.snapshots(2, 2),
-                Parts.lowered(2, 3),
-                Parts.operator(1, 4),
-                Parts.ownFiles(2, 2),
-                Parts.raftRestored(2, 2),
-                Parts.disksRestoredBesideSteadyPeers(2, 2),
-                Parts.disksRestoredAfterRelease(2, 2),
-                Parts.disksLostBesideSteadyPeers(2, 2));
+                        Parts.raft(2, 4),
+                        Parts.heights(2, 3),
+                        Parts.lateReleases(2, 3),
+                        Parts.lateAppends(2, 3),
+                        Parts.kills(2, 3),
+                        Parts.guesses(1, 4),
+                        Parts.guessesAtTwoHeights(1, 4),
+                        Parts.guessed(2, 4),
+                        Parts.guessesAndKills(2, 3),
+                        Parts.guessesAndRestoredDisks(2, 2),
+                        Parts.snapshots(2, 2),
+                        Parts.lowered(2, 3),
+                        Parts.operator(1, 4),
+                        Parts.ownFiles(2, 2),
+                        Parts.raftRestored(2, 2),
+                        Parts.disksRestoredBesideSteadyPeers(2, 2),
+                        Parts.disksRestoredAfterRelease(2, 2),
+                        Parts.disksLostBesideSteadyPeers(2, 2))
+                .limit(Effort.count(6, Integer.MAX_VALUE));
     }
 
     @ParameterizedTest

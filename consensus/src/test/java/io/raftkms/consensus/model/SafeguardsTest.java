@@ -23,6 +23,7 @@ import static io.raftkms.consensus.model.Safeguard.VOTE_FORCED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkms.consensus.model.Bounds.Option;
+import io.raftkms.testing.Effort;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -52,66 +53,92 @@ class SafeguardsTest {
 
     static Stream<Removal> removals() {
         return Stream.of(
-                twice(
-                        Parts.raftWithoutCrashes(2, 3),
-                        List.of("leads in term 1", "leads in term 2", "releases", "releases"),
-                        LOG_COMPARED_IN_VOTE),
-                twice(
-                        Parts.raft(2, 3).crashes(1),
-                        List.of("which is not forced", "loses power", "releases"),
-                        VOTE_FORCED),
-                twice(
-                        Parts.raft(2, 3).crashes(1),
-                        List.of("acknowledges", "loses power", "releases"),
-                        FORCED_BEFORE_ACKNOWLEDGED),
-                broken(Parts.raft(2, 3), "S2", List.of("acknowledges", "releases"), FORCED_BEFORE_ACKNOWLEDGED),
-                twice(
-                        Parts.raft(2, 3).crashes(1).with(Option.CRASHES_AFTER_RELEASE),
-                        List.of("releases", "loses power", "releases"),
-                        LEADER_FORCED_BEFORE_COUNTED),
-                broken(Parts.raft(2, 3), "S2", List.of("releases"), LEADER_FORCED_BEFORE_COUNTED),
-                broken(Parts.raft(2, 3), "S2", List.of("for it, and releases"), SIGNED_AFTER_COMMIT),
-                twice(Parts.raft(2, 4), List.of("for it, and releases", "for it"), SIGNED_AFTER_COMMIT),
-                twice(Parts.raft(2, 4), List.of("block A", "block B", "commits"), DECIDED_AT_APPLY),
-                twice(Parts.heights(2, 3), List.of("releases", "another timestamp"), RESERVED_BYTES_SIGNED),
-                twice(Parts.guessed(2, 4), List.of("has guessed", "returns", "releases"), ONLY_OWN_GUESS_SIGNED),
-                twice(Parts.guesses(1, 4), List.of("guesses", "returns", "releases"), RETURNED_GUESS_NOT_SIGNED),
-                twice(Parts.guesses(1, 4), List.of("guesses", "releases", "returns"), SIGNED_GUESS_NOT_RETURNED),
-                twice(Parts.guessed(2, 4), List.of("has guessed", "is killed", "returns", "releases"), FRESH_RUNS),
-                twice(
-                        Parts.lateAppends(2, 3),
-                        List.of(
-                                "sends entry",
-                                "leads in term 2",
-                                "of term 1 arrives",
-                                "forced and acknowledged",
-                                "releases"),
-                        ONE_AT_A_TIME),
-                broken(Parts.kills(2, 2), "S2", List.of("is killed", "acknowledges"), REWRITTEN_AT_START),
-                broken(Parts.snapshots(2, 2), "S2", List.of("releases", "writes a snapshot"), SNAPSHOT_KEEPS_MARK),
-                twice(Parts.lowered(2, 3), List.of("writes a snapshot", "releases"), SNAPSHOT_KEEPS_RESERVATIONS),
-                broken(Parts.raftRestored(2, 2), "S2", List.of("releases", "is put back"), OWN_FILES_COMPARED),
-                twice(
-                        Parts.disksRestoredBesideSteadyPeers(2, 2).with(Option.CRASHES_AFTER_RELEASE),
-                        List.of("releases", "is put back", "may run", "releases"),
-                        HELLO_REFUSES_OLD_LOG,
-                        HELLO_REFUSES_OLD_VOTE),
-                twice(
-                        Parts.disksRestoredBesideSteadyPeers(1, 2),
-                        List.of("leads in term 1", "is put back", "may run", "leads in term 1", "releases", "releases"),
-                        HELLO_REFUSES_OLD_VOTE),
-                twice(
-                        Parts.disksRestoredAfterRelease(2, 2),
-                        List.of("releases", "is put back", "may run", "releases"),
-                        HELLO_REFUSES_OLD_LOG),
-                twice(
-                        Parts.disksRestoredAfterRelease(2, 2),
-                        List.of("releases", "is put back", "asks on", "may run", "releases"),
-                        REFUSAL_OUTWEIGHS),
-                twice(
-                        Parts.disksLostBesideSteadyPeers(2, 2).with(Option.CRASHES_AFTER_RELEASE),
-                        List.of("releases", "is lost", "may run", "releases"),
-                        HELLO_REFUSES_NEW_DISK));
+                        twice(
+                                Parts.raftWithoutCrashes(2, 3),
+                                List.of("leads in term 1", "leads in term 2", "releases", "releases"),
+                                LOG_COMPARED_IN_VOTE),
+                        twice(
+                                Parts.raft(2, 3).crashes(1),
+                                List.of("which is not forced", "loses power", "releases"),
+                                VOTE_FORCED),
+                        twice(
+                                Parts.raft(2, 3).crashes(1),
+                                List.of("acknowledges", "loses power", "releases"),
+                                FORCED_BEFORE_ACKNOWLEDGED),
+                        broken(Parts.raft(2, 3), "S2", List.of("acknowledges", "releases"), FORCED_BEFORE_ACKNOWLEDGED),
+                        twice(
+                                Parts.raft(2, 3).crashes(1).with(Option.CRASHES_AFTER_RELEASE),
+                                List.of("releases", "loses power", "releases"),
+                                LEADER_FORCED_BEFORE_COUNTED),
+                        broken(Parts.raft(2, 3), "S2", List.of("releases"), LEADER_FORCED_BEFORE_COUNTED),
+                        broken(Parts.raft(2, 3), "S2", List.of("for it, and releases"), SIGNED_AFTER_COMMIT),
+                        twice(Parts.raft(2, 4), List.of("for it, and releases", "for it"), SIGNED_AFTER_COMMIT),
+                        twice(Parts.raft(2, 4), List.of("block A", "block B", "commits"), DECIDED_AT_APPLY),
+                        twice(Parts.heights(2, 3), List.of("releases", "another timestamp"), RESERVED_BYTES_SIGNED),
+                        twice(
+                                Parts.guessed(2, 4),
+                                List.of("has guessed", "returns", "releases"),
+                                ONLY_OWN_GUESS_SIGNED),
+                        twice(
+                                Parts.guesses(1, 4),
+                                List.of("guesses", "returns", "releases"),
+                                RETURNED_GUESS_NOT_SIGNED),
+                        twice(
+                                Parts.guesses(1, 4),
+                                List.of("guesses", "releases", "returns"),
+                                SIGNED_GUESS_NOT_RETURNED),
+                        twice(
+                                Parts.guessed(2, 4),
+                                List.of("has guessed", "is killed", "returns", "releases"),
+                                FRESH_RUNS),
+                        twice(
+                                Parts.lateAppends(2, 3),
+                                List.of(
+                                        "sends entry",
+                                        "leads in term 2",
+                                        "of term 1 arrives",
+                                        "forced and acknowledged",
+                                        "releases"),
+                                ONE_AT_A_TIME),
+                        broken(Parts.kills(2, 2), "S2", List.of("is killed", "acknowledges"), REWRITTEN_AT_START),
+                        broken(
+                                Parts.snapshots(2, 2),
+                                "S2",
+                                List.of("releases", "writes a snapshot"),
+                                SNAPSHOT_KEEPS_MARK),
+                        twice(
+                                Parts.lowered(2, 3),
+                                List.of("writes a snapshot", "releases"),
+                                SNAPSHOT_KEEPS_RESERVATIONS),
+                        broken(Parts.raftRestored(2, 2), "S2", List.of("releases", "is put back"), OWN_FILES_COMPARED),
+                        twice(
+                                Parts.disksRestoredBesideSteadyPeers(2, 2).with(Option.CRASHES_AFTER_RELEASE),
+                                List.of("releases", "is put back", "may run", "releases"),
+                                HELLO_REFUSES_OLD_LOG,
+                                HELLO_REFUSES_OLD_VOTE),
+                        twice(
+                                Parts.disksRestoredBesideSteadyPeers(1, 2),
+                                List.of(
+                                        "leads in term 1",
+                                        "is put back",
+                                        "may run",
+                                        "leads in term 1",
+                                        "releases",
+                                        "releases"),
+                                HELLO_REFUSES_OLD_VOTE),
+                        twice(
+                                Parts.disksRestoredAfterRelease(2, 2),
+                                List.of("releases", "is put back", "may run", "releases"),
+                                HELLO_REFUSES_OLD_LOG),
+                        twice(
+                                Parts.disksRestoredAfterRelease(2, 2),
+                                List.of("releases", "is put back", "asks on", "may run", "releases"),
+                                REFUSAL_OUTWEIGHS),
+                        twice(
+                                Parts.disksLostBesideSteadyPeers(2, 2).with(Option.CRASHES_AFTER_RELEASE),
+                                List.of("releases", "is lost", "may run", "releases"),
+                                HELLO_REFUSES_NEW_DISK))
+                .limit(Effort.count(10, Integer.MAX_VALUE));
     }
 
     @ParameterizedTest

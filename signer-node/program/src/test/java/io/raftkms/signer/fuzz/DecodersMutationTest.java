@@ -1,5 +1,6 @@
 package io.raftkms.signer.fuzz;
 
+import io.raftkms.testing.Effort;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -12,7 +13,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 class DecodersMutationTest {
     private static final long SEED = Long.getLong("raftkms.fuzz.seed", 20261122L);
-    private static final int MUTATIONS = Integer.getInteger("raftkms.fuzz.mutations", 1_000);
+    private static final int MUTATIONS = Integer.getInteger("raftkms.fuzz.mutations", Effort.count(30, 1_000));
 
     static List<Decoder> decoders() {
         return Decoders.all();
