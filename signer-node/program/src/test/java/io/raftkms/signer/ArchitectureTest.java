@@ -9,7 +9,9 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaCall;
 import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.properties.HasName;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import io.raftkms.consensus.message.MessageCode;
@@ -63,6 +65,41 @@ class ArchitectureTest {
                 .ignoreDependency(
                         DescribedPredicate.alwaysTrue(),
                         resideInAnyPackage("..cli.console", "..cli.options", "..cli.sudo"))
+                .check(ProductClasses.ALL);
+    }
+
+    /** The poms build this wall. The test keeps a new dependency from opening it. */
+    @Test
+    void onlyTheEntryPointSeesBothTheDaemonAndTheCommands() {
+        String[] commands = {"..signer.operator..", "..signer.cli..", "..signer.lab..", "..signer.simulator.."};
+        noClasses()
+                .that()
+                .resideOutsideOfPackages("..signer.daemon..", "..signer.program..")
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage("..signer.daemon..")
+                .check(ProductClasses.ALL);
+        noClasses()
+                .that()
+                .resideOutsideOfPackages(commands)
+                .and()
+                .resideOutsideOfPackages("io.raftkms.signer", "..signer.program..")
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage(commands)
+                .check(ProductClasses.ALL);
+    }
+
+    /** {@code cli.sudo} waits for a file lock below the commands, as a file system does. */
+    @Test
+    void proceduresAndCommandsWaitOnlyThroughThePoller() {
+        noClasses()
+                .that()
+                .resideInAnyPackage("..signer.operator..", "..signer.cli..", "..signer.lab..")
+                .and()
+                .resideOutsideOfPackage("..cli.sudo")
+                .should()
+                .callMethodWhere(JavaCall.Predicates.target(HasName.Predicates.name("sleep")))
                 .check(ProductClasses.ALL);
     }
 

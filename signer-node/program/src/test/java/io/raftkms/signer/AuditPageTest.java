@@ -37,6 +37,14 @@ class AuditPageTest {
                         .isCloseTo(lines(row.group(2)), withinPercentage(10)));
     }
 
+    @Test
+    void listsEveryModule() throws IOException {
+        assertThat(ROW.matcher(Files.readString(PAGE)).results().map(row -> row.group(2)))
+                .containsAll(Project.MODULES.stream()
+                        .map(module -> module + "/src/main")
+                        .toList());
+    }
+
     private static long lines(String fileOrDirectory) {
         long lines = 0;
         for (Path file : Project.javaFiles(fileOrDirectory)) {

@@ -5,29 +5,27 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The checkout in which the tests run. */
 public final class Project {
     /** The modules of the program, from the bottom up. */
-    public static final List<String> MODULES = List.of(
-            "protocol",
-            "consensus",
-            "signer-node/signing",
-            "signer-node/config",
-            "signer-node/devices",
-            "signer-node/cloud",
-            "signer-node/simulator",
-            "signer-node/admin-api",
-            "signer-node/marks",
-            "signer-node/home",
-            "signer-node/daemon",
-            "signer-node/operator",
-            "signer-node/cli",
-            "signer-node/lab",
-            "signer-node/program");
+    public static final List<String> MODULES = modules();
 
     private Project() {}
+
+    private static List<String> modules() {
+        try {
+            Stream<String> upper = Pattern.compile("<module>(.+)</module>")
+                    .matcher(Files.readString(root().resolve("signer-node/pom.xml")))
+                    .results()
+                    .map(module -> "signer-node/" + module.group(1));
+            return Stream.concat(Stream.of("protocol", "consensus"), upper).toList();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
 
     /** The top directory, found from the directory of any module. */
     public static Path root() {
