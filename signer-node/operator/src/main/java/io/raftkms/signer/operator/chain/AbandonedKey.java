@@ -1,6 +1,5 @@
 package io.raftkms.signer.operator.chain;
 
-
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
@@ -18,7 +17,6 @@ import io.raftkms.signer.operator.connection.MemberConnection;
 import io.raftkms.signer.operator.text.Text;
 import io.raftkms.signer.signing.reason.PositionText;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -50,9 +48,7 @@ public record AbandonedKey(String clusterId, KeyFloor old) {
         if (selected.isEmpty() && !enrolled.stream().allMatch(KeyHolders::isSealed)) {
             return Optional.empty();
         }
-        Path inside = home.resolve(RecoveryFile.NAME);
-        // Earlier releases wrote the file only next to the homes.
-        Path file = Files.exists(inside) ? inside : home.resolveSibling(RecoveryFile.NAME);
+        Path file = RecoveryFile.inOrBeside(home);
         RecoveryRecord record;
         try {
             record = RecoveryFile.read(file);

@@ -21,7 +21,6 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 
 /** Reads and changes the cluster's definitions through a running member. Every method fails with {@link CommandException}. */
 public final class ChainClient {
@@ -139,16 +138,11 @@ public final class ChainClient {
             return;
         }
         connection.onLeader(AdminRoute.FIRST_UPGRADE, new UpgradeRequest(), Remedy.run("cluster finalize-upgrade"));
-        long deadline = System.nanoTime() + UPGRADE_WAIT.toNanos();
         // A follower applies the upgrade after the leader.
-        while (readAgain().upgradeDue() && System.nanoTime() - deadline < 0) {
-            try {
-                TimeUnit.NANOSECONDS.sleep(CHECK_INTERVAL.toNanos());
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw new CommandException(MessageCode.OUTCOME_UNKNOWN, "interrupted", e);
-            }
-        }
+        connection
+                .poller()
+                .start(UPGRADE_WAIT, CHECK_INTERVAL)
+                .until(() -> !readAgain().upgradeDue());
     }
 
     private boolean send(ChainDefinition expected, ChainDefinition wanted, boolean onlyCheck) {

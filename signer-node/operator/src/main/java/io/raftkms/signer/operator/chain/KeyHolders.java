@@ -4,6 +4,7 @@ import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.signer.admin.api.ChainDefinition;
 import io.raftkms.signer.admin.api.KeyReport;
+import io.raftkms.signer.admin.calls.Poller;
 import io.raftkms.signer.admin.report.KeyReadiness;
 import io.raftkms.signer.operator.connection.MemberConnection;
 import java.time.Duration;
@@ -24,7 +25,7 @@ public final class KeyHolders {
      * @throws CommandException {@code TAKE_OVER_REFUSED} if a member that answers cannot use the key, or no link could work
      */
     public static void require(MemberConnection connection, ChainDefinition chain, Consumer<String> say) {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        Poller.Wait wait = connection.poller().start(PATIENCE);
         while (true) {
             KeyReadiness readiness =
                     new KeyReadiness(connection.awaitLeader(chain.id()), chain.key(), Optional.of(chain));
@@ -33,10 +34,9 @@ public final class KeyHolders {
                 readiness.notes().forEach(say);
                 return;
             }
-            if (System.nanoTime() - deadline >= 0) {
+            if (!wait.again()) {
                 throw new CommandException(List.of(unusable.get()));
             }
-            TakeOverProgress.pause();
         }
     }
 

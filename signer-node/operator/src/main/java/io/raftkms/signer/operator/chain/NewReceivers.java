@@ -9,6 +9,7 @@ import io.raftkms.signer.admin.api.KeyHoldersRequest;
 import io.raftkms.signer.admin.api.KeyHolding;
 import io.raftkms.signer.admin.api.KeyPushRequest;
 import io.raftkms.signer.admin.calls.AdminRoute;
+import io.raftkms.signer.admin.calls.Poller;
 import io.raftkms.signer.home.keys.HostKeyFile;
 import io.raftkms.signer.operator.connection.MemberConnection;
 import io.raftkms.signer.operator.host.TerminalQuestion;
@@ -111,7 +112,7 @@ public final class NewReceivers {
     }
 
     private Holder await(KeyHoldersRequest request, String name) {
-        long end = System.nanoTime() + STARTING.toNanos();
+        Poller.Wait wait = connection.poller().start(STARTING);
         while (true) {
             Optional<Holder> found = connection.call(AdminRoute.KEY_HOLDERS, request).holders().stream()
                     .filter(one -> one.name().equals(name))
@@ -125,10 +126,9 @@ public final class NewReceivers {
             if (obstacle.isEmpty()) {
                 return found.get();
             }
-            if (System.nanoTime() - end > 0) {
+            if (!wait.again()) {
                 throw new CommandException(MessageCode.KEY_NOT_STORED, obstacle.get());
             }
-            MemberConnection.pause();
         }
     }
 

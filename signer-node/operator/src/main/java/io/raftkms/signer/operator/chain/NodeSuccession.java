@@ -7,6 +7,7 @@ import io.raftkms.signer.admin.api.ChainDefinition.RelayNode;
 import io.raftkms.signer.admin.api.DefineChainsRequest.Change;
 import io.raftkms.signer.admin.api.RelayPort;
 import io.raftkms.signer.admin.calls.AdminRoute;
+import io.raftkms.signer.admin.calls.Poller;
 import io.raftkms.signer.admin.report.ClusterReport;
 import io.raftkms.signer.admin.report.LeavingNode;
 import io.raftkms.signer.marks.rpc.NodeRpc;
@@ -73,9 +74,8 @@ public final class NodeSuccession {
 
     private List<String> depending(Map<String, Set<String>> leaving, ClusterReport status) {
         List<LeavingNode> open = LeavingNode.notReplaced(LeavingNode.in(status, leaving), status, this::follows);
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
-        while (!open.isEmpty() && System.nanoTime() - deadline < 0) {
-            MemberConnection.pause();
+        Poller.Wait wait = connection.poller().start(PATIENCE);
+        while (!open.isEmpty() && wait.again()) {
             open = LeavingNode.notReplaced(open, connection.status(), this::follows);
         }
         return open.stream().map(LeavingNode::chainId).toList();

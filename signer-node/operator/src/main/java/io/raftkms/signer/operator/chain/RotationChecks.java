@@ -11,6 +11,7 @@ import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.signer.admin.api.ChainDefinition;
 import io.raftkms.signer.admin.api.ChainObservation;
 import io.raftkms.signer.admin.api.RpcAddresses;
+import io.raftkms.signer.admin.calls.Poller;
 import io.raftkms.signer.admin.report.ClusterReport;
 import io.raftkms.signer.admin.report.MemberFacts;
 import io.raftkms.signer.home.definitions.ChainChanges;
@@ -180,10 +181,9 @@ public record RotationChecks(MemberConnection connection, ChainDefinition chain)
 
     /** The first status that fits, or the last one. */
     private ClusterReport await(Predicate<ClusterReport> fits) {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        Poller.Wait wait = connection.poller().start(PATIENCE);
         ClusterReport report = connection.awaitLeader();
-        while (!fits.test(report) && System.nanoTime() - deadline < 0) {
-            TakeOverProgress.pause();
+        while (!fits.test(report) && wait.again()) {
             report = connection.awaitLeader();
         }
         return report;

@@ -13,6 +13,7 @@ import io.raftkms.signer.admin.api.KeyReport;
 import io.raftkms.signer.admin.api.LedgerReport;
 import io.raftkms.signer.admin.api.RpcAddresses;
 import io.raftkms.signer.admin.calls.AdminRoute;
+import io.raftkms.signer.admin.calls.Poller;
 import io.raftkms.signer.admin.report.ChainState;
 import io.raftkms.signer.admin.report.ChainStatus;
 import io.raftkms.signer.admin.report.ClusterReport;
@@ -31,7 +32,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -47,10 +47,6 @@ public final class TakeOverProgress {
     private static final Duration CONNECT = Duration.ofMillis(1500);
 
     private static final int COMMITS = 5;
-
-    /** A leader may fail in the middle of a take-over. */
-    private static final Set<MessageCode> PASSING =
-            EnumSet.of(MessageCode.NO_LEADER, MessageCode.NOT_THE_LEADER, MessageCode.OUTCOME_UNKNOWN);
 
     /** States that waiting does not end. */
     private static final Set<ChainState> STUCK = EnumSet.of(
@@ -128,9 +124,9 @@ public final class TakeOverProgress {
      */
     public Seen await(Duration limit) {
         awaitEnrolment();
-        long began = System.nanoTime();
+        Poller.Wait wait = connection.poller().start(limit, CHECK_INTERVAL);
         while (true) {
-            Duration waited = Duration.ofNanos(System.nanoTime() - began);
+            Duration waited = wait.elapsed();
             boolean late = waited.compareTo(limit) >= 0;
             look(late || waited.compareTo(CONNECT) >= 0);
             if (awaitsBlock() ? block != null : precommitted) {
@@ -142,7 +138,7 @@ public final class TakeOverProgress {
             if (waited.compareTo(CONNECT) >= 0) {
                 lookForHalt();
             }
-            pause();
+            connection.poller().pause(CHECK_INTERVAL);
         }
     }
 
@@ -169,11 +165,12 @@ public final class TakeOverProgress {
     }
 
     private void awaitKey(Predicate<KeyReport> expected) {
-        long began = System.nanoTime();
-        while (KeyHolders.find(connection.ledger().keys(), key).filter(expected).isEmpty()
-                && System.nanoTime() - began < CONNECT.toNanos()) {
-            pause();
-        }
+        connection
+                .poller()
+                .start(CONNECT, CHECK_INTERVAL)
+                .until(() -> KeyHolders.find(connection.ledger().keys(), key)
+                        .filter(expected)
+                        .isPresent());
     }
 
     private Seen seen() {
@@ -199,7 +196,8 @@ public final class TakeOverProgress {
                 askLeaderToConfirm();
             }
         } catch (CommandException failed) {
-            if (!PASSING.contains(failed.failures().get(0).code())) {
+            // A leader may fail in the middle of a take-over.
+            if (!Poller.isLeaderChange(failed)) {
                 throw failed;
             }
             once("waiting for a leader");
@@ -343,16 +341,6 @@ public final class TakeOverProgress {
     private void once(String line) {
         if (said.add(line)) {
             say.accept(line);
-        }
-    }
-
-    /** Waits between two looks at the status. */
-    static void pause() {
-        try {
-            TimeUnit.NANOSECONDS.sleep(CHECK_INTERVAL.toNanos());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new CommandException(MessageCode.OUTCOME_UNKNOWN, "the command was interrupted", e);
         }
     }
 }
