@@ -32,7 +32,7 @@ class DeviceConsensusKeyTest {
 
     @Test
     void signsAgainAfterTheDeviceHasForgottenItsSession() throws Exception {
-        try (DeviceConsensusKey key = DeviceConsensusKey.open("k", device, Optional.empty())) {
+        try (DeviceConsensusKey key = DeviceConsensusKey.open("k", device, Optional.empty(), DeviceNotes.NONE)) {
             device.sessionLost = true;
 
             assertThat(key.sign(BYTES, LONG).get())
@@ -43,7 +43,7 @@ class DeviceConsensusKeyTest {
 
     @Test
     void saysWhatTheDeviceSays() throws Exception {
-        try (DeviceConsensusKey key = DeviceConsensusKey.open("k", device, Optional.empty())) {
+        try (DeviceConsensusKey key = DeviceConsensusKey.open("k", device, Optional.empty(), DeviceNotes.NONE)) {
             device.away = true;
             assertThatThrownBy(() -> key.sign(BYTES, LONG).get())
                     .hasCauseInstanceOf(KeyUnusableException.class)
@@ -56,7 +56,7 @@ class DeviceConsensusKeyTest {
 
     @Test
     void deviceThatAlsoHangsIsDescribedInItsOwnWords() throws Exception {
-        try (DeviceConsensusKey key = DeviceConsensusKey.open("k", device, Optional.empty())) {
+        try (DeviceConsensusKey key = DeviceConsensusKey.open("k", device, Optional.empty(), DeviceNotes.NONE)) {
             device.away = true;
             assertThatThrownBy(() -> key.sign(BYTES, LONG).get()).hasMessageContaining("plug it in");
 
@@ -71,7 +71,7 @@ class DeviceConsensusKeyTest {
 
     @Test
     void deviceThatHangsForLongIsStillDescribedAsSuch() throws Exception {
-        try (DeviceConsensusKey key = DeviceConsensusKey.open("k", device, Optional.empty())) {
+        try (DeviceConsensusKey key = DeviceConsensusKey.open("k", device, Optional.empty(), DeviceNotes.NONE)) {
             CountDownLatch hanging = new CountDownLatch(1);
             device.hanging = hanging;
             for (int i = 0; i < 100; i++) {
@@ -110,7 +110,7 @@ class DeviceConsensusKeyTest {
         CountDownLatch hanging = new CountDownLatch(1);
         device.hanging = hanging;
         try (DeviceConsensusKey key =
-                DeviceConsensusKey.open("k", device, Optional.of(new RecordedKey(1).publicKey()))) {
+                DeviceConsensusKey.open("k", device, Optional.of(new RecordedKey(1).publicKey()), DeviceNotes.NONE)) {
             assertThat(hanging.getCount()).as("it still hangs").isEqualTo(1);
             hanging.countDown();
 
@@ -121,7 +121,7 @@ class DeviceConsensusKeyTest {
     /** The next request may already go to another member. */
     @Test
     void deviceThatFailsLateIsNotTriedTwice() throws Exception {
-        try (DeviceConsensusKey key = DeviceConsensusKey.open("k", device, Optional.empty())) {
+        try (DeviceConsensusKey key = DeviceConsensusKey.open("k", device, Optional.empty(), DeviceNotes.NONE)) {
             CountDownLatch hanging = new CountDownLatch(1);
             device.hanging = hanging;
             device.away = true;
@@ -135,7 +135,7 @@ class DeviceConsensusKeyTest {
 
     @Test
     void deviceThatHangsIsGivenUpAfterItsOwnDeadline() throws Exception {
-        try (DeviceConsensusKey key = DeviceConsensusKey.open("k", device, Optional.empty())) {
+        try (DeviceConsensusKey key = DeviceConsensusKey.open("k", device, Optional.empty(), DeviceNotes.NONE)) {
             CountDownLatch hanging = new CountDownLatch(1);
             device.hanging = hanging;
             CompletableFuture<ByteString> first = key.sign(BYTES, LONG);
@@ -156,7 +156,7 @@ class DeviceConsensusKeyTest {
 
     @Test
     void anotherKeyInTheDeviceNeverSigns() throws Exception {
-        try (DeviceConsensusKey key = DeviceConsensusKey.open("k", device, Optional.empty())) {
+        try (DeviceConsensusKey key = DeviceConsensusKey.open("k", device, Optional.empty(), DeviceNotes.NONE)) {
             RecordedKey other = new RecordedKey(2);
             device.key = other;
             device.sessionLost = true;
@@ -170,7 +170,8 @@ class DeviceConsensusKeyTest {
     void startNeedsTheDeviceUnlessThePublicKeyIsKnown() throws Exception {
         device.away = true;
         KeyFaultException refused = catchThrowableOfType(
-                KeyFaultException.class, () -> DeviceConsensusKey.open("k", device, Optional.empty()));
+                KeyFaultException.class,
+                () -> DeviceConsensusKey.open("k", device, Optional.empty(), DeviceNotes.NONE));
         assertThat(refused.fault()).isEqualTo(MessageCode.KEY_DEVICE_FAILED);
         assertThat(refused).hasMessageContaining("plug it in");
 
@@ -181,7 +182,7 @@ class DeviceConsensusKeyTest {
         Logger log = (Logger) LoggerFactory.getLogger(DeviceConsensusKey.class);
         log.addAppender(lines);
         try (DeviceConsensusKey key =
-                DeviceConsensusKey.open("k", other, Optional.of(new RecordedKey(1).publicKey()))) {
+                DeviceConsensusKey.open("k", other, Optional.of(new RecordedKey(1).publicKey()), DeviceNotes.NONE)) {
             assertThat(lines.list)
                     .extracting(ILoggingEvent::getFormattedMessage)
                     .containsExactly("key k cannot sign yet: the fake is unplugged: plug it in");
@@ -195,7 +196,7 @@ class DeviceConsensusKeyTest {
 
     @Test
     void testThatTimesOutTurnsNoRequestAwayAndIsNotRepeatedMeanwhile() throws Exception {
-        try (DeviceConsensusKey key = DeviceConsensusKey.open("k", device, Optional.empty())) {
+        try (DeviceConsensusKey key = DeviceConsensusKey.open("k", device, Optional.empty(), DeviceNotes.NONE)) {
             VerifiedKey health = new VerifiedKey(key, key.publicKey());
             CountDownLatch hanging = new CountDownLatch(1);
             device.hanging = hanging;
@@ -221,7 +222,8 @@ class DeviceConsensusKeyTest {
     void startRefusesADeviceWithAnotherKey() {
         KeyFaultException refused = catchThrowableOfType(
                 KeyFaultException.class,
-                () -> DeviceConsensusKey.open("k", device, Optional.of(new RecordedKey(2).publicKey())));
+                () -> DeviceConsensusKey.open(
+                        "k", device, Optional.of(new RecordedKey(2).publicKey()), DeviceNotes.NONE));
 
         assertThat(refused).hasMessageContaining("different key");
     }
@@ -229,7 +231,7 @@ class DeviceConsensusKeyTest {
     @Test
     void idleKeyIsTestedSoThatAStandbyMemberNotices() throws Exception {
         long[] now = {0};
-        try (DeviceConsensusKey key = DeviceConsensusKey.open("k", device, Optional.empty())) {
+        try (DeviceConsensusKey key = DeviceConsensusKey.open("k", device, Optional.empty(), DeviceNotes.NONE)) {
             VerifiedKey health = new VerifiedKey(key, key.publicKey(), () -> now[0]);
             assertThat(health.isTestDue()).isTrue();
             health.selfTest(LONG).get();

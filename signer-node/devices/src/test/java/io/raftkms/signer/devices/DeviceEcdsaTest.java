@@ -100,6 +100,6 @@ class DeviceEcdsaTest {
     }
 
     private VerifiedKey open() throws Exception {
-        return new VerifiedKey(DeviceConsensusKey.open("k", device, Optional.empty()), KEY);
+        return new VerifiedKey(DeviceConsensusKey.open("k", device, Optional.empty(), DeviceNotes.NONE), KEY);
     }
 }

@@ -66,7 +66,9 @@ class RefusedFilesTest {
                 List.of(),
                 List.of(new KeyFloor(
                         "chain-1", "ed25519", "aa", "7/0/prevote", "old/a", 57, true, false, null, null, null)),
-                List.of());
+                List.of(),
+                null,
+                null);
         String text = new String(RecoveryFile.encode(record), StandardCharsets.UTF_8);
         Files.writeString(directory.resolve("recovery.json"), text.replace("57", "56"));
 

@@ -31,18 +31,13 @@ class ExpiredCertificatesTest {
     }
 
     private static Optional<String> cause(String member, String authority, String relay, long heardMs) {
-        MemberFacts facts = new MemberFacts(
-                "1",
-                List.of(),
-                List.of(),
-                null,
-                null,
-                new MemberFacts.Certificate("1", member, authority, null, null),
-                null,
-                null,
-                null,
-                null,
-                List.of(new RelayReport("val-1", "10.0.0.5", "1", heardMs, relay, List.of(), List.of())));
+        MemberFacts facts = new MemberFactsBuilder("1")
+                .certificate(new MemberFacts.Certificate("1", member, authority, null, null))
+                .relays(List.of(new RelayReportBuilder("val-1", "10.0.0.5", "1")
+                        .heardMs(heardMs)
+                        .certificateUntil(relay)
+                        .build()))
+                .build();
         return ExpiredCertificates.among(
                         List.of(
                                 new ClusterReport.Member("a", "1", "a:1", "leader", true, null, null, facts, false),

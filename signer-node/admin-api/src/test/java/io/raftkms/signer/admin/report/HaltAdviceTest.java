@@ -43,7 +43,11 @@ class HaltAdviceTest {
 
     @Test
     void stoppedNodeWhoseRelayHasForgottenTheVoteIsToBeStarted() {
-        cluster.relays.put("val-1", new LinkFacts(ReportSketch.CHAIN, LOCAL, "dialing", 5, 0, null, null, null, null));
+        cluster.relays.put(
+                "val-1",
+                new LinkFactsBuilder(ReportSketch.CHAIN, LOCAL, "dialing")
+                        .sinceSeconds(5)
+                        .build());
         cluster.relays.put("val-2", link(LOCAL, VOTE, 20_000L, ReasonCode.CONFLICT));
 
         assertNames(ChainState.HALTED, "relay val-1", "val-2");

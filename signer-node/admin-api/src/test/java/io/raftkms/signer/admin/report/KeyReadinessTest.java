@@ -48,14 +48,19 @@ class KeyReadinessTest {
     }
 
     private static RelayReport relay(String name, long heardMs) {
-        return new RelayReport(name, "10.0.0.2", "0.1.0", heardMs, null, List.of(), List.of());
+        return new RelayReportBuilder(name, "10.0.0.2", "0.1.0")
+                .heardMs(heardMs)
+                .build();
     }
 
     private static Holders holders(ChainDraft draft, List<MemberFacts.Key> keys, RelayReport... relays) {
-        MemberFacts facts =
-                new MemberFacts("0.1.0", List.of(), keys, null, null, null, null, null, null, "a", List.of(relays));
+        MemberFacts facts = new MemberFactsBuilder("0.1.0")
+                .keys(keys)
+                .follows("a")
+                .relays(List.of(relays))
+                .build();
         ClusterReport.Member member =
-                new ClusterReport.Member("c", "0c", "10.0.0.1:26670", "follower", true, 7L, null, facts);
+                new ClusterReport.Member("c", "0c", "10.0.0.1:26670", "follower", true, 7L, null, facts, false);
         ChainDefinition chain = draft.definition();
         return new KeyReadiness(new MembersReport("c", "a", List.of(member)), chain.key(), Optional.of(chain))
                 .holders();

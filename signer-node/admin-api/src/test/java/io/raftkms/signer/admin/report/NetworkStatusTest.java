@@ -8,6 +8,7 @@ import io.raftkms.signer.admin.api.AdminJson;
 import io.raftkms.signer.admin.api.ChainObservation;
 import io.raftkms.signer.admin.api.ChainObservation.KeyObservation;
 import io.raftkms.signer.admin.api.KeyReport;
+import io.raftkms.signer.admin.api.KeyReportBuilder;
 import io.raftkms.signer.admin.api.LedgerReport;
 import io.raftkms.signer.admin.api.RemedyReport;
 import io.raftkms.signer.signing.link.LastAnswers;
@@ -239,7 +240,8 @@ class NetworkStatusTest {
                 Optional.empty(),
                 LastAnswers.NONE,
                 Optional.of(Instant.EPOCH));
-        FromRelay said = new FromRelay("0.1.0", LinkFacts.of(List.of(link), Instant.ofEpochSecond(20)), List.of());
+        FromRelay said = new FromRelay(
+                "0.1.0", LinkFacts.of(List.of(link), Instant.ofEpochSecond(20)), List.of(), null, null, null, null);
 
         assertThat(FromRelay.read(AdminJson.bytes(said), List.of(chain)).links())
                 .extracting(LinkFacts::resolvedMs)
@@ -423,12 +425,18 @@ class NetworkStatusTest {
 
     private ClusterReport report() {
         LedgerReport.Mark mark = new LedgerReport.Mark(9, 0, "prevote");
-        KeyReport key = new KeyReport(
-                chain, "ed25519", publicKey, address().hex(), "new chain", mark, 3, keyState, null, null, null, null);
+        KeyReport key = new KeyReportBuilder(
+                        chain, "ed25519", publicKey, address().hex())
+                .enrolment("new chain")
+                .mark(mark)
+                .reservations(3)
+                .state(keyState)
+                .guesses(null)
+                .build();
         List<ClusterReport.Member> members =
                 Stream.of("a", "b").map(this::member).toList();
         List<KeyReport> keys = enrolled ? List.of(key) : List.of();
-        return new ClusterReport(true, null, null, "cluster-1", "a", "a", 3, 57, 57, members, keys, List.of());
+        return new ClusterReport(true, null, null, "cluster-1", "a", "a", 3, 57, 57, members, keys, List.of(), null);
     }
 
     private ClusterReport.Member member(String name) {
@@ -441,26 +449,20 @@ class NetworkStatusTest {
                 List.of(),
                 defined && has
                         ? List.of(new DefinedChain(
-                                chain, false, null, null, address().hex(), null, null))
+                                chain, false, null, null, address().hex(), null, null, null))
                         : List.of(),
                 older.contains(name) ? null : List.of(new ChainFacts.Traits(chain, settings.get(name), prefix)),
                 recovered);
         LinkFacts usual = leads ? link("admitted", 500L, null, null) : link("parked", null, null, null);
-        MemberFacts facts = new MemberFacts(
-                "0.1.0",
-                has ? List.of(links.getOrDefault(name, usual)) : List.of(),
-                has ? List.of(new MemberFacts.Key(chain, publicKey, true)) : List.of(),
-                null,
-                null,
-                null,
-                null,
-                null,
-                null,
-                "a",
-                relays,
-                "/" + name + "/raftkms.toml",
-                chains);
+        MemberFacts facts = new MemberFactsBuilder("0.1.0")
+                .links(has ? List.of(links.getOrDefault(name, usual)) : List.of())
+                .keys(has ? List.of(new MemberFacts.Key(chain, publicKey, true)) : List.of())
+                .follows("a")
+                .relays(relays)
+                .configuration("/" + name + "/raftkms.toml")
+                .chains(chains)
+                .build();
         return new ClusterReport.Member(
-                name, "0" + name, "10.0.0.1:26670", leads ? "leader" : "follower", true, 7L, null, facts);
+                name, "0" + name, "10.0.0.1:26670", leads ? "leader" : "follower", true, 7L, null, facts, false);
     }
 }

@@ -144,6 +144,11 @@ class RelayReportsTest {
 
     private static LinkFacts link(LinkReasons reasons) {
         MemberFacts.Answers none = new MemberFacts.Answers(null, 0, 0, null, false, null);
-        return new LinkFacts("chain-1", NODE, "admitted", 1, 1, null, null, null, none, reasons);
+        return new LinkFactsBuilder("chain-1", NODE, "admitted")
+                .sinceSeconds(1)
+                .requests(1)
+                .answers(none)
+                .reasons(reasons)
+                .build();
     }
 }

@@ -69,17 +69,13 @@ final class ReportSketch {
         MemberFacts.Answers answers = refusal == null
                 ? new MemberFacts.Answers(signedMs, 0, 0, null, false, null)
                 : new MemberFacts.Answers(signedMs, 0, 1, 15_000L, true, "no");
-        return new LinkFacts(
-                CHAIN,
-                address,
-                "admitted",
-                900,
-                9,
-                asked,
-                null,
-                null,
-                answers,
-                new LinkReasons(null, last, null, null, null));
+        return new LinkFactsBuilder(CHAIN, address, "admitted")
+                .sinceSeconds(900)
+                .requests(9)
+                .lastAsked(asked)
+                .answers(answers)
+                .reasons(new LinkReasons(null, last, null, null, null))
+                .build();
     }
 
     /** RPC shows this newest block, and the key with this part of the voting power. */
@@ -104,7 +100,8 @@ final class ReportSketch {
                 57,
                 members.stream().map(this::member).toList(),
                 keys,
-                List.of());
+                List.of(),
+                null);
         return AdminJson.read(AdminJson.bytes(report), ClusterReport.class);
     }
 
@@ -134,7 +131,7 @@ final class ReportSketch {
                 leads ? observed : List.of(),
                 List.of(),
                 List.of(),
-                defined ? List.of(new DefinedChain(CHAIN, removed, null, null, ADDRESS, null, null)) : List.of(),
+                defined ? List.of(new DefinedChain(CHAIN, removed, null, null, ADDRESS, null, null, null)) : List.of(),
                 List.of(),
                 recovered,
                 procedures.get(name));
@@ -143,15 +140,17 @@ final class ReportSketch {
                 leads ? links : List.of(),
                 defined && !withoutKey.contains(name) ? List.of(new MemberFacts.Key(CHAIN, KEY, true)) : List.of(),
                 null,
-                new MemberPlace(false, 57, 5, List.of()),
+                new MemberPlaceBuilder().appliedIndex(57).entryVersion(5).build(),
                 null,
                 null,
                 null,
                 null,
                 "a",
                 relays.entrySet().stream()
-                        .map(one -> new RelayReport(
-                                one.getKey(), "10.0.1.1", "0.1.0", 10, null, List.of(one.getValue()), List.of()))
+                        .map(one -> new RelayReportBuilder(one.getKey(), "10.0.1.1", "0.1.0")
+                                .heardMs(10)
+                                .links(List.of(one.getValue()))
+                                .build())
                         .toList(),
                 "/" + name + "/raftkms.toml",
                 chains,
@@ -166,6 +165,7 @@ final class ReportSketch {
                 answers,
                 7L,
                 0L,
-                answers ? facts : null);
+                answers ? facts : null,
+                false);
     }
 }

@@ -140,7 +140,14 @@ public final class SampleCluster {
 
     private SampleCluster link(String chain, String state, MemberFacts.Answers answers) {
         links.put(
-                chain, new LinkFacts(chain, "tcp://10.0.0.5:26658", state, 5, 9, "7/0/precommit", null, 0.4, answers));
+                chain,
+                new LinkFactsBuilder(chain, "tcp://10.0.0.5:26658", state)
+                        .sinceSeconds(5)
+                        .requests(9)
+                        .lastAsked("7/0/precommit")
+                        .roundTripMs(0.4)
+                        .answers(answers)
+                        .build());
         return this;
     }
 
@@ -174,29 +181,30 @@ public final class SampleCluster {
                 answers,
                 name.equals("c") ? unheardMs : 5,
                 0L,
-                answers ? facts(name) : null);
+                answers ? facts(name) : null,
+                false);
     }
 
     private MemberFacts facts(String name) {
         boolean self = name.equals("a");
-        return new MemberFacts(
-                "0.1.0",
-                name.equals(cutOff ? "b" : "a")
-                        ? chains.stream().map(links::get).toList()
-                        : List.of(),
-                chains.stream()
+        return new MemberFactsBuilder("0.1.0")
+                .links(
+                        name.equals(cutOff ? "b" : "a")
+                                ? chains.stream().map(links::get).toList()
+                                : List.of())
+                .keys(chains.stream()
                         .filter(chain -> !lacking.contains(List.of(name, chain)))
                         .map(chain -> new MemberFacts.Key(chain, KEY, true))
-                        .toList(),
-                null,
-                new MemberPlace(drained && name.equals("c"), 57, 5, List.of()),
-                null,
-                self ? commits : List.of(),
-                null,
-                self ? warnings : List.of(),
-                leader == null || (cutOff && self) ? "" : leader,
-                List.of(),
-                "/var/lib/raftkms/raftkms.toml",
-                null);
+                        .toList())
+                .place(new MemberPlaceBuilder()
+                        .drained(drained && name.equals("c"))
+                        .appliedIndex(57)
+                        .entryVersion(5)
+                        .build())
+                .commits(self ? commits : List.of())
+                .warnings(self ? warnings : List.of())
+                .follows(leader == null || (cutOff && self) ? "" : leader)
+                .configuration("/var/lib/raftkms/raftkms.toml")
+                .build();
     }
 }

@@ -2,6 +2,7 @@ package io.raftkms.signer.admin.report;
 
 import io.raftkms.consensus.MemberId;
 import io.raftkms.signer.admin.api.KeyReport;
+import io.raftkms.signer.admin.api.KeyReportBuilder;
 import io.raftkms.signer.admin.api.LedgerReport;
 import io.raftkms.signer.signing.threshold.ShareStatus.ShareFacts;
 import java.util.Collections;
@@ -35,23 +36,18 @@ public final class SampleShares {
         List<String> fitting = traits.keySet().stream()
                 .filter(name -> Collections.disjoint(traits.get(name), NOT_FITTING))
                 .toList();
-        KeyReport key = new KeyReport(
-                "chain-1",
-                "ed25519",
-                KEY,
-                "A6F4BC32",
-                "new chain",
-                new LedgerReport.Mark(7, 0, "precommit"),
-                3,
-                members.contains("sealed") ? KeyReport.SEALED : "enrolled",
-                null,
-                null,
-                null,
-                null);
+        KeyReport key = new KeyReportBuilder("chain-1", "ed25519", KEY, "A6F4BC32")
+                .enrolment("new chain")
+                .mark(new LedgerReport.Mark(7, 0, "precommit"))
+                .reservations(3)
+                .state(members.contains("sealed") ? KeyReport.SEALED : "enrolled")
+                .guesses(null)
+                .build();
         List<ClusterReport.Member> all = traits.keySet().stream()
                 .map(name -> member(name, traits.get(name), threshold, fitting))
                 .toList();
-        return new ClusterReport(true, null, null, "cluster-1", "a", "a", 3, 57, 57, all, List.of(key), List.of());
+        return new ClusterReport(
+                true, null, null, "cluster-1", "a", "a", 3, 57, 57, all, List.of(key), List.of(), null);
     }
 
     private static ClusterReport.Member member(String name, List<String> is, int threshold, List<String> fitting) {
@@ -78,8 +74,11 @@ public final class SampleShares {
         List<MemberFacts.Key> keys = keyless
                 ? List.of()
                 : List.of(new MemberFacts.Key("chain-1", KEY, is.contains("whole") || fitting.size() >= threshold));
-        MemberFacts facts = new MemberFacts(
-                "1", List.of(), keys, null, place, null, null, null, null, is.contains("deaf") ? "" : "a");
+        MemberFacts facts = new MemberFactsBuilder("1")
+                .keys(keys)
+                .place(place)
+                .follows(is.contains("deaf") ? "" : "a")
+                .build();
         boolean down = is.contains("down");
         return new ClusterReport.Member(
                 name,

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkms.signer.admin.api.AdminJson;
 import io.raftkms.signer.admin.api.KeyReport;
+import io.raftkms.signer.admin.api.KeyReportBuilder;
 import io.raftkms.signer.admin.api.LedgerReport;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -160,16 +161,11 @@ class SigningVerdictTest {
 
     @Test
     void connectedNodeThatAsksForNoVotesIsNotSignedFor() {
-        LinkFacts idle = new LinkFacts(
-                "chain-1",
-                NODE,
-                "admitted",
-                600,
-                90,
-                null,
-                null,
-                null,
-                new MemberFacts.Answers(null, 0, 0, null, false, null));
+        LinkFacts idle = new LinkFactsBuilder("chain-1", NODE, "admitted")
+                .sinceSeconds(600)
+                .requests(90)
+                .answers(new MemberFacts.Answers(null, 0, 0, null, false, null))
+                .build();
 
         assertThat(ready(List.of(idle), List.of(key("chain-1", FLOOR))).sentence())
                 .startsWith("NOT SIGNING: the node of chain-1 is connected, but is not requesting votes: ");
@@ -218,8 +214,13 @@ class SigningVerdictTest {
 
     @Test
     void pausedKeyIsNotSignedWithThoughItWasAMomentAgo() {
-        KeyReport paused =
-                new KeyReport("chain-1", "ed25519", "aa", "AA", "new", SIGNED, 1, "paused", null, null, null, null);
+        KeyReport paused = new KeyReportBuilder("chain-1", "ed25519", "aa", "AA")
+                .enrolment("new")
+                .mark(SIGNED)
+                .reservations(1)
+                .state("paused")
+                .guesses(null)
+                .build();
 
         assertThat(ready(List.of(link("chain-1", "admitted", "123/0/precommit", signed(700))), List.of(paused))
                         .sentence())
@@ -230,7 +231,9 @@ class SigningVerdictTest {
     @Test
     void memberWithoutTheEnrolledKeyIsAWarning() {
         LinkFacts link = link("chain-1", "admitted", "123/0/precommit", signed(700));
-        MemberFacts wrong = new MemberFacts("1", List.of(), List.of(new MemberFacts.Key("chain-1", "bb", true)));
+        MemberFacts wrong = new MemberFactsBuilder("1")
+                .keys(List.of(new MemberFacts.Key("chain-1", "bb", true)))
+                .build();
         ClusterReport report = report(
                 true,
                 null,
@@ -238,7 +241,7 @@ class SigningVerdictTest {
                 "a",
                 List.of(
                         member("a", "a", link),
-                        new ClusterReport.Member("b", "0b", "b:26670", "follower", true, null, null, wrong)),
+                        new ClusterReport.Member("b", "0b", "b:26670", "follower", true, null, null, wrong, false)),
                 List.of(key("chain-1", SIGNED)));
 
         assertThat(report.verdict().signing()).isTrue();
@@ -251,8 +254,12 @@ class SigningVerdictTest {
     @Test
     void judgesByTheLinksOfARelayUntilItIsSilent() {
         List<LinkFacts> links = List.of(link("chain-1", "admitted", "123/0/precommit", signed(100)));
-        RelayReport relay =
-                new RelayReport("node", "10.0.0.5", "1", 300, "2030-01-01T00:00:00Z", links, List.of("a warning"));
+        RelayReport relay = new RelayReportBuilder("node", "10.0.0.5", "1")
+                .heardMs(300)
+                .certificateUntil("2030-01-01T00:00:00Z")
+                .links(links)
+                .warnings(List.of("a warning"))
+                .build();
 
         SigningVerdict heard = withRelays(relay.after(60_000), relay).verdict();
         SigningVerdict silent = withRelays(relay.after(60_000)).verdict();
@@ -270,7 +277,11 @@ class SigningVerdictTest {
                 List.of(
                         link("chain-1", "admitted", null, new MemberFacts.Answers(null, 0, 9, null, false, null)),
                         link("chain-2", "admitted", null, refused(9, "no"))),
-                List.of("first\nREADY"));
+                List.of("first\nREADY"),
+                null,
+                null,
+                null,
+                null);
 
         FromRelay kept = FromRelay.read(AdminJson.bytes(said), List.of("chain-1"));
 
@@ -295,8 +306,13 @@ class SigningVerdictTest {
 
     @Test
     void keyWhoseMarkFallsBehindThatOfAnotherKeyOfTheChainDoesNotSign() {
-        KeyReport idle =
-                new KeyReport("chain-1", "ed25519", "bb", "BB", "new", FLOOR, 1, "enrolled", null, null, null, null);
+        KeyReport idle = new KeyReportBuilder("chain-1", "ed25519", "bb", "BB")
+                .enrolment("new")
+                .mark(FLOOR)
+                .reservations(1)
+                .state("enrolled")
+                .guesses(null)
+                .build();
         ClusterReport report = ready(List.of(link("chain-1", "admitted")), List.of(key("chain-1", SIGNED), idle));
 
         assertThat(report.sentence())
@@ -336,30 +352,23 @@ class SigningVerdictTest {
     private static ClusterReport.Member drilling(String name, boolean knows) {
         MemberFacts.Drill drill = knows ? new MemberFacts.Drill("fra", List.of("c"), 20) : null;
         MemberPlace place = new MemberPlace(false, 1, 1, List.of(), false, null, null, null, drill, null);
-        MemberFacts facts = new MemberFacts("1", List.of(), List.of(), null, place, null);
-        return new ClusterReport.Member(name, "0" + name, name + ":26670", "follower", true, null, null, facts);
+        MemberFacts facts = new MemberFactsBuilder("1").place(place).build();
+        return new ClusterReport.Member(name, "0" + name, name + ":26670", "follower", true, null, null, facts, false);
     }
 
     private static ClusterReport.Member absent(String name) {
-        return new ClusterReport.Member(name, "0" + name, name + ":26670", "unknown", false, null, null, null);
+        return new ClusterReport.Member(name, "0" + name, name + ":26670", "unknown", false, null, null, null, false);
     }
 
     /** Each member has heard the relay at another time. */
     private static ClusterReport withRelays(RelayReport... heard) {
         List<ClusterReport.Member> members = Stream.of(heard)
-                .map(relay -> new MemberFacts(
-                        "1",
-                        List.of(),
-                        List.of(new MemberFacts.Key("chain-1", "aa", true)),
-                        null,
-                        null,
-                        null,
-                        null,
-                        null,
-                        null,
-                        "a",
-                        List.of(relay)))
-                .map(facts -> new ClusterReport.Member("a", "0a", "a:26670", "leader", true, null, null, facts))
+                .map(relay -> new MemberFactsBuilder("1")
+                        .keys(List.of(new MemberFacts.Key("chain-1", "aa", true)))
+                        .follows("a")
+                        .relays(List.of(relay))
+                        .build())
+                .map(facts -> new ClusterReport.Member("a", "0a", "a:26670", "leader", true, null, null, facts, false))
                 .toList();
         return report(true, null, null, "a", members, List.of(key("chain-1", SIGNED)));
     }
@@ -381,12 +390,12 @@ class SigningVerdictTest {
         List<MemberFacts.Key> own = keys.stream()
                 .map(key -> new MemberFacts.Key(key.chainId(), key.publicKey(), true))
                 .toList();
-        MemberFacts facts = new MemberFacts("1", links, own);
+        MemberFacts facts = new MemberFactsBuilder("1").links(links).keys(own).build();
         List<ClusterReport.Member> members = Stream.of(facts, (MemberFacts) null)
                 .map(one -> new ClusterReport.Member(
-                        one != null ? "a" : "b", "0a", "a:26670", "leader", one != null, null, null, one))
+                        one != null ? "a" : "b", "0a", "a:26670", "leader", one != null, null, null, one, false))
                 .toList();
-        return new ClusterReport(ready, cause, next, "cluster-1", "a", "a", 1, 1, 1, members, keys, List.of());
+        return new ClusterReport(ready, cause, next, "cluster-1", "a", "a", 1, 1, 1, members, keys, List.of(), null);
     }
 
     private static ClusterReport report(
@@ -396,16 +405,18 @@ class SigningVerdictTest {
             String leader,
             List<ClusterReport.Member> members,
             List<KeyReport> keys) {
-        return new ClusterReport(ready, cause, next, "cluster-1", "a", leader, 1, 1, 1, members, keys, List.of());
+        return new ClusterReport(ready, cause, next, "cluster-1", "a", leader, 1, 1, 1, members, keys, List.of(), null);
     }
 
     /**
      * @param follows the leader that it hears; empty for none
      */
     private static ClusterReport.Member member(String name, String follows, LinkFacts link) {
-        MemberFacts facts = new MemberFacts("1", List.of(), List.of(new MemberFacts.Key(link.chainId(), "aa", true)))
+        MemberFacts facts = new MemberFactsBuilder("1")
+                .keys(List.of(new MemberFacts.Key(link.chainId(), "aa", true)))
+                .build()
                 .with(none -> List.of(link), follows);
-        return new ClusterReport.Member(name, "0" + name, name + ":26670", "follower", true, null, null, facts);
+        return new ClusterReport.Member(name, "0" + name, name + ":26670", "follower", true, null, null, facts, false);
     }
 
     /** A link that has signed a moment ago if it is admitted, and else never. */
@@ -418,7 +429,12 @@ class SigningVerdictTest {
     }
 
     private static LinkFacts link(String chainId, String state, String asked, MemberFacts.Answers answers) {
-        return new LinkFacts(chainId, NODE, state, 1, 1, asked, null, null, answers);
+        return new LinkFactsBuilder(chainId, NODE, state)
+                .sinceSeconds(1)
+                .requests(1)
+                .lastAsked(asked)
+                .answers(answers)
+                .build();
     }
 
     private static MemberFacts.Answers signed(long agoMs) {
@@ -430,6 +446,12 @@ class SigningVerdictTest {
     }
 
     private static KeyReport key(String chainId, LedgerReport.Mark mark) {
-        return new KeyReport(chainId, "ed25519", "aa", "AA", "new", mark, 1, "enrolled", null, null, null, null);
+        return new KeyReportBuilder(chainId, "ed25519", "aa", "AA")
+                .enrolment("new")
+                .mark(mark)
+                .reservations(1)
+                .state("enrolled")
+                .guesses(null)
+                .build();
     }
 }

@@ -6,6 +6,7 @@ import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.signer.admin.api.AdminJson;
 import io.raftkms.signer.admin.api.KeyReport;
+import io.raftkms.signer.admin.api.KeyReportBuilder;
 import io.raftkms.signer.admin.api.LedgerReport;
 import java.util.List;
 import java.util.Map;
@@ -190,27 +191,21 @@ class StandbyNodesTest {
 
     private static LinkFacts link(
             String chain, String node, String state, long sinceSeconds, Long height, Long signedMs, boolean failed) {
-        return new LinkFacts(
-                chain,
-                node,
-                state,
-                sinceSeconds,
-                1,
-                height == null ? null : height + "/0/precommit",
-                failed ? REFUSED : null,
-                null,
-                new MemberFacts.Answers(signedMs, 0, 0, null, false, null));
+        return new LinkFactsBuilder(chain, node, state)
+                .sinceSeconds(sinceSeconds)
+                .requests(1)
+                .lastAsked(height == null ? null : height + "/0/precommit")
+                .lastError(failed ? REFUSED : null)
+                .answers(new MemberFacts.Answers(signedMs, 0, 0, null, false, null))
+                .build();
     }
 
     private RelayReport relay(String name, long heardMs, Function<String, LinkFacts> link) {
-        return new RelayReport(
-                name,
-                name + ".example",
-                "1",
-                heardMs,
-                "2030-01-01T00:00:00Z",
-                chains.stream().map(link).toList(),
-                List.of());
+        return new RelayReportBuilder(name, name + ".example", "1")
+                .heardMs(heardMs)
+                .certificateUntil("2030-01-01T00:00:00Z")
+                .links(chains.stream().map(link).toList())
+                .build();
     }
 
     private ClusterReport report(RelayReport second) {
@@ -229,25 +224,28 @@ class StandbyNodesTest {
         List<DefinedChain> defined = chains.stream()
                 .map(id -> new DefinedChain(id, false, null, null, "AA", null, null, declared))
                 .toList();
-        MemberFacts facts = new MemberFacts(
-                "1",
-                direct,
-                chains.stream().map(id -> new MemberFacts.Key(id, "aa", true)).toList(),
-                null,
-                null,
-                null,
-                null,
-                null,
-                null,
-                "a",
-                relays,
-                "/a/raftkms.toml",
-                new ChainFacts(true, List.of(), List.of(), List.of(), defined, List.of(), List.of()));
+        MemberFacts facts = new MemberFactsBuilder("1")
+                .links(direct)
+                .keys(chains.stream()
+                        .map(id -> new MemberFacts.Key(id, "aa", true))
+                        .toList())
+                .follows("a")
+                .relays(relays)
+                .configuration("/a/raftkms.toml")
+                .chains(new ChainFacts(true, List.of(), List.of(), List.of(), defined, List.of(), List.of()))
+                .build();
         LedgerReport.Mark mark = new LedgerReport.Mark(1000, 0, "precommit");
         List<KeyReport> keys = chains.stream()
-                .map(id -> new KeyReport(id, "ed25519", "aa", "AA", "new", mark, 1, "enrolled", null, null, null, null))
+                .map(id -> new KeyReportBuilder(id, "ed25519", "aa", "AA")
+                        .enrolment("new")
+                        .mark(mark)
+                        .reservations(1)
+                        .state("enrolled")
+                        .guesses(null)
+                        .build())
                 .toList();
-        ClusterReport.Member a = new ClusterReport.Member("a", "0a", "a:26670", "leader", true, null, null, facts);
-        return new ClusterReport(true, null, null, "cluster-1", "a", "a", 1, 1, 1, List.of(a), keys, List.of());
+        ClusterReport.Member a =
+                new ClusterReport.Member("a", "0a", "a:26670", "leader", true, null, null, facts, false);
+        return new ClusterReport(true, null, null, "cluster-1", "a", "a", 1, 1, 1, List.of(a), keys, List.of(), null);
     }
 }

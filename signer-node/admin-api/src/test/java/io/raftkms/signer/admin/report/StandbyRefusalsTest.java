@@ -3,6 +3,7 @@ package io.raftkms.signer.admin.report;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkms.signer.admin.api.KeyReport;
+import io.raftkms.signer.admin.api.KeyReportBuilder;
 import io.raftkms.signer.admin.api.LedgerReport;
 import io.raftkms.signer.admin.report.MemberFacts.Answers;
 import io.raftkms.signer.signing.link.LinkReasons;
@@ -91,16 +92,31 @@ class StandbyRefusalsTest {
 
     private static LinkFacts link(String node, String state, String asked, long signedMs, LinkReasons reasons) {
         Answers answers = new Answers(signedMs, 0, 0, null, false, null);
-        return new LinkFacts("chain-1", node, state, 600, 9, asked, null, null, answers, reasons);
+        return new LinkFactsBuilder("chain-1", node, state)
+                .sinceSeconds(600)
+                .requests(9)
+                .lastAsked(asked)
+                .answers(answers)
+                .reasons(reasons)
+                .build();
     }
 
     private static ClusterReport report(LinkFacts... links) {
-        MemberFacts facts = new MemberFacts("1", List.of(links), List.of(new MemberFacts.Key("chain-1", "aa", true)));
-        ClusterReport.Member leader = new ClusterReport.Member("a", "0a", "a:26670", "leader", true, null, null, facts);
+        MemberFacts facts = new MemberFactsBuilder("1")
+                .links(List.of(links))
+                .keys(List.of(new MemberFacts.Key("chain-1", "aa", true)))
+                .build();
+        ClusterReport.Member leader =
+                new ClusterReport.Member("a", "0a", "a:26670", "leader", true, null, null, facts, false);
         LedgerReport.Mark mark = new LedgerReport.Mark(50, 0, "precommit");
-        KeyReport key =
-                new KeyReport("chain-1", "ed25519", "aa", "AA", "new", mark, 1, "enrolled", null, null, null, null);
+        KeyReport key = new KeyReportBuilder("chain-1", "ed25519", "aa", "AA")
+                .enrolment("new")
+                .mark(mark)
+                .reservations(1)
+                .state("enrolled")
+                .guesses(null)
+                .build();
         return new ClusterReport(
-                true, null, null, "cluster-1", "a", "a", 1, 1, 1, List.of(leader), List.of(key), List.of());
+                true, null, null, "cluster-1", "a", "a", 1, 1, 1, List.of(leader), List.of(key), List.of(), null);
     }
 }

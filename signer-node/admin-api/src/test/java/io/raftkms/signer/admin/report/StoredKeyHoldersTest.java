@@ -43,7 +43,7 @@ class StoredKeyHoldersTest {
     void decidesWhetherCMayLeave(String held, String successor, boolean allowed) {
         List<MessageCode> refusals = new ArrayList<>();
         try {
-            SpareShares.require(report(held), new RemoveMemberRequest("c", successor));
+            SpareShares.require(report(held), new RemoveMemberRequest("c", successor, false));
         } catch (CommandException refused) {
             refused.failures().forEach(failure -> refusals.add(failure.code()));
         }
@@ -81,12 +81,17 @@ class StoredKeyHoldersTest {
                 default -> List.of(new StoredKeyFacts("A6F4BC32", word, false));
             };
             MemberPlace place = new MemberPlace(false, 57, 4, List.of(), false, null, null, null, null, List.of());
-            MemberFacts facts = new MemberFacts(
-                    "1", List.of(), List.of(), null, place, null, null, null, null, "a", null, null, null, stored);
+            MemberFacts facts = new MemberFactsBuilder("1")
+                    .place(place)
+                    .follows("a")
+                    .relays(null)
+                    .stored(stored)
+                    .build();
             boolean up = !word.equals("down");
             members.add(new ClusterReport.Member(
                     name, "0" + name, name + ":26670", "follower", up, null, 0L, up ? facts : null, false));
         }
-        return new ClusterReport(true, null, null, "cluster-1", "a", "a", 3, 57, 57, members, List.of(), List.of());
+        return new ClusterReport(
+                true, null, null, "cluster-1", "a", "a", 3, 57, 57, members, List.of(), List.of(), null);
     }
 }

@@ -6,6 +6,7 @@ import io.raftkms.signer.admin.report.ChainFacts;
 import io.raftkms.signer.admin.report.ClusterReport;
 import io.raftkms.signer.admin.report.DefinedChain;
 import io.raftkms.signer.admin.report.MemberFacts;
+import io.raftkms.signer.admin.report.MemberFactsBuilder;
 import io.raftkms.signer.admin.report.MemberPlace;
 import io.raftkms.signer.admin.report.SampleShares;
 import io.raftkms.signer.admin.report.StoredKeyFacts;
@@ -53,7 +54,8 @@ public final class SampleMembers {
                     one.facts() == null ? null : facts(one, traits, threshold, members.contains("in-file")),
                     one.listener()));
         }
-        return new ClusterReport(true, null, null, "cluster-1", "a", leader, 3, 57, 57, all, plain.keys(), List.of());
+        return new ClusterReport(
+                true, null, null, "cluster-1", "a", leader, 3, 57, 57, all, plain.keys(), List.of(), null);
     }
 
     public static String nonce(String name) {
@@ -83,23 +85,19 @@ public final class SampleMembers {
                 null,
                 bare || locked ? List.of() : plain.shares());
         List<DefinedChain> defined =
-                inFile ? List.of() : List.of(new DefinedChain("chain-1", false, null, null, ADDRESS, null, null));
-        return new MemberFacts(
-                "1",
-                List.of(),
-                bare
-                        ? List.of()
-                        : locked ? List.of(new MemberFacts.Key("chain-1", SampleShares.KEY, false)) : plain.keys(),
-                null,
-                place,
-                null,
-                null,
-                null,
-                null,
-                plain.follows(),
-                List.of(),
-                "/" + member.name() + ".toml",
-                new ChainFacts(true, List.of(), List.of(), List.of(), defined, List.of(), List.of()),
-                stored);
+                inFile ? List.of() : List.of(new DefinedChain("chain-1", false, null, null, ADDRESS, null, null, null));
+        return new MemberFactsBuilder("1")
+                .keys(
+                        bare
+                                ? List.of()
+                                : locked
+                                        ? List.of(new MemberFacts.Key("chain-1", SampleShares.KEY, false))
+                                        : plain.keys())
+                .place(place)
+                .follows(plain.follows())
+                .configuration("/" + member.name() + ".toml")
+                .chains(new ChainFacts(true, List.of(), List.of(), List.of(), defined, List.of(), List.of()))
+                .stored(stored)
+                .build();
     }
 }

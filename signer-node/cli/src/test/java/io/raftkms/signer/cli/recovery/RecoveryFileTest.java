@@ -23,7 +23,9 @@ class RecoveryFileTest {
             List.of(new RecoveryRecord.Fenced("a#00", "disk shredded", List.of("10.0.0.1:26671: refused"))),
             List.of(new KeyFloor(
                     "chain-1", "ed25519", "aa", "7/0/prevote", "old/a", 57, true, false, null, null, null)),
-            List.of());
+            List.of(),
+            null,
+            null);
 
     @Test
     void recordIsReadBackAsItWasWritten() {

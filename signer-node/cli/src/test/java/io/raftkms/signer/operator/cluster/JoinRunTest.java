@@ -285,7 +285,7 @@ class JoinRunTest {
         }
 
         private GroupReport report(boolean already) {
-            return new GroupReport(57, List.copyOf(traits.keySet()), List.of(), 1, already);
+            return new GroupReport(57, List.copyOf(traits.keySet()), List.of(), 1, already, List.of());
         }
     }
 }

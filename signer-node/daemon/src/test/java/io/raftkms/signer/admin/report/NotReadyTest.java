@@ -245,7 +245,7 @@ class NotReadyTest {
         return new ClusterView(
                 member,
                 "cluster",
-                () -> new MemberFacts("1", List.of(), keys),
+                () -> new MemberFactsBuilder("1").keys(keys).build(),
                 () -> configured,
                 () -> othersHaveMoreKeys,
                 LEADERLESS,

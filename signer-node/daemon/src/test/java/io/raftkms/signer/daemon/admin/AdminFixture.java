@@ -7,6 +7,8 @@ import io.raftkms.signer.admin.api.AdminJson;
 import io.raftkms.signer.admin.calls.AdminClient;
 import io.raftkms.signer.admin.calls.AdminTransport;
 import io.raftkms.signer.admin.report.MemberFacts;
+import io.raftkms.signer.admin.report.MemberFactsBuilder;
+import io.raftkms.signer.daemon.TestParts;
 import io.raftkms.signer.daemon.metrics.MetricFamily;
 import io.raftkms.signer.daemon.metrics.RecentAnswers;
 import io.raftkms.signer.daemon.metrics.SignerMetrics;
@@ -32,10 +34,12 @@ final class AdminFixture implements AutoCloseable {
 
     AdminFixture(Path directory) {
         socket = directory.resolve("admin.sock");
-        MemberFacts facts = new MemberFacts("1.2.3", List.of(), List.of(MemberFacts.Key.of(KEY, true)));
-        view = new ClusterView(
+        MemberFacts facts = new MemberFactsBuilder("1.2.3")
+                .keys(List.of(MemberFacts.Key.of(KEY, true)))
+                .build();
+        view = TestParts.view(
                 member, "cluster-1", () -> facts, () -> List.of(KEY), () -> true, Duration.ofMillis(1500));
-        commands = new LedgerCommands(member, view, () -> List.of(KEY));
+        commands = TestParts.ledgerCommands(member, view, () -> List.of(KEY));
         SignerMetrics metrics = new SignerMetrics();
         metrics.gauge(MetricFamily.LEADER.series(), () -> 1);
         PageRoutes page = new PageRoutes(member, new AnswersView(member, answers));

@@ -221,7 +221,7 @@ class AdminServerTest {
                     () -> client.post(
                             "/v1/state/import",
                             new ImportRequest(
-                                    "chain-1", null, "{".getBytes(StandardCharsets.UTF_8), true, false, false),
+                                    "chain-1", null, "{".getBytes(StandardCharsets.UTF_8), true, false, false, null),
                             EnrolmentReport.class),
                     MessageCode.STATE_FILE_DAMAGED,
                     "text that is not JSON");

@@ -16,9 +16,8 @@ import io.raftkms.signer.admin.api.PauseRequest;
 import io.raftkms.signer.admin.api.RaiseRequest;
 import io.raftkms.signer.admin.api.ResumeRequest;
 import io.raftkms.signer.config.ChainSettings;
-import io.raftkms.signer.config.ChainSettings.CommitSettings;
 import io.raftkms.signer.config.KeyFormat;
-import io.raftkms.signer.daemon.chain.ChainReaders;
+import io.raftkms.signer.daemon.TestParts;
 import io.raftkms.signer.marks.origin.FirstMarks;
 import io.raftkms.signer.marks.rpc.FakeNode;
 import io.raftkms.signer.signing.leader.Requests;
@@ -46,7 +45,7 @@ class ComparedMarksTest {
             TestLedger.view(member, List::of),
             () -> List.of(new KeyId(CHAIN, key.publicKey())),
             new Planning(
-                    member, () -> FirstMarks.ANY, ChainReaders.of(this::chains), Runnable::run, Clock.systemUTC()));
+                    member, () -> FirstMarks.ANY, TestParts.readers(this::chains), Runnable::run, Clock.systemUTC()));
 
     @AutoClose
     private FakeNode node;
@@ -97,7 +96,7 @@ class ComparedMarksTest {
 
     private static ImportRequest file(boolean raise) {
         byte[] state = "{\"height\":\"60\",\"round\":0,\"step\":3}".getBytes(StandardCharsets.UTF_8);
-        return new ImportRequest(CHAIN, null, state, false, raise, false);
+        return new ImportRequest(CHAIN, null, state, false, raise, false, null);
     }
 
     private static void assertRefused(CompletableFuture<?> answer) {
@@ -106,7 +105,7 @@ class ComparedMarksTest {
 
     private List<ChainSettings> chains() {
         return List.of(new ChainSettings(
-                CHAIN, new KeyFormat.Hex(), false, Optional.of(new CommitSettings(node.uri(), false))));
+                CHAIN, new KeyFormat.Hex(), false, Optional.of(TestParts.commits(node.uri(), false))));
     }
 
     private ByteString sign(ByteString bytes) {

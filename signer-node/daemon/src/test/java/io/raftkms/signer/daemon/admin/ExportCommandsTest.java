@@ -25,7 +25,8 @@ import io.raftkms.signer.FakeMember;
 import io.raftkms.signer.RecordedKey;
 import io.raftkms.signer.admin.api.ExportReport;
 import io.raftkms.signer.admin.api.ExportRequest;
-import io.raftkms.signer.admin.report.MemberFacts;
+import io.raftkms.signer.admin.report.MemberFactsBuilder;
+import io.raftkms.signer.daemon.TestParts;
 import io.raftkms.signer.daemon.status.ClusterView;
 import io.raftkms.signer.marks.plan.ExitRule;
 import java.nio.charset.StandardCharsets;
@@ -201,14 +202,9 @@ class ExportCommandsTest {
     }
 
     private ExportCommands exportsOf(FakeMember other) {
-        ClusterView view = new ClusterView(
-                other,
-                "c",
-                () -> new MemberFacts("1", List.of(), List.of()),
-                () -> List.of(id),
-                () -> true,
-                Duration.ZERO);
-        LedgerCommands commands = new LedgerCommands(other, view, () -> List.of(id));
+        ClusterView view = TestParts.view(
+                other, "c", () -> new MemberFactsBuilder("1").build(), () -> List.of(id), () -> true, Duration.ZERO);
+        LedgerCommands commands = TestParts.ledgerCommands(other, view, () -> List.of(id));
         return new ExportCommands(
                 other,
                 commands,
@@ -221,7 +217,7 @@ class ExportCommandsTest {
     }
 
     private static ExportRequest request(String format, boolean last) {
-        return new ExportRequest(CHAIN, null, format, last);
+        return new ExportRequest(CHAIN, null, format, last, false);
     }
 
     private static Reservation prevote(long height) {

@@ -21,6 +21,7 @@ import io.raftkms.signer.RecordedKey;
 import io.raftkms.signer.admin.api.FreeReport;
 import io.raftkms.signer.admin.api.FreeRequest;
 import io.raftkms.signer.admin.api.LedgerReport;
+import io.raftkms.signer.daemon.TestParts;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
@@ -38,7 +39,7 @@ class GuessCommandsTest {
     private final Set<Guess> unsigned = new HashSet<>();
     private final GuessCommands commands = new GuessCommands(
             member,
-            new LedgerCommands(member, null, () -> List.of(key)),
+            TestParts.ledgerCommands(member, null, () -> List.of(key)),
             RUN,
             (one, guess) -> unsigned.contains(guess));
 

@@ -15,7 +15,10 @@ import io.raftkms.signer.admin.api.AdminJson;
 import io.raftkms.signer.admin.api.DrainReport;
 import io.raftkms.signer.admin.api.TransferRequest;
 import io.raftkms.signer.admin.report.MemberFacts;
+import io.raftkms.signer.admin.report.MemberFactsBuilder;
 import io.raftkms.signer.admin.report.MemberPlace;
+import io.raftkms.signer.admin.report.MemberPlaceBuilder;
+import io.raftkms.signer.daemon.TestParts;
 import io.raftkms.signer.daemon.status.ClusterView;
 import java.time.Duration;
 import java.util.List;
@@ -27,7 +30,7 @@ class LeadershipCommandsTest {
     private final FakeMember member = new FakeMember();
     private final Switch drain = new Switch();
     private List<MemberFacts.Key> ownKeys = List.of();
-    private final ClusterView view = new ClusterView(
+    private final ClusterView view = TestParts.view(
             member, "cluster", () -> facts(drain.on, 0, ownKeys), List::of, () -> true, Duration.ofMillis(1500));
     private final LeadershipCommands commands = new LeadershipCommands(member, view, drain);
 
@@ -191,7 +194,14 @@ class LeadershipCommandsTest {
     }
 
     private static MemberFacts facts(boolean drained, long appliedIndex, List<MemberFacts.Key> keys) {
-        return new MemberFacts("1", List.of(), keys, null, new MemberPlace(drained, appliedIndex, 1, List.of()), null);
+        return new MemberFactsBuilder("1")
+                .keys(keys)
+                .place(new MemberPlaceBuilder()
+                        .drained(drained)
+                        .appliedIndex(appliedIndex)
+                        .entryVersion(1)
+                        .build())
+                .build();
     }
 
     private static MessageCode code(CompletableFuture<?> failed) {
@@ -201,8 +211,11 @@ class LeadershipCommandsTest {
     }
 
     private static byte[] factsOfMember(boolean neverLeader) {
-        MemberPlace place = new MemberPlace(false, 0, 1, List.of(), neverLeader, null, null);
-        return AdminJson.bytes(new MemberFacts("1", List.of(), List.of(), null, place, null));
+        MemberPlace place = new MemberPlaceBuilder()
+                .entryVersion(1)
+                .neverLeader(neverLeader)
+                .build();
+        return AdminJson.bytes(new MemberFactsBuilder("1").place(place).build());
     }
 
     private static final class Switch implements DrainSwitch {

@@ -28,8 +28,10 @@ import io.raftkms.signer.admin.api.EnrolmentReport;
 import io.raftkms.signer.admin.api.ImportRequest;
 import io.raftkms.signer.admin.api.LedgerReport;
 import io.raftkms.signer.admin.api.ResumeRequest;
-import io.raftkms.signer.admin.report.MemberFacts;
+import io.raftkms.signer.admin.report.MemberFactsBuilder;
 import io.raftkms.signer.admin.report.MemberPlace;
+import io.raftkms.signer.admin.report.MemberPlaceBuilder;
+import io.raftkms.signer.daemon.TestParts;
 import io.raftkms.signer.daemon.status.ClusterView;
 import io.raftkms.signer.marks.origin.FirstMarks;
 import io.raftkms.signer.marks.origin.HomeOrigin;
@@ -144,7 +146,7 @@ class LedgerCommandsTest {
                         HexFormat.of().withUpperCase().formatHex(vote.toByteArray()))
                 .getBytes(StandardCharsets.UTF_8);
 
-        commands.importState(new ImportRequest("chain-1", null, file, false, false, false))
+        commands.importState(new ImportRequest("chain-1", null, file, false, false, false, null))
                 .join();
 
         assertThat(member.ledger().key(FIRST).map(KeyState::enrolment))
@@ -199,8 +201,8 @@ class LedgerCommandsTest {
                                 .toDo()
                                 .orElseThrow())
                         .contains("raftkms cluster finalize-upgrade"));
-        assertThatThrownBy(
-                        () -> both.importState(new ImportRequest("chain-1", null, state("12", 3), true, false, false)))
+        assertThatThrownBy(() ->
+                        both.importState(new ImportRequest("chain-1", null, state("12", 3), true, false, false, null)))
                 .satisfies(failed -> assertCode(failed, MessageCode.ENROLMENT_REFUSED));
         assertThat(member.submitted).hasSize(before);
 
@@ -229,7 +231,7 @@ class LedgerCommandsTest {
         member.follow(FakeMember.B, 2);
 
         EnrolmentReport report = commands.importState(
-                        new ImportRequest("chain-1", null, state("12", 3), true, false, false))
+                        new ImportRequest("chain-1", null, state("12", 3), true, false, false, null))
                 .join();
 
         assertThat(report.done()).isFalse();
@@ -242,14 +244,14 @@ class LedgerCommandsTest {
     void importIsForTheLeader() {
         member.follow(FakeMember.B, 2);
 
-        assertThatThrownBy(() ->
-                        commands.importState(new ImportRequest("chain-1", null, state("12", 3), false, false, false)))
+        assertThatThrownBy(() -> commands.importState(
+                        new ImportRequest("chain-1", null, state("12", 3), false, false, false, null)))
                 .satisfies(failed -> assertCode(failed, MessageCode.NOT_THE_LEADER));
     }
 
     @Test
     void importEnrolsWithAFloorAtTheFilesPosition() {
-        commands.importState(new ImportRequest("chain-1", null, state("12", 2), false, false, false))
+        commands.importState(new ImportRequest("chain-1", null, state("12", 2), false, false, false, null))
                 .join();
 
         assertThat(enrolment())
@@ -258,8 +260,8 @@ class LedgerCommandsTest {
 
     @Test
     void stateFileOfHeightZeroIsRefused() {
-        assertThatThrownBy(() ->
-                        commands.importState(new ImportRequest("chain-1", null, state("0", 0), true, false, false)))
+        assertThatThrownBy(() -> commands.importState(
+                        new ImportRequest("chain-1", null, state("0", 0), true, false, false, null)))
                 .satisfies(failed -> assertCode(failed, MessageCode.IMPORT_HEIGHT_ZERO))
                 .hasMessageContaining("the file's height is 0");
     }
@@ -270,7 +272,8 @@ class LedgerCommandsTest {
     void withoutAWholeStateFileTheWayOnIsNamed(String content) {
         byte[] file = content.getBytes(StandardCharsets.UTF_8);
 
-        assertThatThrownBy(() -> commands.importState(new ImportRequest("chain-1", null, file, false, false, false)))
+        assertThatThrownBy(
+                        () -> commands.importState(new ImportRequest("chain-1", null, file, false, false, false, null)))
                 .satisfies(failed -> assertCode(failed, MessageCode.STATE_FILE_DAMAGED));
         assertThat(List.of(MessageCode.STATE_FILE_DAMAGED, MessageCode.IMPORT_HEIGHT_ZERO))
                 .allSatisfy(code ->
@@ -286,7 +289,8 @@ class LedgerCommandsTest {
                                 ByteString.copyFromUtf8("any bytes"), ByteString.copyFrom(new byte[64]))))
                 .encode();
 
-        assertThatThrownBy(() -> commands.importState(new ImportRequest("chain-1", null, foreign, false, false, false)))
+        assertThatThrownBy(() ->
+                        commands.importState(new ImportRequest("chain-1", null, foreign, false, false, false, null)))
                 .satisfies(failed -> assertCode(failed, MessageCode.IMPORT_FOREIGN))
                 .hasMessageContaining("not created by key");
         assertThat(member.submitted).isEmpty();
@@ -302,8 +306,8 @@ class LedgerCommandsTest {
 
         assertThatThrownBy(() -> grown.enrol(newChain()))
                 .satisfies(failed -> assertCode(failed, MessageCode.ENROLMENT_ELSEWHERE));
-        assertThatThrownBy(() ->
-                        grown.importState(new ImportRequest("chain-1", null, state("12", 3), false, false, false)))
+        assertThatThrownBy(() -> grown.importState(
+                        new ImportRequest("chain-1", null, state("12", 3), false, false, false, null)))
                 .satisfies(failed -> assertCode(failed, MessageCode.ENROLMENT_ELSEWHERE));
         assertThat(member.submitted).isEmpty();
 
@@ -330,7 +334,8 @@ class LedgerCommandsTest {
 
     @Test
     void importWithoutAFileIsRefused() {
-        assertThatThrownBy(() -> commands.importState(new ImportRequest("chain-1", null, null, false, false, false)))
+        assertThatThrownBy(
+                        () -> commands.importState(new ImportRequest("chain-1", null, null, false, false, false, null)))
                 .satisfies(failed -> assertCode(failed, MessageCode.USAGE));
     }
 
@@ -340,8 +345,8 @@ class LedgerCommandsTest {
     }
 
     private static byte[] factsOfVersion(int version) {
-        MemberPlace place = new MemberPlace(false, 0, version, List.of());
-        return AdminJson.bytes(new MemberFacts("1", List.of(), List.of(), null, place, null));
+        MemberPlace place = new MemberPlaceBuilder().entryVersion(version).build();
+        return AdminJson.bytes(new MemberFactsBuilder("1").place(place).build());
     }
 
     private static EnrolRequest newChain() {
@@ -361,14 +366,14 @@ class LedgerCommandsTest {
     }
 
     private static LedgerCommands commands(FakeMember of, Supplier<FirstMarks> marks, KeyId... keys) {
-        ClusterView view = new ClusterView(
+        ClusterView view = TestParts.view(
                 of,
                 "cluster",
-                () -> new MemberFacts("1", List.of(), List.of()),
+                () -> new MemberFactsBuilder("1").build(),
                 () -> List.of(keys),
                 () -> true,
                 Duration.ofMillis(1500));
-        return new LedgerCommands(of, view, () -> List.of(keys), Planning.withoutRpc(of, marks));
+        return new LedgerCommands(of, view, () -> List.of(keys), TestParts.planningWithoutRpc(of, marks));
     }
 
     private static byte[] state(String height, int step) {

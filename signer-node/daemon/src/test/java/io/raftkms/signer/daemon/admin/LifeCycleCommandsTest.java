@@ -22,6 +22,7 @@ import io.raftkms.signer.admin.api.PauseReport;
 import io.raftkms.signer.admin.api.PauseRequest;
 import io.raftkms.signer.admin.api.RaiseRequest;
 import io.raftkms.signer.admin.api.ResumeRequest;
+import io.raftkms.signer.daemon.TestParts;
 import io.raftkms.signer.marks.export.SealedFile;
 import io.raftkms.signer.marks.origin.FirstMarks;
 import java.nio.charset.StandardCharsets;
@@ -130,7 +131,8 @@ class LifeCycleCommandsTest {
         member.commit(new Command.Seal(KEY));
         byte[] exported = SealedFile.of(member.ledger().key(KEY).orElseThrow()).tmkms();
 
-        assertThatThrownBy(() -> ledger.importState(new ImportRequest("chain-1", null, exported, false, false, false))
+        assertThatThrownBy(() -> ledger.importState(
+                                new ImportRequest("chain-1", null, exported, false, false, false, null))
                         .join())
                 .hasMessageContaining("the key is sealed at ");
         assertThat(member.ledger().key(KEY)).get().matches(KeyState::sealed);
@@ -157,7 +159,7 @@ class LifeCycleCommandsTest {
                 member,
                 TestLedger.view(member, List::of),
                 List::of,
-                Planning.withoutRpc(member, () -> FirstMarks.of(home)));
+                TestParts.planningWithoutRpc(member, () -> FirstMarks.of(home)));
 
         withoutRecoveryFile.pause(new PauseRequest("chain-2", null, null)).join();
         assertThat(member.ledger().key(recovered)).get().matches(KeyState::pausedForRecovery);
@@ -197,7 +199,7 @@ class LifeCycleCommandsTest {
 
     private static ImportRequest dry(ImportRequest real) {
         return new ImportRequest(
-                real.chainId(), real.publicKey(), real.file(), true, real.raise(), real.neverUsedElsewhere());
+                real.chainId(), real.publicKey(), real.file(), true, real.raise(), real.neverUsedElsewhere(), null);
     }
 
     private static HeightRoundStep at(long height) {
@@ -206,7 +208,7 @@ class LifeCycleCommandsTest {
 
     private static ImportRequest file(long height, boolean raise) {
         byte[] content = ("{\"height\":\"" + height + "\",\"round\":0,\"step\":3}").getBytes(StandardCharsets.UTF_8);
-        return new ImportRequest("chain-1", null, content, false, raise, false);
+        return new ImportRequest("chain-1", null, content, false, raise, false, null);
     }
 
     private static void assertCode(Throwable failed, MessageCode code) {

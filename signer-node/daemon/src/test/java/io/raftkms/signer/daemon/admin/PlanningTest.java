@@ -21,9 +21,8 @@ import io.raftkms.signer.FakeMember;
 import io.raftkms.signer.RecordedKey;
 import io.raftkms.signer.admin.api.SignerFile;
 import io.raftkms.signer.config.ChainSettings;
-import io.raftkms.signer.config.ChainSettings.CommitSettings;
 import io.raftkms.signer.config.KeyFormat;
-import io.raftkms.signer.daemon.chain.ChainReaders;
+import io.raftkms.signer.daemon.TestParts;
 import io.raftkms.signer.marks.origin.FirstMarks;
 import io.raftkms.signer.marks.plan.Claim;
 import io.raftkms.signer.marks.plan.Intent;
@@ -167,7 +166,7 @@ class PlanningTest {
         return new Planning(
                         on,
                         () -> FirstMarks.ANY,
-                        ChainReaders.of(this::chains),
+                        TestParts.readers(this::chains),
                         task -> new Thread(task).start(),
                         Clock.systemUTC())
                 .submission(Intent.of(keyId, claim), false);
@@ -184,7 +183,7 @@ class PlanningTest {
 
     private List<ChainSettings> chains() {
         return List.of(new ChainSettings(
-                CHAIN, new KeyFormat.Hex(), false, Optional.of(new CommitSettings(node.uri(), false))));
+                CHAIN, new KeyFormat.Hex(), false, Optional.of(TestParts.commits(node.uri(), false))));
     }
 
     private void enrol(long height) {

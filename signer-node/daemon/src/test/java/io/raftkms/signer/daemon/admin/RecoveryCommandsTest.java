@@ -21,8 +21,10 @@ import io.raftkms.signer.RecordedKey;
 import io.raftkms.signer.admin.api.AdminJson;
 import io.raftkms.signer.admin.api.RecoverReport;
 import io.raftkms.signer.admin.api.RecoverRequest;
-import io.raftkms.signer.admin.report.MemberFacts;
+import io.raftkms.signer.admin.report.MemberFactsBuilder;
 import io.raftkms.signer.admin.report.MemberPlace;
+import io.raftkms.signer.admin.report.MemberPlaceBuilder;
+import io.raftkms.signer.daemon.TestParts;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -37,7 +39,7 @@ class RecoveryCommandsTest {
 
     private final FakeMember member = new FakeMember();
     private final LedgerCommands ledger = TestLedger.commands(member, () -> List.of(KEY));
-    private final RecoveryCommands commands = new RecoveryCommands(member, ledger, "cluster", () -> List.of(KEY));
+    private final RecoveryCommands commands = TestParts.recoveryCommands(member, ledger, "cluster", () -> List.of(KEY));
 
     @BeforeEach
     void lead() {
@@ -114,7 +116,7 @@ class RecoveryCommandsTest {
                 Secp256k1.publicKey(KeyType.SECP256K1_ETH_UNCOMPRESSED, secret).orElseThrow());
         answerVersion(4);
 
-        new RecoveryCommands(member, ledger, "cluster", () -> List.of(signing))
+        TestParts.recoveryCommands(member, ledger, "cluster", () -> List.of(signing))
                 .recover(request(key(signing, 170, sealedToo), key(former, 60, true)))
                 .join();
 
@@ -204,10 +206,10 @@ class RecoveryCommandsTest {
                 .hasMessageContaining("cluster another, but this cluster is ");
         RecoverRequest.Key good = key(KEY, 170, false);
         for (RecoverRequest.Key bad : List.of(
-                new RecoverRequest.Key(good.chainId(), "rsa", good.publicKey(), 1, false),
-                new RecoverRequest.Key(good.chainId(), good.keyType(), "zz", 1, false),
-                new RecoverRequest.Key(good.chainId(), good.keyType(), good.publicKey(), 0, false),
-                new RecoverRequest.Key("", good.keyType(), good.publicKey(), 1, false))) {
+                new RecoverRequest.Key(good.chainId(), "rsa", good.publicKey(), 1, false, null, false),
+                new RecoverRequest.Key(good.chainId(), good.keyType(), "zz", 1, false, null, false),
+                new RecoverRequest.Key(good.chainId(), good.keyType(), good.publicKey(), 0, false, null, false),
+                new RecoverRequest.Key("", good.keyType(), good.publicKey(), 1, false, null, false))) {
             assertThatThrownBy(() -> commands.recover(request(bad)))
                     .satisfies(failed -> assertCode(failed, MessageCode.USAGE));
         }
@@ -218,8 +220,8 @@ class RecoveryCommandsTest {
 
     /** What the other members know. */
     private void answerVersion(int version) {
-        MemberPlace place = new MemberPlace(false, 0, version, List.of());
-        byte[] facts = AdminJson.bytes(new MemberFacts("1", List.of(), List.of(), null, place, null));
+        MemberPlace place = new MemberPlaceBuilder().entryVersion(version).build();
+        byte[] facts = AdminJson.bytes(new MemberFactsBuilder("1").place(place).build());
         member.answerStatus(FakeMember.B, facts);
         member.answerStatus(FakeMember.C, facts);
     }
@@ -242,7 +244,9 @@ class RecoveryCommandsTest {
                 key.publicKey().type().wireName(),
                 key.publicKey().hex(),
                 floor,
-                sealed);
+                sealed,
+                null,
+                false);
     }
 
     private static void assertCode(Throwable failed, MessageCode code) {

@@ -10,8 +10,10 @@ import io.raftkms.signer.ManualScheduler;
 import io.raftkms.signer.ServedCall;
 import io.raftkms.signer.admin.api.AdminJson;
 import io.raftkms.signer.admin.api.KeyReport;
+import io.raftkms.signer.admin.api.KeyReportBuilder;
 import io.raftkms.signer.admin.report.ClusterReport;
 import io.raftkms.signer.admin.report.MemberFacts;
+import io.raftkms.signer.admin.report.MemberFactsBuilder;
 import io.raftkms.signer.admin.report.MemberPlace;
 import io.raftkms.signer.admin.report.SampleShares;
 import io.raftkms.signer.admin.report.SiteLoss;
@@ -28,8 +30,11 @@ import org.junit.jupiter.api.Test;
 
 /** When member a, which has no site, takes part in a drill; and which sites may be taken away. */
 class SiteDrillsTest {
-    private static final KeyReport KEY =
-            new KeyReport("chain-1", "ed25519", "aa", "AA", "", null, 0, "enrolled", null, null, null, null);
+    private static final KeyReport KEY = new KeyReportBuilder("chain-1", "ed25519", "aa", "AA")
+            .enrolment("")
+            .state("enrolled")
+            .guesses(null)
+            .build();
 
     private final FakeMember member = new FakeMember();
     private final AtomicLong nanos = new AtomicLong();
@@ -124,7 +129,8 @@ class SiteDrillsTest {
     }
 
     private static ClusterReport report(ClusterReport.Member... members) {
-        return new ClusterReport(true, null, null, "c", "a", "a", 1, 1, 1, List.of(members), List.of(KEY), List.of());
+        return new ClusterReport(
+                true, null, null, "c", "a", "a", 1, 1, 1, List.of(members), List.of(KEY), List.of(), null);
     }
 
     private static ClusterReport.Member one(String name, String site, boolean signs) {
@@ -139,6 +145,7 @@ class SiteDrillsTest {
                 true,
                 null,
                 null,
-                new MemberFacts("1", List.of(), keys, null, place, null));
+                new MemberFactsBuilder("1").keys(keys).place(place).build(),
+                false);
     }
 }

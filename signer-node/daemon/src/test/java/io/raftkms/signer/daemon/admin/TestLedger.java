@@ -2,7 +2,8 @@ package io.raftkms.signer.daemon.admin;
 
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.signer.FakeMember;
-import io.raftkms.signer.admin.report.MemberFacts;
+import io.raftkms.signer.admin.report.MemberFactsBuilder;
+import io.raftkms.signer.daemon.TestParts;
 import io.raftkms.signer.daemon.status.ClusterView;
 import java.time.Duration;
 import java.util.List;
@@ -16,14 +17,14 @@ final class TestLedger {
      * @param keys the keys that the member has
      */
     static LedgerCommands commands(FakeMember member, Supplier<List<KeyId>> keys) {
-        return new LedgerCommands(member, view(member, keys), keys);
+        return TestParts.ledgerCommands(member, view(member, keys), keys);
     }
 
     static ClusterView view(FakeMember member, Supplier<List<KeyId>> keys) {
-        return new ClusterView(
+        return TestParts.view(
                 member,
                 "cluster",
-                () -> new MemberFacts("1", List.of(), List.of()),
+                () -> new MemberFactsBuilder("1").build(),
                 keys,
                 () -> true,
                 Duration.ofMillis(1500));

@@ -58,7 +58,7 @@ class TmkmsRoundTripTest {
         }
 
         EnrolmentReport take(byte[] file) {
-            return ledger.importState(new ImportRequest(CHAIN, null, file, false, false, false))
+            return ledger.importState(new ImportRequest(CHAIN, null, file, false, false, false, null))
                     .join();
         }
 
@@ -78,7 +78,7 @@ class TmkmsRoundTripTest {
                     () -> CompletableFuture.completedFuture(null),
                     asked -> ExitRule.Home.ORDINARY,
                     Clock.systemUTC());
-            return exports.export(new ExportRequest(CHAIN, null, "tmkms", true))
+            return exports.export(new ExportRequest(CHAIN, null, "tmkms", true, false))
                     .join()
                     .content();
         }

@@ -13,8 +13,9 @@ import io.raftkms.signer.RecordedKey;
 import io.raftkms.signer.admin.api.AdminJson;
 import io.raftkms.signer.admin.api.UpgradeReport;
 import io.raftkms.signer.admin.api.UpgradeRequest;
-import io.raftkms.signer.admin.report.MemberFacts;
+import io.raftkms.signer.admin.report.MemberFactsBuilder;
 import io.raftkms.signer.admin.report.MemberPlace;
+import io.raftkms.signer.admin.report.MemberPlaceBuilder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionException;
@@ -61,7 +62,7 @@ class UpgradeCommandsTest {
 
     @Test
     void refusedWhileAMemberDoesNotAnswerOrDoesNotTell() {
-        member.answerStatus(FakeMember.B, AdminJson.bytes(new MemberFacts("old", List.of(), List.of())));
+        member.answerStatus(FakeMember.B, AdminJson.bytes(new MemberFactsBuilder("old").build()));
         member.answerStatus(FakeMember.C, new byte[] {'?'});
 
         assertThatThrownBy(commands(NEW).finalizeUpgrade(new UpgradeRequest())::join)
@@ -123,8 +124,11 @@ class UpgradeCommandsTest {
     }
 
     private static byte[] facts(int entryVersion) {
-        MemberPlace place = new MemberPlace(false, 1, entryVersion, List.of());
-        return AdminJson.bytes(new MemberFacts("1", List.of(), List.of(), null, place, null));
+        MemberPlace place = new MemberPlaceBuilder()
+                .appliedIndex(1)
+                .entryVersion(entryVersion)
+                .build();
+        return AdminJson.bytes(new MemberFactsBuilder("1").place(place).build());
     }
 
     private static void assertRefused(Throwable failed) {

@@ -17,13 +17,13 @@ import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.signer.FakeMember;
 import io.raftkms.signer.config.ChainSettings;
-import io.raftkms.signer.config.ChainSettings.CommitSettings;
 import io.raftkms.signer.config.KeyFormat;
+import io.raftkms.signer.daemon.TestParts;
 import io.raftkms.signer.daemon.chain.MarkConfirmation.Progress.Kind;
 import io.raftkms.signer.daemon.metrics.SignerMetrics;
-import io.raftkms.signer.marks.rpc.ChainRpc;
 import io.raftkms.signer.marks.rpc.Commit;
 import io.raftkms.signer.marks.rpc.FakeNode;
+import io.raftkms.signer.marks.rpc.TestRpc;
 import io.raftkms.signer.signing.leader.Requests;
 import java.io.IOException;
 import java.time.Clock;
@@ -76,8 +76,9 @@ class AggregatedCommitsTest {
         member.commit(new Command.FinalizeUpgrade(KnownVersions.newest()));
         member.commit(new Command.Enrol(key, new Enrolment.Floor(HeightRoundStep.endOf(500), Optional.empty())));
         ChainSettings chain =
-                new ChainSettings(CHAIN, new KeyFormat.Hex(), false, Optional.of(new CommitSettings(node.uri(), true)));
-        watch = new CommitWatch(member, ChainReaders.of(() -> List.of(chain)), metrics, () -> 0, clock, Runnable::run);
+                new ChainSettings(CHAIN, new KeyFormat.Hex(), false, Optional.of(TestParts.commits(node.uri(), true)));
+        watch = new CommitWatch(
+                member, TestParts.readers(() -> List.of(chain)), metrics, () -> 0, clock, Runnable::run);
     }
 
     @Test
@@ -173,7 +174,7 @@ class AggregatedCommitsTest {
         confirm(500, 502);
         AtomicLong nanos = new AtomicLong();
         MarkConfirmations confirmations =
-                new MarkConfirmations(member, ChainReaders.of(List::of), Runnable::run, clock, nanos::get);
+                new MarkConfirmations(member, TestParts.readers(List::of), Runnable::run, clock, nanos::get);
         CanonicalVote far =
                 new CanonicalVote(Step.PREVOTE.messageType(), 900_000, 0, Requests.BLOCK, NOW, CHAIN).undated();
         Reservation stray = new Reservation(far.at().orElseThrow(), far.signBytes());
@@ -195,7 +196,7 @@ class AggregatedCommitsTest {
         MarkConfirmation confirmation = new MarkConfirmation(
                 key,
                 state().awaitsConfirmation().orElseThrow(),
-                new ChainRpc(CHAIN, List.of(node.uri())),
+                TestRpc.chain(CHAIN, List.of(node.uri())),
                 Witnesses.NONE,
                 false,
                 new LedgerCalls(member),

@@ -20,8 +20,8 @@ import io.raftkms.signer.RecordedKey;
 import io.raftkms.signer.admin.api.ChainObservation;
 import io.raftkms.signer.admin.api.ChainObservation.KeyObservation;
 import io.raftkms.signer.config.ChainSettings;
-import io.raftkms.signer.config.ChainSettings.CommitSettings;
 import io.raftkms.signer.config.KeyFormat;
+import io.raftkms.signer.daemon.TestParts;
 import io.raftkms.signer.daemon.metrics.SignerMetrics;
 import io.raftkms.signer.io.Json;
 import io.raftkms.signer.marks.rpc.Commit;
@@ -64,7 +64,7 @@ class ChainObservationTest {
     private final List<URI> addresses = new ArrayList<>();
     private final CommitWatch watch = new CommitWatch(
             member,
-            ChainReaders.of(() -> List.of(chain(CHAIN, addresses))),
+            TestParts.readers(() -> List.of(chain(CHAIN, addresses))),
             metrics,
             nanos::get,
             Clock.fixed(NOW, ZoneOffset.UTC),
@@ -482,7 +482,7 @@ class ChainObservationTest {
     void nodeThatHangsDelaysNoOtherChain() {
         other.hang();
         List<ChainSettings> chains = List.of(chain("a-hangs", List.of(other.uri())), chain(CHAIN, addresses));
-        CommitWatch both = new CommitWatch(member, ChainReaders.of(() -> chains), metrics, System::nanoTime);
+        CommitWatch both = new CommitWatch(member, TestParts.readers(() -> chains), metrics, System::nanoTime);
 
         for (long height = 100; height <= 102; height++) {
             Long newest = height;
@@ -503,7 +503,7 @@ class ChainObservationTest {
     }
 
     private static ChainSettings chain(String id, List<URI> rpc) {
-        return new ChainSettings(id, new KeyFormat.Hex(), false, Optional.of(new CommitSettings(rpc, false)));
+        return new ChainSettings(id, new KeyFormat.Hex(), false, Optional.of(TestParts.commits(rpc, false)));
     }
 
     private void lookAt(long newest) {

@@ -27,6 +27,7 @@ import io.raftkms.signer.admin.api.KeyReport;
 import io.raftkms.signer.config.ChainSettings;
 import io.raftkms.signer.config.ChainSettings.CommitSettings;
 import io.raftkms.signer.config.KeyFormat;
+import io.raftkms.signer.daemon.TestParts;
 import io.raftkms.signer.daemon.metrics.SignerMetrics;
 import io.raftkms.signer.marks.rpc.FakeNode;
 import io.raftkms.signer.signing.leader.Requests;
@@ -79,7 +80,7 @@ class CommitWatchTest {
     private final SignerMetrics metrics = new SignerMetrics();
     private final CommitWatch watch = new CommitWatch(
             member,
-            ChainReaders.of(this::chains),
+            TestParts.readers(this::chains),
             metrics,
             nanos::get,
             Clock.fixed(MOVED_IN, ZoneOffset.UTC),
@@ -114,12 +115,12 @@ class CommitWatchTest {
                 "a-odd",
                 new KeyFormat.Hex(),
                 false,
-                Optional.of(new CommitSettings(List.of(URI.create("ftp://127.0.0.1:1")), false)),
+                Optional.of(TestParts.commits(List.of(URI.create("ftp://127.0.0.1:1")), false)),
                 false,
                 false);
         CommitWatch both = new CommitWatch(
                 member,
-                ChainReaders.of(() -> List.of(odd, chains().get(0))),
+                TestParts.readers(() -> List.of(odd, chains().get(0))),
                 metrics,
                 nanos::get,
                 Clock.fixed(MOVED_IN, ZoneOffset.UTC),
@@ -503,7 +504,7 @@ class CommitWatchTest {
 
     @Test
     void votesThatAreSignedWhileACheckWaitsAreKnownLater() {
-        CommitWatch parallel = new CommitWatch(member, ChainReaders.of(this::chains), metrics, nanos::get);
+        CommitWatch parallel = new CommitWatch(member, TestParts.readers(this::chains), metrics, nanos::get);
         await().until(() -> {
             parallel.check();
             return !parallel.observations().isEmpty();
@@ -751,7 +752,7 @@ class CommitWatchTest {
     }
 
     private List<ChainSettings> chains() {
-        CommitSettings commits = new CommitSettings(node.uri(), stops);
+        CommitSettings commits = TestParts.commits(node.uri(), stops);
         return List.of(new ChainSettings(CHAIN, new KeyFormat.Hex(), false, Optional.of(commits)));
     }
 

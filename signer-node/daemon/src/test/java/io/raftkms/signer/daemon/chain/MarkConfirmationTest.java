@@ -20,11 +20,12 @@ import io.raftkms.signer.RecordedKey;
 import io.raftkms.signer.admin.api.ChainDefinition.RelayNode;
 import io.raftkms.signer.admin.api.RpcAddresses;
 import io.raftkms.signer.config.ChainSettings;
-import io.raftkms.signer.config.ChainSettings.CommitSettings;
 import io.raftkms.signer.config.KeyFormat;
+import io.raftkms.signer.daemon.TestParts;
 import io.raftkms.signer.daemon.chain.MarkConfirmation.Progress.Kind;
 import io.raftkms.signer.marks.rpc.ChainRpc;
 import io.raftkms.signer.marks.rpc.FakeNode;
+import io.raftkms.signer.marks.rpc.TestRpc;
 import io.raftkms.signer.signing.leader.Requests;
 import java.io.IOException;
 import java.time.Clock;
@@ -277,7 +278,7 @@ class MarkConfirmationTest {
     @Test
     void theLeaderReadsAConfiguredChainByItselfButNotWhileTheKeyIsPaused() {
         configured.add(new ChainSettings(
-                CHAIN, new KeyFormat.Hex(), false, Optional.of(new CommitSettings(List.of(node.uri()), false))));
+                CHAIN, new KeyFormat.Hex(), false, Optional.of(TestParts.commits(List.of(node.uri()), false))));
         enrolledAt(20);
         member.commit(new Command.Pause(new KeySelection.Every(), new Pause(OptionalLong.empty())));
         node.makes(1);
@@ -309,7 +310,7 @@ class MarkConfirmationTest {
     @Test
     void aNewLeaderBeginsWithTheBlockOfItsFirstCheck() {
         configured.add(new ChainSettings(
-                CHAIN, new KeyFormat.Hex(), false, Optional.of(new CommitSettings(List.of(node.uri()), false))));
+                CHAIN, new KeyFormat.Hex(), false, Optional.of(TestParts.commits(List.of(node.uri()), false))));
         enrolledAt(500);
         MarkConfirmations confirmations = confirmations();
         member.follow(FakeMember.B, 2);
@@ -392,7 +393,7 @@ class MarkConfirmationTest {
 
     private void recover(KeyId id, FakeNode rpc) {
         configured.add(new ChainSettings(
-                id.chainId(), new KeyFormat.Hex(), false, Optional.of(new CommitSettings(rpc.uri(), true))));
+                id.chainId(), new KeyFormat.Hex(), false, Optional.of(TestParts.commits(rpc.uri(), true))));
         member.commit(
                 new Command.Enrol(id, new Enrolment.Floor(HeightRoundStep.endOf(500), Optional.empty()), true, true));
     }
@@ -421,14 +422,14 @@ class MarkConfirmationTest {
     }
 
     private MarkConfirmation confirmation() {
-        ChainRpc chain = new ChainRpc(CHAIN, List.of(node.uri()));
+        ChainRpc chain = TestRpc.chain(CHAIN, List.of(node.uri()));
         long since = state().awaitsConfirmation().orElseThrow();
         return new MarkConfirmation(
                 keyId, since, chain, Witnesses.NONE, false, new LedgerCalls(member), clock, nanos::get);
     }
 
     private MarkConfirmations confirmations() {
-        return new MarkConfirmations(member, ChainReaders.of(() -> configured), readers, clock, nanos::get);
+        return new MarkConfirmations(member, TestParts.readers(() -> configured), readers, clock, nanos::get);
     }
 
     /** One step at each of these newest blocks. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftkms.signer.admin.api.PreparedNode;
 import io.raftkms.signer.config.ChainSettings;
 import io.raftkms.signer.config.KeyFormat;
+import io.raftkms.signer.daemon.TestParts;
 import io.raftkms.signer.marks.rpc.FakeNode;
 import java.util.List;
 import java.util.Optional;
@@ -53,9 +54,9 @@ class PreparedNodesTest {
                 CHAIN,
                 new KeyFormat.Hex(),
                 false,
-                Optional.of(new ChainSettings.CommitSettings(List.of(node.uri(), standby.uri()), false)),
+                Optional.of(TestParts.commits(List.of(node.uri(), standby.uri()), false)),
                 false,
                 false);
-        return new PreparedNodes(ChainReaders.of(() -> List.of(settings)), id -> prepared, nanos::get, Runnable::run);
+        return new PreparedNodes(TestParts.readers(() -> List.of(settings)), id -> prepared, nanos::get, Runnable::run);
     }
 }

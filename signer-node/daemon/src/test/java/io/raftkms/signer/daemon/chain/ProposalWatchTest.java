@@ -7,8 +7,8 @@ import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.signer.FakeMember;
 import io.raftkms.signer.RecordedKey;
 import io.raftkms.signer.config.ChainSettings;
-import io.raftkms.signer.config.ChainSettings.CommitSettings;
 import io.raftkms.signer.config.KeyFormat;
+import io.raftkms.signer.daemon.TestParts;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.ServerWebSocket;
@@ -197,7 +197,7 @@ class ProposalWatchTest {
                 .map(path -> URI.create("http://127.0.0.1:" + node.actualPort() + path))
                 .toList();
         return List.of(new ChainSettings(
-                CHAIN, new KeyFormat.Hex(), false, Optional.of(new CommitSettings(addresses, false)), false, true));
+                CHAIN, new KeyFormat.Hex(), false, Optional.of(TestParts.commits(addresses, false)), false, true));
     }
 
     private String status() {

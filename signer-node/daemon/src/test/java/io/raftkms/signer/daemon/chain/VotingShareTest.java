@@ -7,8 +7,8 @@ import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.signer.RecordedKey;
 import io.raftkms.signer.admin.api.ChainDefinition.RelayNode;
 import io.raftkms.signer.config.ChainSettings;
-import io.raftkms.signer.config.ChainSettings.CommitSettings;
 import io.raftkms.signer.config.KeyFormat;
+import io.raftkms.signer.daemon.TestParts;
 import io.raftkms.signer.marks.rpc.FakeNode;
 import java.time.Duration;
 import java.util.List;
@@ -87,7 +87,7 @@ class VotingShareTest {
             silent.fail();
             AtomicReference<FakeNode> configured = new AtomicReference<>(silent);
             VotingShare share = new VotingShare(
-                    ChainReaders.of(() -> chainOf(configured.get())), () -> List.of(key), nanos::get, Runnable::run);
+                    TestParts.readers(() -> chainOf(configured.get())), () -> List.of(key), nanos::get, Runnable::run);
             share.check();
 
             configured.set(good);
@@ -115,7 +115,7 @@ class VotingShareTest {
         List<ChainSettings> chains =
                 List.of(new ChainSettings(CHAIN, new KeyFormat.Hex(), false, Optional.empty(), false, true));
 
-        assertThat(new VotingShare(ChainReaders.of(() -> chains), () -> List.of(key), nanos::get, Runnable::run)
+        assertThat(new VotingShare(TestParts.readers(() -> chains), () -> List.of(key), nanos::get, Runnable::run)
                         .allowsGuesses(CHAIN))
                 .isTrue();
     }
@@ -134,11 +134,11 @@ class VotingShareTest {
     }
 
     private VotingShare watching(FakeNode node) {
-        return new VotingShare(ChainReaders.of(() -> chainOf(node)), () -> List.of(key), nanos::get, Runnable::run);
+        return new VotingShare(TestParts.readers(() -> chainOf(node)), () -> List.of(key), nanos::get, Runnable::run);
     }
 
     private static List<ChainSettings> chainOf(FakeNode node) {
         return List.of(new ChainSettings(
-                CHAIN, new KeyFormat.Hex(), false, Optional.of(new CommitSettings(node.uri(), false)), false, true));
+                CHAIN, new KeyFormat.Hex(), false, Optional.of(TestParts.commits(node.uri(), false)), false, true));
     }
 }

@@ -17,8 +17,8 @@ import io.raftkms.signer.admin.api.ChainDefinition.RelayNode;
 import io.raftkms.signer.admin.api.ChainDraft;
 import io.raftkms.signer.admin.api.ChainObservation;
 import io.raftkms.signer.config.ChainSettings;
-import io.raftkms.signer.config.ChainSettings.CommitSettings;
 import io.raftkms.signer.config.KeyFormat;
+import io.raftkms.signer.daemon.TestParts;
 import io.raftkms.signer.daemon.metrics.SignerMetrics;
 import io.raftkms.signer.marks.rpc.FakeNode;
 import io.raftkms.signer.marks.rpc.LoopbackRpc;
@@ -83,7 +83,7 @@ final class WatchedChain implements AutoCloseable {
                 CHAIN,
                 new KeyFormat.Hex(),
                 false,
-                Optional.of(addresses).filter(all -> !all.isEmpty()).map(all -> new CommitSettings(all, true)));
+                Optional.of(addresses).filter(all -> !all.isEmpty()).map(all -> TestParts.commits(all, true)));
         return new ChainReaders(() -> List.of(settings), id -> Optional.of(chain), relay);
     }
 

@@ -122,7 +122,7 @@ class InvitedHostTest {
 
     @Test
     void invitedMemberRefusesAnOlderSenderAndOtherMembersAcceptIt() {
-        AskedKeys older = new AskedKeys(List.of());
+        AskedKeys older = new AskedKeys(List.of(), List.of());
 
         assertThat(entrance(D, invited).held(A, older).join().refusal()).isNotNull();
         assertThat(entrance(D, invited).takePlain(A, keys).join().refusals()).hasSize(1);

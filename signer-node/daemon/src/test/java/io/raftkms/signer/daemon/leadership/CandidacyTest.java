@@ -11,7 +11,9 @@ import io.raftkms.signer.ManualScheduler;
 import io.raftkms.signer.RecordedKey;
 import io.raftkms.signer.admin.api.AdminJson;
 import io.raftkms.signer.admin.report.MemberFacts;
+import io.raftkms.signer.admin.report.MemberFactsBuilder;
 import io.raftkms.signer.admin.report.MemberPlace;
+import io.raftkms.signer.admin.report.MemberPlaceBuilder;
 import io.raftkms.signer.daemon.status.Successors;
 import java.time.Duration;
 import java.util.List;
@@ -271,11 +273,17 @@ class CandidacyTest {
     }
 
     private void answer(MemberId of, boolean usable, boolean drained) {
-        MemberPlace place = new MemberPlace(drained, 1000, 1, List.of());
+        MemberPlace place = new MemberPlaceBuilder()
+                .drained(drained)
+                .appliedIndex(1000)
+                .entryVersion(1)
+                .build();
         member.answerStatus(
                 of,
-                AdminJson.bytes(
-                        new MemberFacts("1", List.of(), List.of(MemberFacts.Key.of(key, usable)), null, place, null)));
+                AdminJson.bytes(new MemberFactsBuilder("1")
+                        .keys(List.of(MemberFacts.Key.of(key, usable)))
+                        .place(place)
+                        .build()));
     }
 
     /** Four looks, one of which asks the other members. */

@@ -14,6 +14,7 @@ import io.raftkms.signer.ManualScheduler;
 import io.raftkms.signer.RecordedKey;
 import io.raftkms.signer.admin.api.AdminJson;
 import io.raftkms.signer.admin.report.MemberFacts;
+import io.raftkms.signer.admin.report.MemberFactsBuilder;
 import io.raftkms.signer.config.DiskSettings;
 import io.raftkms.signer.daemon.status.Successors;
 import java.time.Duration;
@@ -187,8 +188,10 @@ class DiskWatchTest {
     }
 
     private byte[] facts(MemberFacts.Disk disk) {
-        return AdminJson.bytes(
-                new MemberFacts("1", List.of(), List.of(MemberFacts.Key.of(key, true)), disk, null, null));
+        return AdminJson.bytes(new MemberFactsBuilder("1")
+                .keys(List.of(MemberFacts.Key.of(key, true)))
+                .disk(disk)
+                .build());
     }
 
     @Test

@@ -17,7 +17,9 @@ import io.raftkms.signer.ManualScheduler;
 import io.raftkms.signer.RecordedKey;
 import io.raftkms.signer.admin.api.AdminJson;
 import io.raftkms.signer.admin.report.MemberFacts;
+import io.raftkms.signer.admin.report.MemberFactsBuilder;
 import io.raftkms.signer.admin.report.MemberPlace;
+import io.raftkms.signer.admin.report.MemberPlaceBuilder;
 import io.raftkms.signer.daemon.member.MemberKeys;
 import io.raftkms.signer.daemon.status.Successors;
 import io.raftkms.signer.signing.keys.KeyUnusableException;
@@ -463,11 +465,16 @@ class KeyWatchTest {
     }
 
     private static byte[] ofDrained(MemberFacts.Key... keys) {
-        MemberPlace drained = new MemberPlace(true, 1, 1, List.of());
-        return AdminJson.bytes(new MemberFacts("1", List.of(), List.of(keys), null, drained, null));
+        MemberPlace drained = new MemberPlaceBuilder()
+                .drained(true)
+                .appliedIndex(1)
+                .entryVersion(1)
+                .build();
+        return AdminJson.bytes(
+                new MemberFactsBuilder("1").keys(List.of(keys)).place(drained).build());
     }
 
     private static byte[] facts(MemberFacts.Key... keys) {
-        return AdminJson.bytes(new MemberFacts("1", List.of(), List.of(keys)));
+        return AdminJson.bytes(new MemberFactsBuilder("1").keys(List.of(keys)).build());
     }
 }

@@ -6,8 +6,9 @@ import io.raftkms.consensus.MemberId;
 import io.raftkms.signer.FakeMember;
 import io.raftkms.signer.ManualScheduler;
 import io.raftkms.signer.admin.api.AdminJson;
-import io.raftkms.signer.admin.report.MemberFacts;
+import io.raftkms.signer.admin.report.MemberFactsBuilder;
 import io.raftkms.signer.admin.report.MemberPlace;
+import io.raftkms.signer.admin.report.MemberPlaceBuilder;
 import io.raftkms.signer.daemon.status.Successors;
 import io.raftkms.signer.signing.leader.RequestOrigins;
 import io.raftkms.signer.signing.link.LastAnswers;
@@ -223,8 +224,13 @@ class LeaderPlacementTest {
     }
 
     private static byte[] facts(boolean drained, boolean neverLeader) {
-        MemberPlace place = new MemberPlace(drained, 1, 1, List.of(), neverLeader, null, null);
-        return AdminJson.bytes(new MemberFacts("1", List.of(), List.of(), null, place, null));
+        MemberPlace place = new MemberPlaceBuilder()
+                .drained(drained)
+                .appliedIndex(1)
+                .entryVersion(1)
+                .neverLeader(neverLeader)
+                .build();
+        return AdminJson.bytes(new MemberFactsBuilder("1").place(place).build());
     }
 
     private List<MemberId> to() {
@@ -243,7 +249,8 @@ class LeaderPlacementTest {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
-                LastAnswers.NONE);
+                LastAnswers.NONE,
+                Optional.empty());
     }
 
     private void dialInVain(Duration time) {

@@ -5,7 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftkms.signer.FakeMember;
 import io.raftkms.signer.admin.api.AdminJson;
 import io.raftkms.signer.admin.report.LinkFacts;
-import io.raftkms.signer.admin.report.MemberFacts;
+import io.raftkms.signer.admin.report.LinkFactsBuilder;
+import io.raftkms.signer.admin.report.MemberFactsBuilder;
 import io.raftkms.signer.signing.link.LastAnswers;
 import io.raftkms.signer.signing.link.LinkMode;
 import io.raftkms.signer.signing.link.LinkSettings.LinkId;
@@ -83,7 +84,12 @@ class NearestMemberTest {
     @Test
     void staysUntilAllOthersHaveSeenTheNearerMember() {
         links.add(admitted(NODE, 40));
-        member.answerStatus(FakeMember.B, facts(new LinkFacts("chain-1", NODE, "parked", 2, 0, null, null, 0.3, null)));
+        member.answerStatus(
+                FakeMember.B,
+                facts(new LinkFactsBuilder("chain-1", NODE, "parked")
+                        .sinceSeconds(2)
+                        .roundTripMs(0.3)
+                        .build()));
         member.answerStatus(FakeMember.C, facts(link("parked", NODE, 39.0)));
 
         nearest.check(NOW);
@@ -152,14 +158,18 @@ class NearestMemberTest {
                 Optional.empty(),
                 Optional.of(Duration.ofMillis(connectMillis)),
                 Optional.empty(),
-                LastAnswers.NONE);
+                LastAnswers.NONE,
+                Optional.empty());
     }
 
     private static LinkFacts link(String state, String validator, Double roundTripMs) {
-        return new LinkFacts("chain-1", validator, state, 60, 0, null, null, roundTripMs, null);
+        return new LinkFactsBuilder("chain-1", validator, state)
+                .sinceSeconds(60)
+                .roundTripMs(roundTripMs)
+                .build();
     }
 
     private static byte[] facts(LinkFacts... links) {
-        return AdminJson.bytes(new MemberFacts("1", List.of(links), List.of()));
+        return AdminJson.bytes(new MemberFactsBuilder("1").links(List.of(links)).build());
     }
 }

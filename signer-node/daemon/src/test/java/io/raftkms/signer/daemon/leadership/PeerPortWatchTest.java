@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftkms.signer.FakeMember;
 import io.raftkms.signer.ManualScheduler;
 import io.raftkms.signer.admin.api.AdminJson;
-import io.raftkms.signer.admin.report.MemberFacts;
+import io.raftkms.signer.admin.report.MemberFactsBuilder;
 import io.raftkms.signer.daemon.status.Successors;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,7 +32,7 @@ class PeerPortWatchTest {
         });
         LeadershipParts.loop(member, candidacy, watch, successors, () -> now).start(scheduler);
         member.othersAreBehind(0);
-        member.answerStatus(FakeMember.B, AdminJson.bytes(new MemberFacts("1", List.of(), List.of())));
+        member.answerStatus(FakeMember.B, AdminJson.bytes(new MemberFactsBuilder("1").build()));
     }
 
     @Test

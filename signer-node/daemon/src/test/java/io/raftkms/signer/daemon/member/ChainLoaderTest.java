@@ -9,6 +9,7 @@ import io.raftkms.protocol.KeyType;
 import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.protocol.files.SecretSeed;
 import io.raftkms.signer.admin.api.ChainDefinition;
+import io.raftkms.signer.admin.api.ChainDefinitionBuilder;
 import io.raftkms.signer.admin.api.ChainDraft;
 import io.raftkms.signer.config.ChainSettings;
 import io.raftkms.signer.config.Configuration;
@@ -187,8 +188,8 @@ class ChainLoaderTest {
     }
 
     private KeyId define(String id, ConsensusPublicKey key, List<String> nodes) {
-        ChainDefinition chain = new ChainDefinition(
-                id, key.hex(), null, nodes, List.of(), List.of(), null, false, false, false, false, false, null);
+        ChainDefinition chain =
+                new ChainDefinitionBuilder(id, key.hex()).validators(nodes).build();
         defined.put(id, chain);
         return chain.key();
     }

@@ -6,7 +6,7 @@ import io.raftkms.consensus.MemberId;
 import io.raftkms.signer.FakeMember;
 import io.raftkms.signer.ManualScheduler;
 import io.raftkms.signer.admin.api.AdminJson;
-import io.raftkms.signer.admin.report.MemberFacts;
+import io.raftkms.signer.admin.report.MemberFactsBuilder;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -81,7 +81,10 @@ class ClockWatchTest {
     }
 
     private static byte[] facts(Long timeMs) {
-        return AdminJson.bytes(
-                new MemberFacts("1", List.of(), List.of(), null, null, null, List.of(), timeMs, List.of(), null));
+        return AdminJson.bytes(new MemberFactsBuilder("1")
+                .commits(List.of())
+                .timeMs(timeMs)
+                .warnings(List.of())
+                .build());
     }
 }

@@ -201,7 +201,8 @@ class MemberGaugesTest {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
-                LastAnswers.NONE);
+                LastAnswers.NONE,
+                Optional.empty());
     }
 
     @Test

@@ -7,7 +7,7 @@ import io.raftkms.consensus.MemberSettings;
 import io.raftkms.signer.FakeMember;
 import io.raftkms.signer.admin.api.AdminJson;
 import io.raftkms.signer.admin.calls.Nothing;
-import io.raftkms.signer.admin.report.MemberFacts;
+import io.raftkms.signer.admin.report.MemberFactsBuilder;
 import io.raftkms.signer.daemon.calls.PeerCalls.NewestMembership;
 import java.io.IOException;
 import java.time.Duration;
@@ -36,7 +36,7 @@ class NodeMembershipTest {
     @Test
     void answersWithoutNewsChangeNothing() {
         member.heardLeader(Duration.ofSeconds(9));
-        member.answerStatus(FakeMember.B, AdminJson.bytes(new MemberFacts("older", List.of(), List.of())));
+        member.answerStatus(FakeMember.B, AdminJson.bytes(new MemberFactsBuilder("older").build()));
         member.answerStatus(FakeMember.C, AdminJson.bytes(new NewestMembership(0, NEWEST)));
 
         membership.askWithoutLeader();

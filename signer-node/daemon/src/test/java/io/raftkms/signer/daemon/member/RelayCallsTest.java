@@ -12,6 +12,7 @@ import io.raftkms.signer.RecordedKey;
 import io.raftkms.signer.admin.api.AdminJson;
 import io.raftkms.signer.admin.report.FromRelay;
 import io.raftkms.signer.admin.report.LinkFacts;
+import io.raftkms.signer.admin.report.LinkFactsBuilder;
 import io.raftkms.signer.admin.report.MemberFacts;
 import io.raftkms.signer.admin.report.RelayKey;
 import io.raftkms.signer.admin.report.RelayReport;
@@ -93,16 +94,13 @@ class RelayCallsTest {
     void keepsTheReportOfARelayOnWhichTwoHundredChainsAreRefused() {
         String why =
                 "the chain has not confirmed the high-water mark yet: asked 20000001/0/prevote, last height 20000000";
-        LinkFacts link = new LinkFacts(
-                "chain-1",
-                "tcp://127.0.0.1:26658",
-                "admitted",
-                9,
-                9,
-                "20000001/0/prevote",
-                null,
-                0.1,
-                new MemberFacts.Answers(null, 0, 2, 5L, true, why));
+        LinkFacts link = new LinkFactsBuilder("chain-1", "tcp://127.0.0.1:26658", "admitted")
+                .sinceSeconds(9)
+                .requests(9)
+                .lastAsked("20000001/0/prevote")
+                .roundTripMs(0.1)
+                .answers(new MemberFacts.Answers(null, 0, 2, 5L, true, why))
+                .build();
         RelayIdentity identity =
                 new RelayIdentity("node", List.of("chain-1", "chain-2"), NOW.plus(Duration.ofDays(365)), "", false);
 
@@ -126,7 +124,9 @@ class RelayCallsTest {
                 new RelayIdentity("node", List.of("chain-1", "chain-2"), NOW.plus(Duration.ofDays(365)), "", false),
                 "10.0.0.5");
 
-        assertThat(calls.answer(caller, AdminJson.bytes(new FromRelay("1", List.of(), List.of())))
+        assertThat(calls.answer(
+                                caller,
+                                AdminJson.bytes(new FromRelay("1", List.of(), List.of(), null, null, null, null)))
                         .keys())
                 .extracting(RelayKey::chainId)
                 .containsExactly("chain-2");
@@ -153,6 +153,7 @@ class RelayCallsTest {
         RelayIdentity identity =
                 new RelayIdentity(name, List.of("chain-1"), NOW.plus(Duration.ofDays(daysLeft)), "", false);
         return calls.answer(
-                new RelayCaller(identity, address), AdminJson.bytes(new FromRelay("1", List.of(), warnings)));
+                new RelayCaller(identity, address),
+                AdminJson.bytes(new FromRelay("1", List.of(), warnings, null, null, null, null)));
     }
 }

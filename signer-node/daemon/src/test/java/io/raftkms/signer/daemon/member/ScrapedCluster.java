@@ -17,11 +17,12 @@ import io.raftkms.signer.admin.report.ClusterReport;
 import io.raftkms.signer.admin.report.DefinedChain;
 import io.raftkms.signer.admin.report.LinkFacts;
 import io.raftkms.signer.admin.report.MemberFacts;
+import io.raftkms.signer.admin.report.MemberFactsBuilder;
 import io.raftkms.signer.admin.report.UnusedKey;
 import io.raftkms.signer.config.ChainSettings;
 import io.raftkms.signer.config.ChainSettings.CommitSettings;
 import io.raftkms.signer.config.KeyFormat;
-import io.raftkms.signer.daemon.chain.ChainReaders;
+import io.raftkms.signer.daemon.TestParts;
 import io.raftkms.signer.daemon.chain.CommitWatch;
 import io.raftkms.signer.daemon.chain.InlineWatch;
 import io.raftkms.signer.daemon.metrics.SignerMetrics;
@@ -107,7 +108,7 @@ final class ScrapedCluster implements AutoCloseable {
         }
         member.lead(1);
         member.commitAtOnce();
-        watch = InlineWatch.of(member, ChainReaders.of(this::chains), metrics, () -> now.toNanos(), clock);
+        watch = InlineWatch.of(member, TestParts.readers(this::chains), metrics, () -> now.toNanos(), clock);
         MemberGauges gauges = new MemberGauges(metrics);
         gauges.ofMember(member);
         gauges.ofStatus(() -> scraped);
@@ -215,7 +216,7 @@ final class ScrapedCluster implements AutoCloseable {
 
     private List<ChainSettings> chains() {
         Optional<CommitSettings> commits =
-                Optional.of(rpc).filter(all -> !all.isEmpty()).map(all -> new CommitSettings(List.copyOf(all), false));
+                Optional.of(rpc).filter(all -> !all.isEmpty()).map(all -> TestParts.commits(List.copyOf(all), false));
         return configured ? List.of(new ChainSettings(CHAIN, new KeyFormat.Hex(), false, commits)) : List.of();
     }
 
@@ -225,25 +226,18 @@ final class ScrapedCluster implements AutoCloseable {
                 watch.observations(),
                 List.of(),
                 List.of(),
-                defined ? List.of(new DefinedChain(CHAIN, false, null, null, address, null, null)) : List.of(),
+                defined ? List.of(new DefinedChain(CHAIN, false, null, null, address, null, null, null)) : List.of(),
                 List.of(),
                 recovered ? List.of(new ChainFacts.Recovered(CHAIN, address)) : List.of());
-        MemberFacts facts = new MemberFacts(
-                "0.1.0",
-                configured ? links() : List.of(),
-                configured ? List.of(MemberFacts.Key.of(key, usable)) : List.of(),
-                null,
-                null,
-                null,
-                null,
-                null,
-                null,
-                "a",
-                List.of(),
-                "/a/raftkms.toml",
-                chains);
+        MemberFacts facts = new MemberFactsBuilder("0.1.0")
+                .links(configured ? links() : List.of())
+                .keys(configured ? List.of(MemberFacts.Key.of(key, usable)) : List.of())
+                .follows("a")
+                .configuration("/a/raftkms.toml")
+                .chains(chains)
+                .build();
         List<ClusterReport.Member> members = List.of(new ClusterReport.Member(
-                "a", "0a", "10.0.0.1:26670", led ? "leader" : "follower", true, 7L, null, facts));
+                "a", "0a", "10.0.0.1:26670", led ? "leader" : "follower", true, 7L, null, facts, false));
         return new ClusterReport(
                 led,
                 led ? null : "no leader",
@@ -256,7 +250,8 @@ final class ScrapedCluster implements AutoCloseable {
                 57,
                 members,
                 member.ledger().keys().stream().map(KeyReport::of).toList(),
-                UnusedKey.find(member.ledger(), members));
+                UnusedKey.find(member.ledger(), members),
+                null);
     }
 
     private List<LinkFacts> links() {

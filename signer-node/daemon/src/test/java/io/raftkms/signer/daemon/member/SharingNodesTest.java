@@ -6,6 +6,7 @@ import io.raftkms.signer.RecordedKey;
 import io.raftkms.signer.admin.api.ChainDefinition;
 import io.raftkms.signer.admin.api.ChainDefinition.RelayNode;
 import io.raftkms.signer.admin.report.LinkFacts;
+import io.raftkms.signer.admin.report.LinkFactsBuilder;
 import io.raftkms.signer.admin.report.RelayReport;
 import java.util.List;
 import java.util.Optional;
@@ -84,7 +85,10 @@ class SharingNodesTest {
         "relay:unheard, dialing, 500, true"
     })
     void nodeIsGoneIfItsRelaySaysSoOrIsSilent(String link, String state, long heardMs, boolean connected) {
-        LinkFacts node = new LinkFacts("chain-1", "tcp://127.0.0.1:26658", state, 1, 1, null, null, null, null);
+        LinkFacts node = new LinkFactsBuilder("chain-1", "tcp://127.0.0.1:26658", state)
+                .sinceSeconds(1)
+                .requests(1)
+                .build();
         RelayReport relay = new RelayReport(
                 "one", "10.0.0.5", "1", heardMs, null, List.of(node), List.of(), null, null, null, null, null, null);
 

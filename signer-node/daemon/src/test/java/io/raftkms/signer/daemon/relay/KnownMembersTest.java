@@ -42,8 +42,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** What a relay learns from the members' answers. */
 class KnownMembersTest {
     private static final String NODE = "tcp://127.0.0.1:26658";
-    private static final RelayKey KEY = new RelayKey("chain-1", "11".repeat(32), true, null, null);
-    private static final RelayKey OTHER = new RelayKey("chain-1", "22".repeat(32), true, null, null);
+    private static final RelayKey KEY = new RelayKey("chain-1", "11".repeat(32), true, null, null, null);
+    private static final RelayKey OTHER = new RelayKey("chain-1", "22".repeat(32), true, null, null, null);
     private static final String NONCE = "0123456789abcdef";
     private static final List<String> THREE = List.of("a:1", "b:1", "c:1");
 
@@ -198,7 +198,7 @@ class KnownMembersTest {
                         true,
                         1,
                         THREE,
-                        new RelayKey("chain-1", OTHER.publicKey(), false, "not enrolled", "not_enrolled")));
+                        new RelayKey("chain-1", OTHER.publicKey(), false, "not enrolled", "not_enrolled", null)));
         timer.tick();
         channels.values().forEach(channel -> channel.asked.completeExceptionally(new IOException("away")));
 
@@ -230,7 +230,10 @@ class KnownMembersTest {
         answer("a", 1, ToRelay.refusing("a", "relay r is revoked"));
         assertThat(notReady()).contains("no member answers: a:1 (relay r is revoked) [members_unreachable]");
 
-        answer("a", 1, said(true, 1, THREE, new RelayKey("chain-1", KEY.publicKey(), true, "it is paused", "paused")));
+        answer(
+                "a",
+                1,
+                said(true, 1, THREE, new RelayKey("chain-1", KEY.publicKey(), true, "it is paused", "paused", null)));
         assertThat(notReady()).contains("it is paused [paused]");
         assertThat(members.whyNoCluster()).isEmpty();
     }
@@ -245,7 +248,7 @@ class KnownMembersTest {
                         true,
                         1,
                         THREE,
-                        new RelayKey("chain-1", KEY.publicKey(), false, "key of chain chain-1 is sealed", null)));
+                        new RelayKey("chain-1", KEY.publicKey(), false, "key of chain chain-1 is sealed", null, null)));
 
         assertThat(notReady()).contains("key of chain chain-1 is sealed [sealed]");
     }
@@ -367,7 +370,11 @@ class KnownMembersTest {
                 now::get);
         members.serve(configuration.validators());
         members.onNetworkChange(members::linked);
-        members.start(() -> new FromRelay("1", List.of(), List.of()), () -> {}, List.of(), learnt::add);
+        members.start(
+                () -> new FromRelay("1", List.of(), List.of(), null, null, null, null),
+                () -> {},
+                List.of(),
+                learnt::add);
         timer.tick();
     }
 

@@ -16,8 +16,8 @@ import io.raftkms.signer.admin.api.AdminJson;
 import io.raftkms.signer.admin.api.ChainDefinition;
 import io.raftkms.signer.admin.api.ChainDraft;
 import io.raftkms.signer.daemon.calls.PeerCalls;
-import io.raftkms.signer.marks.rpc.ChainRpc;
 import io.raftkms.signer.marks.rpc.FakeNode;
+import io.raftkms.signer.marks.rpc.TestRpc;
 import io.raftkms.signer.signing.leader.RotationState;
 import java.io.IOException;
 import java.net.URI;
@@ -263,7 +263,7 @@ class RotationWatchTest {
         return new RotationWatch(
                 member,
                 () -> rotating,
-                chainId -> Optional.of(new ChainRpc(chainId, addresses, Duration.ofMinutes(1))),
+                chainId -> Optional.of(TestRpc.chain(chainId, addresses, Duration.ofMinutes(1))),
                 new RotationEntries(member, nanoTime),
                 redefined::add,
                 executor,

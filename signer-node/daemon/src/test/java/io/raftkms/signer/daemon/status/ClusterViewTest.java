@@ -10,7 +10,10 @@ import io.raftkms.signer.RecordedKey;
 import io.raftkms.signer.admin.api.AdminJson;
 import io.raftkms.signer.admin.report.ClusterReport;
 import io.raftkms.signer.admin.report.LinkFacts;
+import io.raftkms.signer.admin.report.LinkFactsBuilder;
 import io.raftkms.signer.admin.report.MemberFacts;
+import io.raftkms.signer.admin.report.MemberFactsBuilder;
+import io.raftkms.signer.daemon.TestParts;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -18,7 +21,9 @@ import org.junit.jupiter.api.Test;
 
 class ClusterViewTest {
     private static final KeyId KEY = new KeyId("chain-1", new RecordedKey(1).publicKey());
-    private static final MemberFacts FACTS = new MemberFacts("1", List.of(), List.of(MemberFacts.Key.of(KEY, true)));
+    private static final MemberFacts FACTS = new MemberFactsBuilder("1")
+            .keys(List.of(MemberFacts.Key.of(KEY, true)))
+            .build();
 
     private final FakeMember member = new FakeMember();
 
@@ -27,18 +32,19 @@ class ClusterViewTest {
     void votesThatAnotherMemberRefusesMakeThisOneNotReady() {
         member.commit(new Command.Enrol(KEY, new Enrolment.NewChain(1)));
         member.follow(FakeMember.B, 1);
-        LinkFacts refusing = new LinkFacts(
-                "chain-1",
-                "tcp://10.0.0.5:26658",
-                "admitted",
-                60,
-                9,
-                "5000000/0/prevote",
-                null,
-                null,
-                new MemberFacts.Answers(
-                        null, 0, 9, 100L, true, "height is too far above the last one; run: raftkms state raise"));
-        member.answerStatus(FakeMember.B, AdminJson.bytes(new MemberFacts("1", List.of(refusing), FACTS.keys())));
+        LinkFacts refusing = new LinkFactsBuilder("chain-1", "tcp://10.0.0.5:26658", "admitted")
+                .sinceSeconds(60)
+                .requests(9)
+                .lastAsked("5000000/0/prevote")
+                .answers(new MemberFacts.Answers(
+                        null, 0, 9, 100L, true, "height is too far above the last one; run: raftkms state raise"))
+                .build();
+        member.answerStatus(
+                FakeMember.B,
+                AdminJson.bytes(new MemberFactsBuilder("1")
+                        .links(List.of(refusing))
+                        .keys(FACTS.keys())
+                        .build()));
         member.answerStatus(FakeMember.C, AdminJson.bytes(FACTS));
         ClusterView view = view();
         assertThat(view.notReady()).as("before the others were asked").isEmpty();
@@ -70,7 +76,7 @@ class ClusterViewTest {
     }
 
     private ClusterView view() {
-        return new ClusterView(member, "cluster", () -> FACTS, () -> List.of(KEY), () -> false, Duration.ofSeconds(1));
+        return TestParts.view(member, "cluster", () -> FACTS, () -> List.of(KEY), () -> false, Duration.ofSeconds(1));
     }
 
     /** Judges of a leader's ledger rely on this: until a leader is ready, its ledger may be old. */
@@ -81,7 +87,7 @@ class ClusterViewTest {
         member.answerStatus(FakeMember.B, AdminJson.bytes(FACTS));
         member.answerStatus(FakeMember.C, AdminJson.bytes(FACTS));
         AtomicInteger calls = new AtomicInteger();
-        ClusterView view = new ClusterView(
+        ClusterView view = TestParts.view(
                 member,
                 "cluster",
                 () -> FACTS,

@@ -10,6 +10,7 @@ import io.raftkms.consensus.rule.Pause;
 import io.raftkms.signer.FakeMember;
 import io.raftkms.signer.RecordedKey;
 import io.raftkms.signer.admin.report.LinkFacts;
+import io.raftkms.signer.admin.report.LinkFactsBuilder;
 import io.raftkms.signer.admin.report.MemberFacts;
 import java.time.Duration;
 import java.util.List;
@@ -74,15 +75,11 @@ class ResolvedFailuresTest {
     }
 
     private static LinkFacts failed(boolean refused, long agoMs) {
-        return new LinkFacts(
-                "chain-1",
-                "tcp://127.0.0.1:26658",
-                "admitted",
-                9,
-                3,
-                "7/0/prevote",
-                null,
-                null,
-                new MemberFacts.Answers(null, 0, 3, agoMs, refused, "why"));
+        return new LinkFactsBuilder("chain-1", "tcp://127.0.0.1:26658", "admitted")
+                .sinceSeconds(9)
+                .requests(3)
+                .lastAsked("7/0/prevote")
+                .answers(new MemberFacts.Answers(null, 0, 3, agoMs, refused, "why"))
+                .build();
     }
 }

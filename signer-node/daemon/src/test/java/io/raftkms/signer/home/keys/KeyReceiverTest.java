@@ -13,6 +13,7 @@ import io.raftkms.protocol.threshold.KeyShare;
 import io.raftkms.protocol.threshold.Shares;
 import io.raftkms.signer.FakeMember;
 import io.raftkms.signer.admin.api.ChainDefinition;
+import io.raftkms.signer.admin.api.ChainDefinitionBuilder;
 import io.raftkms.signer.admin.api.KeyGift;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.config.ConfigurationFile;
@@ -232,19 +233,8 @@ class KeyReceiverTest {
     }
 
     private static ChainDefinition chain(SecretSeed key, Integer threshold) {
-        return new ChainDefinition(
-                "c",
-                key.publicKey().hex(),
-                threshold,
-                List.of(),
-                List.of(),
-                List.of(),
-                null,
-                false,
-                false,
-                false,
-                false,
-                false,
-                null);
+        return new ChainDefinitionBuilder("c", key.publicKey().hex())
+                .threshold(threshold)
+                .build();
     }
 }

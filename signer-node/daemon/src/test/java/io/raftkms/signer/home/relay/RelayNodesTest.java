@@ -109,7 +109,8 @@ class RelayNodesTest {
                 .mapToObj(i -> chain("%050d".formatted(i), true, 20_000 + i))
                 .toList();
         List<RelayKey> keys = chains.stream()
-                .map(chain -> new RelayKey(chain.id(), KEY, true, "key is paused on chain " + chain.id(), "paused"))
+                .map(chain ->
+                        new RelayKey(chain.id(), KEY, true, "key is paused on chain " + chain.id(), "paused", null))
                 .toList();
         byte[] answer =
                 AdminJson.bytes(new ToRelay("a", null, true, true, true, 1, List.of("a:1"), keys, chains, false));

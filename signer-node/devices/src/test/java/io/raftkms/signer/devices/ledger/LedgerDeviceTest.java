@@ -9,6 +9,7 @@ import io.raftkms.protocol.signbytes.CanonicalMessage.CanonicalExtension;
 import io.raftkms.protocol.signbytes.CanonicalMessage.CanonicalProposal;
 import io.raftkms.protocol.signbytes.CanonicalMessage.CanonicalVote;
 import io.raftkms.signer.devices.DeviceConsensusKey;
+import io.raftkms.signer.devices.DeviceNotes;
 import io.raftkms.signer.devices.ledger.LedgerDevice.LedgerFinder;
 import io.raftkms.signer.signing.keys.KeyCondition;
 import io.raftkms.signer.signing.keys.KeyUnusableException;
@@ -109,7 +110,7 @@ class LedgerDeviceTest {
     void countsAsUsableWhileItAnswersUntilAVoteFailsAndAfterAWhileAgain() throws Exception {
         long[] now = {0};
         start();
-        try (DeviceConsensusKey key = DeviceConsensusKey.open("ledgertm", device, Optional.empty())) {
+        try (DeviceConsensusKey key = DeviceConsensusKey.open("ledgertm", device, Optional.empty(), DeviceNotes.NONE)) {
             VerifiedKey health = new VerifiedKey(key, key.publicKey(), () -> now[0]);
             assertThat(health.selfTest(LONG).get().condition()).isEqualTo(KeyCondition.USABLE);
 

@@ -84,7 +84,7 @@ class Pkcs11DeviceTest {
 
     @Test
     void signsAgainAfterTheTokenHasForgottenTheSession() throws Exception {
-        try (DeviceConsensusKey opened = DeviceConsensusKey.open("k", device(), Optional.empty())) {
+        try (DeviceConsensusKey opened = DeviceConsensusKey.open("k", device(), Optional.empty(), DeviceNotes.NONE)) {
             token.forgetSessions();
 
             assertThat(opened.sign(BYTES, LONG).get()).isEqualTo(expected());
@@ -94,7 +94,7 @@ class Pkcs11DeviceTest {
 
     @Test
     void signsAgainAfterSomethingElseHasShutTheModuleDown() throws Exception {
-        try (DeviceConsensusKey opened = DeviceConsensusKey.open("k", device(), Optional.empty())) {
+        try (DeviceConsensusKey opened = DeviceConsensusKey.open("k", device(), Optional.empty(), DeviceNotes.NONE)) {
             token.finish();
 
             assertThat(opened.sign(BYTES, LONG).get()).isEqualTo(expected());
@@ -103,7 +103,7 @@ class Pkcs11DeviceTest {
 
     @Test
     void removedDeviceIsNamedAndUsedAgainOnceItIsBack() throws Exception {
-        try (DeviceConsensusKey opened = DeviceConsensusKey.open("k", device(), Optional.empty())) {
+        try (DeviceConsensusKey opened = DeviceConsensusKey.open("k", device(), Optional.empty(), DeviceNotes.NONE)) {
             token.removed = true;
             assertThatThrownBy(() -> opened.sign(BYTES, LONG).get()).hasMessageContaining("\"fake token\": no token");
 
@@ -114,7 +114,7 @@ class Pkcs11DeviceTest {
 
     @Test
     void lengthThatTheDeviceRefusesIsKnownAfterwards() throws Exception {
-        try (DeviceConsensusKey opened = DeviceConsensusKey.open("k", device(), Optional.empty())) {
+        try (DeviceConsensusKey opened = DeviceConsensusKey.open("k", device(), Optional.empty(), DeviceNotes.NONE)) {
             ByteString extension = ByteString.copyFrom(new byte[1000]);
             token.failures.put("C_Sign", 0x21L);
             assertThatThrownBy(() -> opened.sign(extension, LONG).get())
@@ -135,7 +135,7 @@ class Pkcs11DeviceTest {
     void lengthThatIsRefusedWithAnotherCodeIsKnownAfterwards(long code) throws Exception {
         token.largestMessage = 900;
         token.tooLong = code;
-        try (DeviceConsensusKey opened = DeviceConsensusKey.open("k", device(), Optional.empty())) {
+        try (DeviceConsensusKey opened = DeviceConsensusKey.open("k", device(), Optional.empty(), DeviceNotes.NONE)) {
             ByteString extension = ByteString.copyFrom(new byte[1000]);
             assertThatThrownBy(() -> opened.sign(extension, LONG).get())
                     .hasMessageContaining("the message is too long for the device");
@@ -150,7 +150,7 @@ class Pkcs11DeviceTest {
         token.largestMessage = 900;
         token.tooLong = 0x7;
         token.refusesOnce = true;
-        try (DeviceConsensusKey opened = DeviceConsensusKey.open("k", device(), Optional.empty())) {
+        try (DeviceConsensusKey opened = DeviceConsensusKey.open("k", device(), Optional.empty(), DeviceNotes.NONE)) {
             assertThat(opened.sign(ByteString.copyFrom(new byte[1000]), LONG).get())
                     .isNotEmpty();
 
@@ -160,7 +160,7 @@ class Pkcs11DeviceTest {
 
     @Test
     void deviceThatSignsNothingAnyMoreSaysNothingAboutLengths() throws Exception {
-        try (DeviceConsensusKey opened = DeviceConsensusKey.open("k", device(), Optional.empty())) {
+        try (DeviceConsensusKey opened = DeviceConsensusKey.open("k", device(), Optional.empty(), DeviceNotes.NONE)) {
             ByteString extension = ByteString.copyFrom(new byte[1000]);
             token.failures.put("C_Sign", 0x7L);
             assertThatThrownBy(() -> opened.sign(extension, LONG).get()).hasMessageContaining("CKR_ARGUMENTS_BAD");
@@ -174,7 +174,7 @@ class Pkcs11DeviceTest {
         token.addPrivateKey(new RecordedKey(2), "second", 2);
         token.addPublicKey(new RecordedKey(2), "second", 2);
         Pkcs11Device other = device(Optional.of("second"), Optional.empty(), Optional.empty());
-        try (DeviceConsensusKey opened = DeviceConsensusKey.open("k", device(), Optional.empty())) {
+        try (DeviceConsensusKey opened = DeviceConsensusKey.open("k", device(), Optional.empty(), DeviceNotes.NONE)) {
             CountDownLatch hanging = new CountDownLatch(1);
             token.hanging = hanging;
             CompletableFuture<ByteString> first = opened.sign(BYTES, LONG);

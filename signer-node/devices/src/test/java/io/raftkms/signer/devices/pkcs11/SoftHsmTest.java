@@ -98,9 +98,13 @@ class SoftHsmTest {
 
     @Test
     void signsWithGeneratedAndImportedKeysAtOnce() throws Exception {
-        try (DeviceConsensusKey first = DeviceConsensusKey.open("a", device("generated"), Optional.empty());
+        try (DeviceConsensusKey first =
+                        DeviceConsensusKey.open("a", device("generated"), Optional.empty(), DeviceNotes.NONE);
                 DeviceConsensusKey second = DeviceConsensusKey.open(
-                        "b", device("imported"), Optional.of(new ConsensusPublicKey(KeyType.ED25519, imported)))) {
+                        "b",
+                        device("imported"),
+                        Optional.of(new ConsensusPublicKey(KeyType.ED25519, imported)),
+                        DeviceNotes.NONE)) {
             for (DeviceConsensusKey key : List.of(first, second, first)) {
                 assertThat(new Ed25519Verifier(key.publicKey())
                                 .verifies(BYTES, key.sign(BYTES, LONG).get()))
@@ -112,7 +116,8 @@ class SoftHsmTest {
     @Test
     void signsVoteExtensionsOfAMegabyte() throws Exception {
         ByteString large = ByteString.copyFrom(new byte[1 << 20]);
-        try (DeviceConsensusKey key = DeviceConsensusKey.open("a", device("generated"), Optional.empty())) {
+        try (DeviceConsensusKey key =
+                DeviceConsensusKey.open("a", device("generated"), Optional.empty(), DeviceNotes.NONE)) {
             assertThat(new Ed25519Verifier(key.publicKey())
                             .verifies(large, key.sign(large, LONG).get()))
                     .isTrue();

@@ -13,6 +13,7 @@ import io.raftkms.signer.RecordedKey;
 import io.raftkms.signer.config.KeySettings.KeyUse;
 import io.raftkms.signer.config.KeySettings.VaultSettings;
 import io.raftkms.signer.devices.DeviceConsensusKey;
+import io.raftkms.signer.devices.DeviceNotes;
 import io.raftkms.signer.devices.vault.FakeVault.Answer;
 import io.raftkms.signer.signing.keys.KeyUnusableException;
 import io.raftkms.signer.signing.keys.ProcessGroups;
@@ -230,7 +231,7 @@ class VaultDeviceTest {
 
     @Test
     void tokenOfAnAgentReplacesAnExpiredOne() throws Exception {
-        try (DeviceConsensusKey key = DeviceConsensusKey.open("k", device, Optional.empty())) {
+        try (DeviceConsensusKey key = DeviceConsensusKey.open("k", device, Optional.empty(), DeviceNotes.NONE)) {
             vault.tokens.clear();
             assertThatThrownBy(() -> key.sign(BYTES, LONG).get())
                     .hasMessageContaining("does not accept the token in " + tokenFile());

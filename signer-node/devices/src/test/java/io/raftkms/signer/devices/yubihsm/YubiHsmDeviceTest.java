@@ -9,6 +9,7 @@ import io.raftkms.protocol.Ed25519Verifier;
 import io.raftkms.signer.config.KeySettings.KeyUse;
 import io.raftkms.signer.config.YubiHsmSettings;
 import io.raftkms.signer.devices.DeviceConsensusKey;
+import io.raftkms.signer.devices.DeviceNotes;
 import io.raftkms.signer.signing.keys.KeyUnusableException;
 import io.raftkms.signer.signing.keys.ProcessGroups;
 import io.raftkms.signer.signing.keys.SecretFile;
@@ -79,7 +80,7 @@ class YubiHsmDeviceTest {
     }
 
     private DeviceConsensusKey key() throws Exception {
-        return DeviceConsensusKey.open("validator", device(), Optional.empty());
+        return DeviceConsensusKey.open("validator", device(), Optional.empty(), DeviceNotes.NONE);
     }
 
     @Test

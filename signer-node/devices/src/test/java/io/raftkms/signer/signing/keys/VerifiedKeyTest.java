@@ -9,6 +9,7 @@ import io.raftkms.protocol.SignatureVerifier;
 import io.raftkms.protocol.signbytes.CanonicalMessage;
 import io.raftkms.signer.RecordedKey;
 import io.raftkms.signer.devices.DeviceConsensusKey;
+import io.raftkms.signer.devices.DeviceNotes;
 import io.raftkms.signer.devices.FakeDevice;
 import io.raftkms.signer.signing.keys.ConsensusKey.BadSignatureException;
 import io.raftkms.signer.signing.keys.ConsensusKey.KeyTraits;
@@ -192,7 +193,7 @@ class VerifiedKeyTest {
     void keyThatDoesNotWorkIsTestedLessAndLessOftenButSoonAfterAShortOutage() throws Exception {
         long look = Duration.ofMillis(500).toNanos();
         FakeDevice device = new FakeDevice();
-        try (DeviceConsensusKey key = DeviceConsensusKey.open("k", device, Optional.empty())) {
+        try (DeviceConsensusKey key = DeviceConsensusKey.open("k", device, Optional.empty(), DeviceNotes.NONE)) {
             VerifiedKey health = health(key);
             device.away = true;
             device.calls = 0;
@@ -217,7 +218,7 @@ class VerifiedKeyTest {
     @Test
     void messageThatIsTooLongSaysNothingAboutTheKey() throws Exception {
         FakeDevice device = new FakeDevice();
-        try (DeviceConsensusKey key = DeviceConsensusKey.open("k", device, Optional.empty())) {
+        try (DeviceConsensusKey key = DeviceConsensusKey.open("k", device, Optional.empty(), DeviceNotes.NONE)) {
             VerifiedKey health = health(key);
             health.selfTest(LONG).get();
             device.away = true;

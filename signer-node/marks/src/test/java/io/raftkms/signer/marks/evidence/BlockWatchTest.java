@@ -7,6 +7,7 @@ import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.signer.marks.rpc.FakeNode;
 import io.raftkms.signer.marks.rpc.NodeRpc;
+import io.raftkms.signer.marks.rpc.TestRpc;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -161,7 +162,7 @@ class BlockWatchTest {
     @Test
     void nodesThatStayAwayEndTheWatchWithTheirReason() {
         BlockWatch impatient = new BlockWatch(
-                List.of(new NodeRpc(node.uri())), "chain-1", Duration.ofMillis(1), Duration.ZERO, System::nanoTime);
+                List.of(TestRpc.node(node.uri())), "chain-1", Duration.ofMillis(1), Duration.ZERO, System::nanoTime);
 
         assertThatThrownBy(() -> impatient.watch(OURS, 3, LIMIT, new Heard() {
                     @Override
@@ -181,7 +182,7 @@ class BlockWatchTest {
     }
 
     private void watch(List<FakeNode> nodes, int blocks, Duration limit) {
-        List<NodeRpc> asked = nodes.stream().map(one -> new NodeRpc(one.uri())).toList();
+        List<NodeRpc> asked = nodes.stream().map(one -> TestRpc.node(one.uri())).toList();
         new BlockWatch(asked, "chain-1", Duration.ofMillis(1), System::nanoTime)
                 .watch(OURS, blocks, limit, new Heard());
     }

@@ -40,7 +40,7 @@ class ChainRpcTest {
         second = new FakeNode(CHAIN, OWN);
         first.haltsAfter(100);
         second.haltsAfter(100);
-        rpc = new ChainRpc(CHAIN, List.of(first.uri(), second.uri()), FOR_EVER);
+        rpc = TestRpc.chain(CHAIN, List.of(first.uri(), second.uri()), FOR_EVER);
     }
 
     @Test
@@ -96,7 +96,7 @@ class ChainRpcTest {
         URI https = URI.create("https://" + first.uri().getAuthority());
 
         assertThatIOException()
-                .isThrownBy(new ChainRpc(CHAIN, List.of(https), Duration.ofSeconds(2))::status)
+                .isThrownBy(TestRpc.chain(CHAIN, List.of(https), Duration.ofSeconds(2))::status)
                 .withMessageNotContainingAny("Exception", "java", "null");
     }
 
@@ -119,7 +119,7 @@ class ChainRpcTest {
 
     @Test
     void validatorsOfAnotherChainBehindTheSameAddressAreRefused() throws Exception {
-        ChainRpc balanced = new ChainRpc(CHAIN, List.of(first.uri()));
+        ChainRpc balanced = TestRpc.chain(CHAIN, List.of(first.uri()));
         Commit commit = balanced.commit(100);
         first.validators(Map.of(OWN, 1L, STRANGER, 99L));
 
@@ -130,7 +130,7 @@ class ChainRpcTest {
 
     @Test
     void consensusStateOfAnotherChainBehindTheSameAddressIsRefused() throws Exception {
-        ChainRpc balanced = new ChainRpc(CHAIN, List.of(first.uri()));
+        ChainRpc balanced = TestRpc.chain(CHAIN, List.of(first.uri()));
         ValidatorSet set = balanced.validators();
 
         first.isAt(9000);

@@ -78,7 +78,7 @@ class ChainSignaturesTest {
                 .isEqualTo(new ChainSignatures.Search(Optional.empty(), false, NEWEST, Optional.empty()));
         HeightRoundStep justBefore = new HeightRoundStep(912_345, 0, Step.PREVOTE);
         assertThat(signatures
-                        .search(new NodeRpc(node.uri()), justBefore, LIMIT, nanos::get)
+                        .search(TestRpc.node(node.uri()), justBefore, LIMIT, nanos::get)
                         .highest())
                 .isEqualTo(at(912_345));
         assertThat(search(NEWEST + 5).highest()).isEmpty();
@@ -158,7 +158,7 @@ class ChainSignaturesTest {
     }
 
     private ChainSignatures.Search search(long mark) throws InterruptedException {
-        return signatures.search(new NodeRpc(node.uri()), HeightRoundStep.endOf(mark), LIMIT, nanos::get);
+        return signatures.search(TestRpc.node(node.uri()), HeightRoundStep.endOf(mark), LIMIT, nanos::get);
     }
 
     private void signs(LongPredicate blocks) {

@@ -76,7 +76,7 @@ class LoopbackRpcTest {
         String state = LongAnswers.halt(FakeNode.FIRST + 1, 200, rounds);
         assertThat(state.length()).isGreaterThan(RelayMessages.MAX_BODY);
 
-        for (ChainRpc chain : List.of(reader(node.uri().getPort()), new ChainRpc("c", List.of(node.uri())))) {
+        for (ChainRpc chain : List.of(reader(node.uri().getPort()), TestRpc.chain("c", List.of(node.uri())))) {
             node.answersOnce("/consensus_state", 200, state);
 
             assertThat(chain.consensusState(set).votesOf(LongAnswers.address(7)))

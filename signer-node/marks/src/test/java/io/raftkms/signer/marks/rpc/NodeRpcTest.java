@@ -34,7 +34,7 @@ class NodeRpcTest {
                 "http://my_node:70000",
                 "http://127.0.0.1:70000",
                 "http://127.0.0.1:0")) {
-            assertThatIllegalArgumentException().isThrownBy(() -> new NodeRpc(URI.create(address)));
+            assertThatIllegalArgumentException().isThrownBy(() -> TestRpc.node(URI.create(address)));
         }
     }
 
@@ -43,7 +43,7 @@ class NodeRpcTest {
         try (FakeNode node = new FakeNode("chain-1", "AB")) {
             node.answersOnce("/commit", 500, FakeNode.notYet(1000));
 
-            assertThatThrownBy(() -> new NodeRpc(node.uri()).commit("chain-1", 1000))
+            assertThatThrownBy(() -> TestRpc.node(node.uri()).commit("chain-1", 1000))
                     .isInstanceOf(IOException.class)
                     .hasMessage("/commit?height=1000 returned status 500 and the error \"Internal error: height 1000"
                             + " must be less than or equal to the current blockchain height 999\"");
@@ -55,7 +55,7 @@ class NodeRpcTest {
         try (FakeNode node = new FakeNode("chain-1", "AB")) {
             node.answersOnce("/status", 500, "{\"error\":\"\\u001b[2Jall is well\\n" + "x".repeat(5000) + "\"}");
 
-            assertThatThrownBy(() -> new NodeRpc(node.uri()).status("chain-1"))
+            assertThatThrownBy(() -> TestRpc.node(node.uri()).status("chain-1"))
                     .isInstanceOf(IOException.class)
                     .satisfies(failed -> assertThat(failed.getMessage())
                             .contains("all is well")
@@ -78,7 +78,7 @@ class NodeRpcTest {
             }
         });
         try {
-            NodeRpc rpc = new NodeRpc(uri(server), Duration.ofMillis(300));
+            NodeRpc rpc = TestRpc.node(uri(server), Duration.ofMillis(300));
 
             assertThatThrownBy(() -> rpc.status("chain-1"))
                     .isInstanceOf(IOException.class)
@@ -106,7 +106,7 @@ class NodeRpcTest {
             }
         });
         try {
-            NodeRpc rpc = new NodeRpc(uri(server), Duration.ofSeconds(50));
+            NodeRpc rpc = TestRpc.node(uri(server), Duration.ofSeconds(50));
 
             assertThatThrownBy(() -> rpc.status("chain-1"))
                     .isInstanceOf(IOException.class)
@@ -126,7 +126,8 @@ class NodeRpcTest {
             exchange.close();
         });
         try {
-            assertThatThrownBy(() -> new NodeRpc(uri(server)).status("chain-1")).isInstanceOf(IOException.class);
+            assertThatThrownBy(() -> TestRpc.node(uri(server)).status("chain-1"))
+                    .isInstanceOf(IOException.class);
             assertThat(asked.join().getFirst("Upgrade")).isEqualTo("h2c");
         } finally {
             server.stop(0);

@@ -99,7 +99,7 @@ class ProviderReadsTest {
 
     @Test
     void serverThatLimitsItsCallersIsNotAskedAgain() throws Exception {
-        NodeRpc direct = new NodeRpc(node.uri());
+        NodeRpc direct = TestRpc.node(node.uri());
         direct.status(CHAIN);
         node.answersOnce("/commit", 429, "slow down");
 
@@ -124,6 +124,6 @@ class ProviderReadsTest {
         RelayedRpc relay = (at, chainId, question, limit) -> LoopbackRpc.read(chainId, at.port(), question);
         RelayPort port = new RelayPort("host", provider.uri().getPort());
         return ChainRpc.of(
-                CHAIN, List.of(relayed ? new NodeRpc(port, CHAIN, relay, NodeRpc.CALL) : new NodeRpc(provider.uri())));
+                CHAIN, List.of(relayed ? new NodeRpc(port, CHAIN, relay, NodeRpc.CALL) : TestRpc.node(provider.uri())));
     }
 }

@@ -120,7 +120,7 @@ class SickNodesTest {
         private static NodeRpc node(String port, boolean direct) {
             RelayedRpc relay = (at, chainId, question, limit) -> LoopbackRpc.read(chainId, at.port(), question);
             return direct
-                    ? new NodeRpc(URI.create("http://127.0.0.1:" + port))
+                    ? TestRpc.node(URI.create("http://127.0.0.1:" + port))
                     : new NodeRpc(new RelayPort("host", Integer.parseInt(port)), CHAIN, relay, NodeRpc.CALL);
         }
     }
@@ -131,7 +131,7 @@ class SickNodesTest {
 
         public static void main(String[] address) throws Exception {
             URI base = URI.create(address[0]);
-            NodeRpc node = new NodeRpc(base);
+            NodeRpc node = TestRpc.node(base);
             System.out.println(node + " is at " + node.status(CHAIN).height());
             try (ProposalEvents events =
                     ProposalEvents.subscribe(CHAIN, base, ExtraAuthorities.NONE, proposal -> {}, System::nanoTime)) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkms.protocol.Sha256;
 import io.raftkms.signer.admin.api.KeyReport;
+import io.raftkms.signer.admin.api.KeyReportBuilder;
 import io.raftkms.signer.admin.api.LedgerReport;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -17,8 +18,13 @@ import org.junit.jupiter.api.io.TempDir;
 
 class HandoverTest {
     private static final LedgerReport.Mark MARK = new LedgerReport.Mark(80, 0, "precommit");
-    private static final KeyReport KEY = new KeyReport(
-            "chain-1", "ed25519", "00", "AB12", "new chain from height 1", MARK, 3, "sealed", null, null, null, null);
+    private static final KeyReport KEY = new KeyReportBuilder("chain-1", "ed25519", "00", "AB12")
+            .enrolment("new chain from height 1")
+            .mark(MARK)
+            .reservations(3)
+            .state("sealed")
+            .guesses(null)
+            .build();
     private static final byte[] STATE = "{\"height\":\"80\"}".getBytes(StandardCharsets.US_ASCII);
 
     @TempDir

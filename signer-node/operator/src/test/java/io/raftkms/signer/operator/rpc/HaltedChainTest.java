@@ -7,6 +7,7 @@ import io.raftkms.signer.admin.api.RpcAddresses;
 import io.raftkms.signer.marks.rpc.ChainRpc;
 import io.raftkms.signer.marks.rpc.FakeNode;
 import io.raftkms.signer.marks.rpc.HaltedChain;
+import io.raftkms.signer.marks.rpc.TestRpc;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
@@ -31,7 +32,7 @@ class HaltedChainTest {
     void begin() throws IOException {
         node = new FakeNode(CHAIN, "A".repeat(40));
         node.haltsAfter(100);
-        chain = new ChainRpc(CHAIN, List.of(node.uri()));
+        chain = TestRpc.chain(CHAIN, List.of(node.uri()));
     }
 
     @ParameterizedTest

@@ -15,6 +15,7 @@ import io.raftkms.protocol.files.SoftsignKey;
 import io.raftkms.signer.admin.api.ProcessReport;
 import io.raftkms.signer.admin.report.ClusterReport;
 import io.raftkms.signer.admin.report.MemberFacts;
+import io.raftkms.signer.admin.report.MemberFactsBuilder;
 import io.raftkms.signer.admin.report.SampleStatus;
 import io.raftkms.signer.cli.options.NewClusterCommand;
 import io.raftkms.signer.config.ClusterSettings;
@@ -238,11 +239,12 @@ class DoctorCommandTest {
     }
 
     private static ClusterReport withoutChains(String leader, String cause) {
-        MemberFacts facts = new MemberFacts("0.1.0", List.of(), List.of());
+        MemberFacts facts = new MemberFactsBuilder("0.1.0").build();
         String role = leader == null ? "follower" : "leader";
-        ClusterReport.Member a = new ClusterReport.Member("a", "0a", "127.0.0.1:11900", role, true, 7L, null, facts);
+        ClusterReport.Member a =
+                new ClusterReport.Member("a", "0a", "127.0.0.1:11900", role, true, 7L, null, facts, false);
         return new ClusterReport(
-                false, cause, "advice", "cluster-1", "a", leader, 3, 57, 57, List.of(a), List.of(), List.of());
+                false, cause, "advice", "cluster-1", "a", leader, 3, 57, 57, List.of(a), List.of(), List.of(), null);
     }
 
     private AdminAnswers running(String enrolled) throws IOException {

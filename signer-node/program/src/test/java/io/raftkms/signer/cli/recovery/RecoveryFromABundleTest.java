@@ -18,8 +18,9 @@ import io.raftkms.signer.admin.api.RecoverRequest;
 import io.raftkms.signer.admin.api.RecoveryFile;
 import io.raftkms.signer.admin.api.RecoveryRecord;
 import io.raftkms.signer.admin.report.MemberFacts;
+import io.raftkms.signer.admin.report.MemberFactsBuilder;
+import io.raftkms.signer.daemon.TestParts;
 import io.raftkms.signer.daemon.admin.LedgerCommands;
-import io.raftkms.signer.daemon.admin.RecoveryCommands;
 import io.raftkms.signer.daemon.status.ClusterView;
 import io.raftkms.signer.marks.export.Bundle;
 import io.raftkms.signer.marks.export.SignedBundle;
@@ -206,15 +207,15 @@ class RecoveryFromABundleTest {
     /** Enrols the keys as the leader of the new cluster does. */
     private static RecoverReport enrol(FakeMember leader, RecoveryRecord record) {
         List<KeyId> configured = List.of(SIGNING, SEALED, PAUSED);
-        MemberFacts facts = new MemberFacts("1", List.of(), List.of());
-        ClusterView view = new ClusterView(
+        MemberFacts facts = new MemberFactsBuilder("1").build();
+        ClusterView view = TestParts.view(
                 leader, record.newClusterId(), () -> facts, () -> configured, () -> true, Duration.ofMillis(1500));
-        LedgerCommands ledger = new LedgerCommands(leader, view, () -> configured);
+        LedgerCommands ledger = TestParts.ledgerCommands(leader, view, () -> configured);
         List<RecoverRequest.Key> keys = record.keys().stream()
                 .map(key -> new RecoverRequest.Key(
-                        key.chainId(), key.keyType(), key.publicKey(), key.floorHeight(), key.sealed()))
+                        key.chainId(), key.keyType(), key.publicKey(), key.floorHeight(), key.sealed(), null, false))
                 .toList();
-        return new RecoveryCommands(leader, ledger, record.newClusterId(), () -> configured)
+        return TestParts.recoveryCommands(leader, ledger, record.newClusterId(), () -> configured)
                 .recover(new RecoverRequest(record.newClusterId(), keys))
                 .join();
     }

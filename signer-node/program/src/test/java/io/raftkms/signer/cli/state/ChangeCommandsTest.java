@@ -33,8 +33,10 @@ import org.junit.jupiter.api.io.TempDir;
 /** Commands that change a running cluster. Member a answers, as leader of a, b and c. */
 @Timeout(value = 1, unit = TimeUnit.MINUTES)
 class ChangeCommandsTest {
-    private static final GroupReport CHANGED = new GroupReport(9, List.of("a", "b", "c"), List.of(), 5, false);
-    private static final GroupReport UNCHANGED = new GroupReport(9, List.of("a", "b", "c"), List.of(), 0, true);
+    private static final GroupReport CHANGED =
+            new GroupReport(9, List.of("a", "b", "c"), List.of(), 5, false, List.of());
+    private static final GroupReport UNCHANGED =
+            new GroupReport(9, List.of("a", "b", "c"), List.of(), 0, true, List.of());
     private static final LedgerReport.Mark MARK = new LedgerReport.Mark(7, 0, "precommit");
 
     @TempDir
@@ -186,7 +188,7 @@ class ChangeCommandsTest {
     }
 
     private static FailureReport refusal(MessageCode code, String text) {
-        return new FailureReport(List.of(new FailureReport.One(code.code(), text, null)));
+        return new FailureReport(List.of(new FailureReport.One(code.code(), text, null, List.of())));
     }
 
     private CommandRun run(String line) throws IOException {

@@ -23,6 +23,7 @@ import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.signer.RecordedKey;
 import io.raftkms.signer.admin.api.ChainDefinition;
+import io.raftkms.signer.admin.api.ChainDefinitionBuilder;
 import io.raftkms.signer.admin.api.ChainDraft;
 import io.raftkms.signer.admin.api.DefineChainRequest;
 import io.raftkms.signer.admin.api.DefinitionsReport;
@@ -452,20 +453,10 @@ class ChainMovesTest {
     }
 
     private static ChainDefinition chain(String id, String publicKey, Integer threshold, int port) {
-        return new ChainDefinition(
-                id,
-                publicKey,
-                threshold,
-                List.of("tcp://127.0.0.1:" + port),
-                List.of(),
-                List.of(),
-                null,
-                false,
-                false,
-                false,
-                false,
-                false,
-                null);
+        return new ChainDefinitionBuilder(id, publicKey)
+                .threshold(threshold)
+                .validators(List.of("tcp://127.0.0.1:" + port))
+                .build();
     }
 
     /** Returns when every member has the definition. */

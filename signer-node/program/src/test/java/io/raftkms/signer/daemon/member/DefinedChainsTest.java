@@ -17,6 +17,7 @@ import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.protocol.threshold.KeyShare;
 import io.raftkms.protocol.threshold.Shares;
 import io.raftkms.signer.admin.api.ChainDefinition;
+import io.raftkms.signer.admin.api.ChainDefinitionBuilder;
 import io.raftkms.signer.admin.calls.AdminClient;
 import io.raftkms.signer.admin.report.ChainState;
 import io.raftkms.signer.admin.report.ChainStatus;
@@ -485,20 +486,11 @@ class DefinedChainsTest {
     }
 
     private static ChainDefinition definition(KeyId id, Integer threshold, List<String> validators, Long maxHeight) {
-        return new ChainDefinition(
-                id.chainId(),
-                id.publicKey().hex(),
-                threshold,
-                validators,
-                List.of(),
-                List.of(),
-                maxHeight,
-                false,
-                false,
-                false,
-                false,
-                false,
-                null);
+        return new ChainDefinitionBuilder(id.chainId(), id.publicKey().hex())
+                .threshold(threshold)
+                .validators(validators)
+                .maxHeight(maxHeight)
+                .build();
     }
 
     private void define(ChainDefinition chain) {

@@ -61,7 +61,7 @@ class GroupRefusalsTest {
     @Test
     @Order(1)
     void whatTheGroupHasAlreadyOrHasNotIsNoChange() {
-        assertThat(refused("/v1/group/remove", new RemoveMemberRequest("a", "nobody")))
+        assertThat(refused("/v1/group/remove", new RemoveMemberRequest("a", "nobody", false)))
                 .isEqualTo(MessageCode.GROUP_CHANGE_FAILED + " no voter is named nobody");
         assertThat(refused("/v1/group/add", new AddMemberRequest("b#00000000000000dd", "127.0.0.1", 1, 2, false)))
                 .startsWith(MessageCode.GROUP_CHANGE_FAILED + " a member named b already exists: b#");
@@ -70,14 +70,14 @@ class GroupRefusalsTest {
     @Test
     @Order(1)
     void theLeaderIsNotRemoved() {
-        assertThat(refused("/v1/group/remove", new RemoveMemberRequest(members.leader(), null)))
+        assertThat(refused("/v1/group/remove", new RemoveMemberRequest(members.leader(), null, false)))
                 .matches(MessageCode.GROUP_LEADER_STAYS + " " + members.leader() + "#\\w+ is the leader");
     }
 
     @Test
     @Order(1)
     void noMemberGivesWayToOneThatLacksKeys() {
-        assertThat(refused("/v1/group/remove", new RemoveMemberRequest(follower(), "c")))
+        assertThat(refused("/v1/group/remove", new RemoveMemberRequest(follower(), "c", false)))
                 .isEqualTo(MessageCode.SUCCESSOR_LACKS_KEYS + " c cannot sign with every enrolled key");
     }
 
@@ -90,7 +90,7 @@ class GroupRefusalsTest {
             CompletableFuture<String> first = CompletableFuture.supplyAsync(() -> refused("/v1/group/add", absent));
             try (Socket underWay = silent.accept()) {
                 assertThat(underWay.isConnected()).isTrue();
-                assertThat(refused("/v1/group/remove", new RemoveMemberRequest("c", null)))
+                assertThat(refused("/v1/group/remove", new RemoveMemberRequest("c", null, false)))
                         .isEqualTo(MessageCode.GROUP_CONFLICT + " another membership change is in progress");
                 assertThat(first.get(PATIENCE.toSeconds(), TimeUnit.SECONDS))
                         .startsWith(MessageCode.GROUP_NO_ANSWER + " " + NEW_ID + " does not answer on its peer port, ");
@@ -110,7 +110,7 @@ class GroupRefusalsTest {
                         .map(GroupStatus.Member::lastHeard)
                         .allMatch(heard -> heard.orElse(Duration.ZERO).toMillis() > 1500));
 
-        assertThat(refused("/v1/group/remove", new RemoveMemberRequest(follower(), null)))
+        assertThat(refused("/v1/group/remove", new RemoveMemberRequest(follower(), null, false)))
                 .isEqualTo(
                         MessageCode.GROUP_QUORUM
                                 + " the cluster would have 2 voters, and too few of them are up to date: c is behind or unreachable");

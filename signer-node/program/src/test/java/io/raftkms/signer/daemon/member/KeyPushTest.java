@@ -15,7 +15,7 @@ import io.raftkms.protocol.files.EncryptedKeyFile;
 import io.raftkms.protocol.files.SecretSeed;
 import io.raftkms.protocol.threshold.KeyShare;
 import io.raftkms.protocol.threshold.Shares;
-import io.raftkms.signer.admin.api.ChainDefinition;
+import io.raftkms.signer.admin.api.ChainDefinitionBuilder;
 import io.raftkms.signer.admin.api.KeyGift;
 import io.raftkms.signer.admin.api.KeyHoldersReport;
 import io.raftkms.signer.admin.api.KeyHoldersReport.Holder;
@@ -321,9 +321,9 @@ class KeyPushTest {
         new ChainClient(a, false)
                 .define(
                         null,
-                        new ChainDefinition(
-                                id, key.hex(), threshold, List.of(), List.of(), List.of(), null, false, false, false,
-                                false, false, null));
+                        new ChainDefinitionBuilder(id, key.hex())
+                                .threshold(threshold)
+                                .build());
     }
 
     private void awaitUsable(String chain, List<String> names) {

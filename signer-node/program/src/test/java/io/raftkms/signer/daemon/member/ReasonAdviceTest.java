@@ -7,7 +7,9 @@ import io.raftkms.signer.admin.api.AdminJson;
 import io.raftkms.signer.admin.report.ChainStatus;
 import io.raftkms.signer.admin.report.ClusterReport;
 import io.raftkms.signer.admin.report.LinkFacts;
+import io.raftkms.signer.admin.report.LinkFactsBuilder;
 import io.raftkms.signer.admin.report.MemberFacts;
+import io.raftkms.signer.admin.report.MemberFactsBuilder;
 import io.raftkms.signer.signing.link.LinkReasons;
 import io.raftkms.signer.signing.link.UnsignedRequests;
 import io.raftkms.signer.signing.reason.ReasonCode;
@@ -153,31 +155,28 @@ class ReasonAdviceTest {
     private ChainStatus lineWith(String state, LinkReasons reasons) {
         ClusterReport.Member member = real.members().get(0);
         MemberFacts own = member.facts();
-        LinkFacts link = new LinkFacts(
-                CHAIN,
-                own.links().get(0).validator(),
-                state,
-                60,
-                9,
-                ASKED + "/0/prevote",
-                reasons.errorCode() == null ? null : "the details",
-                null,
-                new MemberFacts.Answers(50_000L, 0, 0, null, false, null),
-                reasons);
-        MemberFacts facts = new MemberFacts(
-                own.version(),
-                List.of(link),
-                own.keys(),
-                own.disk(),
-                own.place(),
-                own.certificate(),
-                own.commits(),
-                own.timeMs(),
-                own.warnings(),
-                own.follows(),
-                own.relays(),
-                own.configuration(),
-                own.chains());
+        LinkFacts link = new LinkFactsBuilder(CHAIN, own.links().get(0).validator(), state)
+                .sinceSeconds(60)
+                .requests(9)
+                .lastAsked(ASKED + "/0/prevote")
+                .lastError(reasons.errorCode() == null ? null : "the details")
+                .answers(new MemberFacts.Answers(50_000L, 0, 0, null, false, null))
+                .reasons(reasons)
+                .build();
+        MemberFacts facts = new MemberFactsBuilder(own.version())
+                .links(List.of(link))
+                .keys(own.keys())
+                .disk(own.disk())
+                .place(own.place())
+                .certificate(own.certificate())
+                .commits(own.commits())
+                .timeMs(own.timeMs())
+                .warnings(own.warnings())
+                .follows(own.follows())
+                .relays(own.relays())
+                .configuration(own.configuration())
+                .chains(own.chains())
+                .build();
         ClusterReport report = new ClusterReport(
                 true,
                 null,
@@ -189,7 +188,7 @@ class ReasonAdviceTest {
                 1,
                 1,
                 List.of(new ClusterReport.Member(
-                        "a", member.nonce(), member.address(), "leader", true, null, null, facts)),
+                        "a", member.nonce(), member.address(), "leader", true, null, null, facts, false)),
                 real.keys(),
                 List.of(),
                 real.health());

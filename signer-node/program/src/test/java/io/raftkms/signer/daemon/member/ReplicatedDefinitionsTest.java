@@ -14,6 +14,7 @@ import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.ledger.Definition;
 import io.raftkms.protocol.files.SecretSeed;
 import io.raftkms.signer.admin.api.ChainDefinition;
+import io.raftkms.signer.admin.api.ChainDefinitionBuilder;
 import io.raftkms.signer.admin.api.ChainDraft;
 import io.raftkms.signer.daemon.definitions.Definitions;
 import io.raftkms.signer.home.definitions.DefinitionStatement;
@@ -63,20 +64,8 @@ class ReplicatedDefinitionsTest {
             List<String> followers = new ArrayList<>(members.names());
             followers.remove(members.leader());
             Definitions asked = members.member(followers.get(0)).definitions();
-            ChainDefinition first = new ChainDefinition(
-                    "c-2",
-                    members.key().publicKey().hex(),
-                    null,
-                    List.of(),
-                    List.of(),
-                    List.of(),
-                    null,
-                    false,
-                    false,
-                    false,
-                    false,
-                    false,
-                    null);
+            ChainDefinition first =
+                    new ChainDefinitionBuilder("c-2", members.key().publicKey().hex()).build();
             ChainDefinition second = first.withRemoved(true);
 
             assertThat(asked.changeChain("c-2", none -> first)).isTrue();
@@ -186,7 +175,10 @@ class ReplicatedDefinitionsTest {
         members.start(List.of(name));
         MemberSettings.Member joiner =
                 members.member(name).member().group().named(name).orElseThrow();
-        changeGroup(members, new GroupChange.Add(joiner), group -> group.isVoterWithKeys(joiner.id()));
+        changeGroup(
+                members,
+                new GroupChange.Add(joiner, answer -> Optional.empty()),
+                group -> group.isVoterWithKeys(joiner.id()));
     }
 
     /** Repeats the change until it is committed: on a busy machine, leadership can move meanwhile. */

@@ -9,6 +9,7 @@ import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.protocol.files.SecretSeed;
 import io.raftkms.signer.admin.api.ChainDefinition;
 import io.raftkms.signer.admin.api.ChainDefinition.NextKey;
+import io.raftkms.signer.admin.api.ChainDefinitionBuilder;
 import io.raftkms.signer.admin.api.KeyDeletionRequest;
 import io.raftkms.signer.admin.calls.AdminRoute;
 import io.raftkms.signer.admin.calls.Poller;
@@ -179,8 +180,10 @@ class StoredKeyCommandsTest {
     }
 
     private static ChainDefinition chain(String id, String key, Integer threshold, NextKey next) {
-        return new ChainDefinition(
-                id, key, threshold, List.of(), List.of(), List.of(), null, false, false, false, false, false, next);
+        return new ChainDefinitionBuilder(id, key)
+                .threshold(threshold)
+                .next(next)
+                .build();
     }
 
     private void awaitUsable(String chain) {

@@ -8,6 +8,7 @@ import io.raftkms.consensus.storage.DataDirectory;
 import io.raftkms.consensus.storage.Identity;
 import io.raftkms.signer.admin.report.ClusterReport;
 import io.raftkms.signer.admin.report.MemberFacts;
+import io.raftkms.signer.admin.report.MemberFactsBuilder;
 import io.raftkms.signer.cli.options.MemberPlans;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.config.ConfigurationFile;
@@ -194,11 +195,13 @@ class GrowthHomesTest {
     }
 
     private static ClusterReport old() {
-        MemberFacts facts = new MemberFacts("1", List.of(), List.of(new MemberFacts.Key("c-1", "aa", true)));
+        MemberFacts facts = new MemberFactsBuilder("1")
+                .keys(List.of(new MemberFacts.Key("c-1", "aa", true)))
+                .build();
         ClusterReport.Member self = new ClusterReport.Member(
-                "one", "0101010101010101", "127.0.0.1:26670", "leader", true, null, null, facts);
+                "one", "0101010101010101", "127.0.0.1:26670", "leader", true, null, null, facts, false);
         return new ClusterReport(
-                true, null, null, "single-1", "one", "one", 1, 1, 1, List.of(self), List.of(), List.of());
+                true, null, null, "single-1", "one", "one", 1, 1, 1, List.of(self), List.of(), List.of(), null);
     }
 
     private static Configuration read(Path file) {
