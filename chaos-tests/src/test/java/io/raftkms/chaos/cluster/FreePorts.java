@@ -16,6 +16,8 @@ import java.util.stream.Stream;
  * Free loopback ports. They are below the range from which the system takes ports for outgoing connections, which come
  * and go at any time. Each test process has a range of its own and gives out no port twice, so the port of a member
  * that is down, or of a validator node that does not listen yet, stays free.
+ *
+ * <p>The module consensus has a class like this one, but the suites run without that module on their class path.
  */
 public final class FreePorts {
     private static final int FROM = 15_000;

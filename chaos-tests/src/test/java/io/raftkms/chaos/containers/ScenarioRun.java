@@ -33,7 +33,7 @@ final class ScenarioRun {
     private static final int FIRST_REASON = 20;
     private static final int LAST_REASON = 39;
 
-    private final TestBed testBed;
+    private final SharedContainers containers;
     private final Scenario scenario;
     private final Schedule schedule;
     private final Nodes nodes;
@@ -42,14 +42,14 @@ final class ScenarioRun {
     private final Laps laps;
 
     ScenarioRun(
-            TestBed testBed,
+            SharedContainers containers,
             Scenario scenario,
             Schedule schedule,
             Nodes nodes,
             Path observations,
             Random random,
             Laps laps) {
-        this.testBed = testBed;
+        this.containers = containers;
         this.scenario = scenario;
         this.schedule = schedule;
         this.nodes = nodes;
@@ -63,7 +63,7 @@ final class ScenarioRun {
         awaitSignatures(SIGNATURES);
         laps.over("until signatures");
         Targets targets =
-                new Targets(testBed.cluster(), testBed.network(), List.of(Nodes.HONEST, Nodes.HOSTILE), random);
+                new Targets(containers.cluster(), containers.network(), List.of(Nodes.HONEST, Nodes.HOSTILE), random);
         List<PastFault> events = new ArrayList<>();
         new Storm(entry -> entry.fault().on(targets, entry.victim()), nodes::nowNanos, events::add)
                 .run(schedule, Pace.fromNow());
@@ -71,7 +71,7 @@ final class ScenarioRun {
         List<String> faults = calmDown();
         laps.over("until all were back");
         long calm = nodes.nowNanos();
-        MajorityCheck check = new MajorityCheck(testBed.cluster(), random);
+        MajorityCheck check = new MajorityCheck(containers.cluster(), random);
         boolean allKilled = faults.isEmpty() && scenario.has(Trait.ALL_KILLED_AT_THE_END);
         if (allKilled) {
             // Kill while nodes ask: only then does a signature show that was released too early. No node reaches a
@@ -83,7 +83,7 @@ final class ScenarioRun {
         }
 
         List<Observation> seen = ObservationFiles.read(List.of(observations));
-        Judgement judgement = testBed.hearing().judge(seen);
+        Judgement judgement = containers.hearing().judge(seen);
         // The scenario's faults are not charged with waits and lost votes that come from killing all members.
         List<Observation> felt = honest(seen, calm);
         List<Impact> impacts = Verdict.impacts(events, felt);
@@ -114,7 +114,7 @@ final class ScenarioRun {
     private List<String> calmDown() throws InterruptedException {
         List<String> faults = new ArrayList<>();
         try {
-            testBed.cluster().awaitRecovery(READY, member -> ended(member, faults));
+            containers.cluster().awaitRecovery(READY, member -> ended(member, faults));
             awaitSignatures(SIGNATURES);
         } catch (ConditionTimeoutException stuck) {
             faults.add("did not come back: " + stuck.getMessage());
@@ -124,11 +124,11 @@ final class ScenarioRun {
 
     /** Handles a member that is down although everything is healed. */
     private void ended(String member, List<String> faults) {
-        long code = testBed.cluster().state(member).getExitCodeLong();
+        long code = containers.cluster().state(member).getExitCodeLong();
         if (!scenario.has(Trait.MEMBERS_END) || !isReasoned(code)) {
             faults.add(member + " ended with exit code " + code);
         }
-        testBed.cluster().start(member);
+        containers.cluster().start(member);
     }
 
     /**

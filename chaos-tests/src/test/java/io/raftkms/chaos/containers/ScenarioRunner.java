@@ -60,7 +60,7 @@ final class ScenarioRunner implements BeforeAllCallback, BeforeEachCallback, Aft
 
     @Override
     public void afterAll(ExtensionContext context) throws Exception {
-        TestBed shared = store.get(layout.name(), TestBed.class);
+        SharedContainers shared = store.get(layout.name(), SharedContainers.class);
         // Other layouts belong to one class each: their members would dial nodes in vain until all tests are over.
         if (shared != null && !layout.equals(Layout.BRIDGE)) {
             store.remove(layout.name());
@@ -69,8 +69,8 @@ final class ScenarioRunner implements BeforeAllCallback, BeforeEachCallback, Aft
     }
 
     /** The shared cluster. Makes a new one if there is none, or if a scenario failed on it. */
-    private TestBed testBed() throws Exception {
-        TestBed shared = store.get(layout.name(), TestBed.class);
+    private SharedContainers soundContainers() throws Exception {
+        SharedContainers shared = store.get(layout.name(), SharedContainers.class);
         if (shared != null && shared.isSound()) {
             return shared;
         }
@@ -78,43 +78,44 @@ final class ScenarioRunner implements BeforeAllCallback, BeforeEachCallback, Aft
             store.remove(layout.name());
             shared.close();
         }
-        TestBed testBed = TestBed.make(layout, new Random(SEED));
+        SharedContainers containers = SharedContainers.make(layout, new Random(SEED));
         // JUnit closes what is in the store after the last test of all.
-        store.put(layout.name(), testBed);
-        return testBed;
+        store.put(layout.name(), containers);
+        return containers;
     }
 
     /** Runs a scenario, and fails unless everything held. */
     Verdict run(Scenario scenario) throws Exception {
         Laps laps = new Laps();
-        TestBed testBed = testBed();
-        Path observations = testBed.newObservations();
-        try (Nodes nodes = new Nodes(testBed.cluster(), testBed.heights(), new Random(SEED + 1), observations)) {
-            Schedule schedule = Schedule.parse(scenario.script(), faults(testBed.cluster(), nodes, scenario.rate()));
-            Bundle bundle = bundle(testBed, schedule, scenario);
+        SharedContainers containers = soundContainers();
+        Path observations = containers.newObservations();
+        try (Nodes nodes = new Nodes(containers.cluster(), containers.heights(), new Random(SEED + 1), observations)) {
+            Schedule schedule = Schedule.parse(scenario.script(), faults(containers.cluster(), nodes, scenario.rate()));
+            Bundle bundle = bundle(containers, schedule, scenario);
             try {
                 // Needed even after a scenario that passed: a member that does not recover makes the next scenario
                 // fail.
-                testBed.prepare();
+                containers.prepare();
                 laps.over("until the cluster is whole");
-                Verdict verdict =
-                        new ScenarioRun(testBed, scenario, schedule, nodes, observations, new Random(SEED), laps).run();
+                Verdict verdict = new ScenarioRun(
+                                containers, scenario, schedule, nodes, observations, new Random(SEED), laps)
+                        .run();
                 System.out.print(name + ", " + laps + "\n" + verdict.text());
                 if (!verdict.passed()) {
-                    testBed.spoil();
+                    containers.spoil();
                     bundle.leave(verdict.text());
                 }
                 assertThat(verdict.faults()).isEmpty();
                 return verdict;
             } catch (Exception failed) {
-                testBed.spoil();
+                containers.spoil();
                 bundle.leave("it did not end: " + failed + "\n");
                 throw failed;
             }
         }
     }
 
-    private Bundle bundle(TestBed testBed, Schedule schedule, Scenario scenario) {
+    private Bundle bundle(SharedContainers containers, Schedule schedule, Scenario scenario) {
         Path directory = Program.find()
                 .home()
                 .resolve("chaos-tests/target/chaos-bundles")
@@ -135,7 +136,7 @@ final class ScenarioRunner implements BeforeAllCallback, BeforeEachCallback, Aft
                 scenario.rate(),
                 0,
                 again);
-        return new Bundle(directory, plan, testBed.observations(), testBed.cluster());
+        return new Bundle(directory, plan, containers.observations(), containers.cluster());
     }
 
     /** All faults by their word in scripts: those of any cluster, and those that only containers have. */

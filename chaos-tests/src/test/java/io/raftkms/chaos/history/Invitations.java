@@ -1,8 +1,8 @@
 package io.raftkms.chaos.history;
 
 import io.raftkms.chaos.cluster.Member;
+import io.raftkms.chaos.cluster.ProcessCluster.Place;
 import io.raftkms.chaos.cluster.Program;
-import io.raftkms.chaos.cluster.TestCluster.Place;
 import io.raftkms.chaos.history.Operation.Result;
 import java.io.IOException;
 import java.nio.file.Files;

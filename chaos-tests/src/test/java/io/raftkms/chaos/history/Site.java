@@ -5,9 +5,9 @@ import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftkms.chaos.cluster.FreePorts.MemberPorts;
 import io.raftkms.chaos.cluster.Member;
+import io.raftkms.chaos.cluster.ProcessCluster;
+import io.raftkms.chaos.cluster.ProcessCluster.Place;
 import io.raftkms.chaos.cluster.Program;
-import io.raftkms.chaos.cluster.TestCluster;
-import io.raftkms.chaos.cluster.TestCluster.Place;
 import io.raftkms.chaos.faults.Fault;
 import io.raftkms.chaos.faults.Nemesis;
 import io.raftkms.chaos.faults.Network;
@@ -30,14 +30,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
-/** The operator's hosts: a {@link TestCluster} whose members come and go, behind a {@link Network} that can be cut. */
+/** The operator's hosts: a {@link ProcessCluster} whose members come and go, behind a {@link Network} that can be cut. */
 final class Site implements AutoCloseable {
     private static final String BEHIND_PROXY = "127.0.1.1";
 
     private final Path directory;
     private final Set<Trait> layout;
     private final boolean proxied;
-    private final TestCluster cluster;
+    private final ProcessCluster cluster;
     private final Network network;
     private final Map<String, Place> places = new HashMap<>();
     private final AtomicInteger files = new AtomicInteger();
@@ -55,7 +55,7 @@ final class Site implements AutoCloseable {
         this.directory = directory;
         layout = new HashSet<>(history.layout());
         proxied = history.steps().stream().anyMatch(step -> step.mishap() == Mishap.PARTITION);
-        cluster = TestCluster.of(program, directory, "");
+        cluster = ProcessCluster.of(program, directory, "");
         network = new Network(cluster::processes, new Random(0));
     }
 
@@ -68,7 +68,7 @@ final class Site implements AutoCloseable {
         return layout.contains(trait);
     }
 
-    TestCluster cluster() {
+    ProcessCluster cluster() {
         return cluster;
     }
 

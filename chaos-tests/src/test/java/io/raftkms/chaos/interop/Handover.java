@@ -1,8 +1,8 @@
 package io.raftkms.chaos.interop;
 
 import io.raftkms.chaos.cluster.ConsensusKey;
+import io.raftkms.chaos.cluster.ProcessCluster;
 import io.raftkms.chaos.cluster.Program;
-import io.raftkms.chaos.cluster.TestCluster;
 import io.raftkms.chaos.interop.Interop.TrialResult;
 import io.raftkms.chaos.judge.Canonical.MalformedException;
 import java.io.IOException;
@@ -50,7 +50,7 @@ final class Handover {
     }
 
     /** The members must refuse the key while the node signs: they watch the chain before they accept it. */
-    void refusedWhileTheNodeSigns(TestCluster cluster) throws IOException, InterruptedException {
+    void refusedWhileTheNodeSigns(ProcessCluster cluster) throws IOException, InterruptedException {
         Path early = written.resolveSibling("early.json");
         Files.copy(home.stateFile(), early);
         String rpc = "http://127.0.0.1:" + home.rpcPort();
@@ -81,7 +81,7 @@ final class Handover {
     }
 
     /** The members continue from the node's state file, and then export one. */
-    void throughMembers(TestCluster cluster, String address) throws IOException, InterruptedException {
+    void throughMembers(ProcessCluster cluster, String address) throws IOException, InterruptedException {
         cluster.onLeader("state", "import", "--chain-id", chainId, "--old-signer-stopped", written.toString());
         cluster.awaitReady(MINUTE);
         home.signBy(address);

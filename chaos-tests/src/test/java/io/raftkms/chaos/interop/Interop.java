@@ -3,9 +3,9 @@ package io.raftkms.chaos.interop;
 import io.raftkms.chaos.cluster.ConsensusKey;
 import io.raftkms.chaos.cluster.FreePorts;
 import io.raftkms.chaos.cluster.Member;
+import io.raftkms.chaos.cluster.ProcessCluster;
+import io.raftkms.chaos.cluster.ProcessCluster.Place;
 import io.raftkms.chaos.cluster.Program;
-import io.raftkms.chaos.cluster.TestCluster;
-import io.raftkms.chaos.cluster.TestCluster.Place;
 import io.raftkms.chaos.cluster.Workplace;
 import io.raftkms.chaos.interop.Chain.NodeRpc;
 import io.raftkms.chaos.interop.NodeHome.NodeRelease;
@@ -330,8 +330,8 @@ public final class Interop {
             Handover handover = new Handover(home, chain, directory, CHAIN_ID);
             handover.startAlone();
             ConsensusKey key = handover.copyKey();
-            TestCluster cluster =
-                    opened(TestCluster.create(trial.signers(), directory, CHAIN_ID, List.of(address), key.file()));
+            ProcessCluster cluster =
+                    opened(ProcessCluster.create(trial.signers(), directory, CHAIN_ID, List.of(address), key.file()));
             try {
                 cluster.start();
                 handover.refusedWhileTheNodeSigns(cluster);
@@ -348,7 +348,7 @@ public final class Interop {
         private TrialResult withCluster(NodeHome home, Chain chain, String address)
                 throws IOException, InterruptedException, MalformedException {
             ConsensusKey key = home.takeKey(directory.resolve("priv_validator_key.json"));
-            TestCluster cluster = opened(TestCluster.create(
+            ProcessCluster cluster = opened(ProcessCluster.create(
                     trial.signers(),
                     directory,
                     CHAIN_ID,

@@ -2,9 +2,9 @@ package io.raftkms.chaos.interop;
 
 import io.raftkms.chaos.cluster.ConsensusKey;
 import io.raftkms.chaos.cluster.Member;
+import io.raftkms.chaos.cluster.ProcessCluster;
+import io.raftkms.chaos.cluster.ProcessCluster.Place;
 import io.raftkms.chaos.cluster.Program;
-import io.raftkms.chaos.cluster.TestCluster;
-import io.raftkms.chaos.cluster.TestCluster.Place;
 import io.raftkms.chaos.cluster.Workplace;
 import io.raftkms.chaos.interop.NodeHome.NodeRelease;
 import io.raftkms.chaos.judge.Canonical;
@@ -212,7 +212,7 @@ public final class Marks {
                                 new OldSigner(key, chain.home(Validators.OLD).socket(), observer);
                         RelayRecorder relay = RelayRecorder.start(
                                 "new", relayed, chain.home(Validators.NEW).socket(), after, Clock.systemUTC());
-                        TestCluster members = TestCluster.create(
+                        ProcessCluster members = ProcessCluster.create(
                                 program,
                                 directory,
                                 Validators.chainId(),
@@ -239,7 +239,7 @@ public final class Marks {
             }
         }
 
-        private record Move(Validators chain, OldSigner old, TestCluster members, Path seen) {
+        private record Move(Validators chain, OldSigner old, ProcessCluster members, Path seen) {
             /** The last height at which the new node asked for a precommit; 0 without one. */
             long precommitAsked() throws IOException, MalformedException {
                 return ObservationFiles.read(List.of(seen)).stream()

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.raftkms.chaos.cluster.Member;
+import io.raftkms.chaos.cluster.ProcessCluster;
 import io.raftkms.chaos.cluster.Program;
-import io.raftkms.chaos.cluster.TestCluster;
 import io.raftkms.chaos.cluster.Workplace;
 import io.raftkms.chaos.judge.Canonical;
 import io.raftkms.chaos.judge.Canonical.Block;
@@ -51,7 +51,7 @@ class AuditLifecycle {
 
     @Test
     void auditsOfAClusterVerifyAndChangesAreNamed() throws Exception {
-        TestCluster cluster = validator.running();
+        ProcessCluster cluster = validator.running();
         validator.sign(1, 3);
         logFromWarningsOn(cluster);
         askedForTwoBlocks(cluster);
@@ -87,7 +87,7 @@ class AuditLifecycle {
      * Also changes the format of a line, which is read at a start only. The warning about that shows that the new level
      * is in use.
      */
-    private void logFromWarningsOn(TestCluster cluster) throws Exception {
+    private void logFromWarningsOn(ProcessCluster cluster) throws Exception {
         assertThat(logs(cluster)).as("at the level of a start").contains(" INFO ", "signed precommit:");
         for (Member member : cluster.members()) {
             String text = Files.readString(member.configuration());
@@ -99,7 +99,7 @@ class AuditLifecycle {
         }
     }
 
-    private void askedForTwoBlocks(TestCluster cluster) throws Exception {
+    private void askedForTwoBlocks(ProcessCluster cluster) throws Exception {
         try (ValidatorNode node = validator.node()) {
             node.awaitPublicKey();
             assertThat(node.ask(prevote(FIRST))).isInstanceOf(Answer.Signed.class);
@@ -142,7 +142,7 @@ class AuditLifecycle {
     }
 
     /** A line stays in memory for up to a second, and a killed member loses it. */
-    private static void awaitWritten(TestCluster cluster) {
+    private static void awaitWritten(ProcessCluster cluster) {
         Awaitility.await("all lines on disk").atMost(LIMIT).until(() -> {
             StringBuilder all = new StringBuilder();
             for (Member member : cluster.members()) {
@@ -264,7 +264,7 @@ class AuditLifecycle {
         return found;
     }
 
-    private static String logs(TestCluster cluster) throws IOException {
+    private static String logs(ProcessCluster cluster) throws IOException {
         StringBuilder all = new StringBuilder();
         for (Member member : cluster.members()) {
             all.append(Files.readString(member.log()));

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkms.chaos.cluster.Cluster.LedgerView;
 import io.raftkms.chaos.cluster.Member;
-import io.raftkms.chaos.cluster.TestCluster;
+import io.raftkms.chaos.cluster.ProcessCluster;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.MethodOrderer;
@@ -24,7 +24,7 @@ class ComingAndGoingLifecycle {
     @RegisterExtension
     static final TestValidator VALIDATOR = new TestValidator("coming");
 
-    private static TestCluster cluster;
+    private static ProcessCluster cluster;
 
     @BeforeEach
     void thereIsACluster() throws Exception {

@@ -3,8 +3,8 @@ package io.raftkms.chaos.lifecycle;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkms.chaos.cluster.FreePorts;
+import io.raftkms.chaos.cluster.ProcessCluster;
 import io.raftkms.chaos.cluster.Program;
-import io.raftkms.chaos.cluster.TestCluster;
 import io.raftkms.chaos.run.InCi;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,7 +28,7 @@ class ConformanceLifecycle {
         List<String> nodes = FreePorts.take(3).stream()
                 .map(port -> "tcp://127.0.0.1:" + port)
                 .toList();
-        TestCluster cluster = VALIDATOR.cluster(VALIDATOR.program(), nodes);
+        ProcessCluster cluster = VALIDATOR.cluster(VALIDATOR.program(), nodes);
         cluster.start();
         cluster.enrolNewChain();
         List<String> command = new ArrayList<>(

@@ -4,9 +4,9 @@ import static io.raftkms.chaos.lifecycle.TestValidator.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkms.chaos.cluster.Member;
+import io.raftkms.chaos.cluster.ProcessCluster;
+import io.raftkms.chaos.cluster.ProcessCluster.Place;
 import io.raftkms.chaos.cluster.Program;
-import io.raftkms.chaos.cluster.TestCluster;
-import io.raftkms.chaos.cluster.TestCluster.Place;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
@@ -31,7 +31,7 @@ class CopiedKeyLifecycle {
     private CommittedChain chain;
 
     @AutoClose
-    private TestCluster cluster;
+    private ProcessCluster cluster;
 
     @Test
     void keyNeverSignsWhereTheChainHasASignatureOfIt() throws Exception {
@@ -83,8 +83,8 @@ class CopiedKeyLifecycle {
     }
 
     /** What is tested is the same with any number of members. */
-    private TestCluster alone() throws Exception {
-        return TestCluster.create(
+    private ProcessCluster alone() throws Exception {
+        return ProcessCluster.create(
                 validator.program(),
                 Files.createDirectory(validator.directory().resolve("one")),
                 validator.chainId(),

@@ -4,7 +4,7 @@ import static io.raftkms.chaos.lifecycle.TestValidator.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkms.chaos.cluster.Member;
-import io.raftkms.chaos.cluster.TestCluster;
+import io.raftkms.chaos.cluster.ProcessCluster;
 import io.raftkms.chaos.faults.Machine.Call;
 import io.raftkms.chaos.faults.Machine.DiskError;
 import io.raftkms.chaos.faults.PreloadedMachine;
@@ -56,7 +56,7 @@ class DiskFaultsLifecycle {
     static final TestValidator VALIDATOR = new TestValidator("raftkms-disk");
 
     private final Map<Member, PreloadedMachine> disks = new LinkedHashMap<>();
-    private TestCluster cluster;
+    private ProcessCluster cluster;
     private Load load;
 
     /** A fault, and what the member reports about it. */

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.raftkms.chaos.cluster.Member;
+import io.raftkms.chaos.cluster.ProcessCluster;
 import io.raftkms.chaos.cluster.Program;
-import io.raftkms.chaos.cluster.TestCluster;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -33,7 +33,7 @@ class DrillLifecycle {
     @RegisterExtension
     static final TestValidator VALIDATOR = new TestValidator("drill");
 
-    private static TestCluster cluster;
+    private static ProcessCluster cluster;
     private static long first = 1;
 
     @BeforeAll
@@ -86,10 +86,10 @@ class DrillLifecycle {
     /** Restarts killed members, as a unit with Restart= does. */
     private static final class Supervisor implements AutoCloseable {
         private final ScheduledExecutorService watch = Executors.newSingleThreadScheduledExecutor();
-        private final TestCluster cluster;
+        private final ProcessCluster cluster;
         private final AtomicInteger restarts = new AtomicInteger();
 
-        Supervisor(TestCluster cluster) {
+        Supervisor(ProcessCluster cluster) {
             this.cluster = cluster;
             watch.scheduleWithFixedDelay(this::look, 100, 100, TimeUnit.MILLISECONDS);
         }

@@ -4,7 +4,7 @@ import static io.raftkms.chaos.lifecycle.TestValidator.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkms.chaos.cluster.Member;
-import io.raftkms.chaos.cluster.TestCluster;
+import io.raftkms.chaos.cluster.ProcessCluster;
 import io.raftkms.chaos.faults.Machine;
 import io.raftkms.chaos.faults.PreloadedMachine;
 import io.raftkms.chaos.faults.PreloadedMachine.FaultLibrary;
@@ -29,7 +29,7 @@ final class FaultyCluster implements AutoCloseable {
     private static final int RATE = 20;
 
     private final TestValidator validator;
-    private final TestCluster cluster;
+    private final ProcessCluster cluster;
     private final Map<Member, PreloadedMachine> machines = new LinkedHashMap<>();
     private final Load load;
     private final FaultLibrary library;
@@ -68,7 +68,7 @@ final class FaultyCluster implements AutoCloseable {
         machines.remove(member);
     }
 
-    TestCluster cluster() {
+    ProcessCluster cluster() {
         return cluster;
     }
 

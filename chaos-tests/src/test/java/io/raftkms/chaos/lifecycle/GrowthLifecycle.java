@@ -8,8 +8,8 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.raftkms.chaos.cluster.ChildProcess;
 import io.raftkms.chaos.cluster.FreePorts.MemberPorts;
 import io.raftkms.chaos.cluster.Member;
+import io.raftkms.chaos.cluster.ProcessCluster;
 import io.raftkms.chaos.cluster.Program;
-import io.raftkms.chaos.cluster.TestCluster;
 import io.raftkms.chaos.run.InCi;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -65,7 +65,7 @@ class GrowthLifecycle {
             assertThat(JSON.readTree(grow(old, "--yes", "--json")))
                     .as("again, when the old member is gone")
                     .isEqualTo(report);
-            TestCluster three = validator.emptyCluster();
+            ProcessCluster three = validator.emptyCluster();
             for (int i = 0; i < NAMES.size(); i++) {
                 String name = NAMES.get(i);
                 three.join(name, grown.resolve(name), ports.get(i).http()).start();
@@ -128,7 +128,7 @@ class GrowthLifecycle {
     }
 
     /** What an operator may find on the host, and what a new cluster takes. */
-    private void assertTakesNothingElse(TestCluster three) throws Exception {
+    private void assertTakesNothingElse(ProcessCluster three) throws Exception {
         Path old = Files.writeString(
                 validator.directory().resolve("old.json"), "{\"height\":\"1\",\"round\":0,\"step\":3}");
         Member leader = three.awaitLeader();
@@ -193,7 +193,7 @@ class GrowthLifecycle {
     }
 
     /** Runs the lines that the command printed for the new leader. */
-    private void follow(TestCluster three, JsonNode lines) {
+    private void follow(ProcessCluster three, JsonNode lines) {
         assertThat(lines).hasSize(1);
         String line = lines.get(0).asText();
         String begin = "raftkms state import -c HOME/raftkms.toml ";

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.raftkms.chaos.cluster.Member;
+import io.raftkms.chaos.cluster.ProcessCluster;
 import io.raftkms.chaos.cluster.Program;
-import io.raftkms.chaos.cluster.TestCluster;
 import io.raftkms.chaos.judge.Canonical.Position;
 import io.raftkms.chaos.run.InCi;
 import java.io.IOException;
@@ -40,7 +40,7 @@ class HandoverLifecycle {
     void sealedKeySignsInTheNextClusterOnlyAboveItsSeal() throws Exception {
         Path state = write("old.json", "{\n  \"height\": \"10\",\n  \"round\": 0,\n  \"step\": 3\n}");
         Path exported = validator.directory().resolve("exported.json");
-        try (TestCluster first = waiting()) {
+        try (ProcessCluster first = waiting()) {
             assertThat(imported(first, state)).contains("height\" : 10", "priv_validator_state.json");
             first.awaitReady(LIMIT);
             assertThat(bench(10, 1)).as("at the file's height").isEqualTo(REFUSED);
@@ -78,7 +78,7 @@ class HandoverLifecycle {
         assertThat(file.path("height").textValue()).isEqualTo("13");
         assertThat(file.path("signature").textValue()).isNotEmpty();
 
-        try (TestCluster second = waiting()) {
+        try (ProcessCluster second = waiting()) {
             assertThat(imported(second, exported)).contains("\"note\" : null");
             second.awaitReady(LIMIT);
             assertThat(bench(13, 1)).as("below the seal").isEqualTo(REFUSED);
@@ -92,7 +92,7 @@ class HandoverLifecycle {
                 "tmkms.json",
                 "{\"height\":\"7\",\"round\":\"0\",\"step\":2,\"block_id\":{\"hash\":\"\",\"parts\":{\"total\":0,\"hash\":\"\"}}}");
         Path exported = validator.directory().resolve("state.json");
-        try (TestCluster cluster = waiting()) {
+        try (ProcessCluster cluster = waiting()) {
             dryRunShowsTheAgeOfTheFile(cluster, state);
             assertThat(imported(cluster, state)).contains("tmkms state file");
             cluster.awaitReady(LIMIT);
@@ -138,7 +138,7 @@ class HandoverLifecycle {
         assertThat(file.path("block_id").path("hash").textValue()).hasSize(64);
     }
 
-    private static void dryRunShowsTheAgeOfTheFile(TestCluster cluster, Path state) throws Exception {
+    private static void dryRunShowsTheAgeOfTheFile(ProcessCluster cluster, Path state) throws Exception {
         Files.setLastModifiedTime(
                 state, FileTime.from(Instant.now().minus(Duration.ofHours(3)).minus(Duration.ofMinutes(20))));
 
@@ -151,7 +151,7 @@ class HandoverLifecycle {
     }
 
     /** Before this, the key is paused and its mark is at height 9. */
-    private static void markIsSetBackAtATerminal(TestCluster cluster) throws Exception {
+    private static void markIsSetBackAtATerminal(ProcessCluster cluster) throws Exception {
         String reason = "the chain was restarted at 8";
         Program.Outcome lowered = cluster.onLeaderAtTerminal(
                 CHAIN + "\nforget\n" + reason + "\n",
@@ -183,7 +183,7 @@ class HandoverLifecycle {
     }
 
     /** Before this, the key's mark is at height 9. */
-    private void markIsSetUpAndSigningHaltsAtAHeight(TestCluster cluster) throws Exception {
+    private void markIsSetUpAndSigningHaltsAtAHeight(ProcessCluster cluster) throws Exception {
         assertThat(cluster.onLeader("state", "raise", "--chain-id", CHAIN, "--height", "12"))
                 .contains("nothing is signed at or below height 12 on chain " + CHAIN);
         Path higher = write("higher.json", "{\n  \"height\": \"14\",\n  \"round\": 0,\n  \"step\": 3\n}");
@@ -200,7 +200,7 @@ class HandoverLifecycle {
         assertThat(cluster.awaitEqualLedgers(LIMIT).highest()).contains(new Position(18, 0, Position.PRECOMMIT));
     }
 
-    private void bundleVerifies(TestCluster cluster) throws Exception {
+    private void bundleVerifies(ProcessCluster cluster) throws Exception {
         Path bundle = validator.directory().resolve("bundle.json");
         cluster.onLeader("state", "export", "--chain-id", CHAIN, "--out", bundle.toString());
         String ca = cluster.homes().resolve("ca").resolve("ca.pem").toString();
@@ -218,7 +218,7 @@ class HandoverLifecycle {
                 .orElse("none");
     }
 
-    private static void assertRefused(TestCluster cluster, int exitCode, String code, String... words)
+    private static void assertRefused(ProcessCluster cluster, int exitCode, String code, String... words)
             throws IOException, InterruptedException {
         List<String> line = new ArrayList<>(List.of("state", "export", "--chain-id", CHAIN, "--final"));
         line.addAll(List.of(words));
@@ -228,14 +228,14 @@ class HandoverLifecycle {
     }
 
     /** Three running members whose key is not enrolled yet. */
-    private TestCluster waiting() throws IOException, InterruptedException {
-        TestCluster cluster = validator.cluster();
+    private ProcessCluster waiting() throws IOException, InterruptedException {
+        ProcessCluster cluster = validator.cluster();
         cluster.start();
         cluster.awaitLeader();
         return cluster;
     }
 
-    private static String imported(TestCluster cluster, Path state) {
+    private static String imported(ProcessCluster cluster, Path state) {
         return cluster.onLeader(
                 "state", "import", "--chain-id", CHAIN, "--old-signer-stopped", "--json", state.toString());
     }

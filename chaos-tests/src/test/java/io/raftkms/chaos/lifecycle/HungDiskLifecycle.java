@@ -4,7 +4,7 @@ import static io.raftkms.chaos.lifecycle.TestValidator.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkms.chaos.cluster.Member;
-import io.raftkms.chaos.cluster.TestCluster;
+import io.raftkms.chaos.cluster.ProcessCluster;
 import io.raftkms.chaos.faults.Machine.Call;
 import io.raftkms.chaos.faults.Machine.Moment;
 import io.raftkms.chaos.judge.Observation;
@@ -45,7 +45,7 @@ class HungDiskLifecycle {
     void anotherMemberSignsWhileTheLeadersDiskHangs() throws Exception {
         List<Duration> gaps = new ArrayList<>();
         try (FaultyCluster members = new FaultyCluster(validator, false)) {
-            TestCluster cluster = members.cluster();
+            ProcessCluster cluster = members.cluster();
             for (int run = 0; run < MEASURED.orElse(2 * HANGS.size()); run++) {
                 Moment hang = HANGS.get(run % HANGS.size());
                 boolean withLink = run % 2 == 0;
@@ -94,7 +94,7 @@ class HungDiskLifecycle {
     @Test
     void aFollowerPassesRequestsOnWhileItsDiskHangs() throws Exception {
         try (FaultyCluster members = new FaultyCluster(validator, false)) {
-            TestCluster cluster = members.cluster();
+            ProcessCluster cluster = members.cluster();
             Member follower = cluster.awaitLinkHolder(LIMIT);
             cluster.transferTo(cluster.other(follower));
 
@@ -152,7 +152,7 @@ class HungDiskLifecycle {
     }
 
     /** A member whose disk has hung for long stays out of elections for a while, and its status says so. */
-    private static void awaitHealthy(TestCluster cluster) {
+    private static void awaitHealthy(ProcessCluster cluster) {
         cluster.awaitReady(LIMIT);
         Awaitility.await("no disk counts as slow")
                 .atMost(LIMIT)

@@ -4,8 +4,8 @@ import static io.raftkms.chaos.lifecycle.TestValidator.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkms.chaos.cluster.Member;
+import io.raftkms.chaos.cluster.ProcessCluster;
 import io.raftkms.chaos.cluster.Program;
-import io.raftkms.chaos.cluster.TestCluster;
 import io.raftkms.chaos.cluster.Workplace;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,7 +37,7 @@ class LostDataLifecycle {
         assertThat(again.exitCode()).isEqualTo(REFUSED);
         assertThat(again.errors()).contains("docs/recover.md#a-single-member");
 
-        TestCluster one = validator.emptyCluster();
+        ProcessCluster one = validator.emptyCluster();
         Member fresh = SingleMember.made(validator, one, "two");
         Path kept = Files.copy(signed, fresh.configuration().resolveSibling("signed.json"));
         fresh.start();

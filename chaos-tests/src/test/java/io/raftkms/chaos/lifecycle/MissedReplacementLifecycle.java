@@ -3,7 +3,7 @@ package io.raftkms.chaos.lifecycle;
 import static io.raftkms.chaos.lifecycle.TestValidator.LIMIT;
 
 import io.raftkms.chaos.cluster.Member;
-import io.raftkms.chaos.cluster.TestCluster;
+import io.raftkms.chaos.cluster.ProcessCluster;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -18,7 +18,7 @@ class MissedReplacementLifecycle {
     /** With the new member it is two of three, and only the new one has the newest entries. */
     @Test
     void itSignsOnWithTheNewMemberAlone() throws Exception {
-        TestCluster cluster = validator.running();
+        ProcessCluster cluster = validator.running();
         validator.sign(1, 2);
         Member stays = cluster.member("a");
         Member away = cluster.member("b");

@@ -4,7 +4,7 @@ import static io.raftkms.chaos.lifecycle.TestValidator.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkms.chaos.cluster.Member;
-import io.raftkms.chaos.cluster.TestCluster;
+import io.raftkms.chaos.cluster.ProcessCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,7 +25,7 @@ class MovedMemberLifecycle {
     /** The log keeps the address with which the member was added. */
     @Test
     void itLeadsAndTheOthersPassRequestsToItsNewAddress() throws Exception {
-        TestCluster cluster = validator.running();
+        ProcessCluster cluster = validator.running();
         Member moved = cluster.member("c");
         moved.stop();
         for (Member member : cluster.members()) {
@@ -56,7 +56,7 @@ class MovedMemberLifecycle {
     /** Raft would work, because a leader makes the connections itself. */
     @Test
     void itDoesNotLeadWhileTheOthersHaveItsOldAddress() throws Exception {
-        TestCluster cluster = validator.running();
+        ProcessCluster cluster = validator.running();
         Member moved = cluster.member("c");
         cluster.transferTo(moved);
         moved.stop();
@@ -78,7 +78,7 @@ class MovedMemberLifecycle {
         Files.writeString(configuration, text.substring(0, host) + NEW + text.substring(host + OLD.length()));
     }
 
-    private void renew(TestCluster cluster, Member member) throws Exception {
+    private void renew(ProcessCluster cluster, Member member) throws Exception {
         Path request = member.configuration().resolveSibling("tls").resolve("member.csr");
         Path certificate = validator.directory().resolve("moved.pem");
         member.command("cluster", "cert", "request");

@@ -4,8 +4,8 @@ import static io.raftkms.chaos.lifecycle.TestValidator.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkms.chaos.cluster.Member;
+import io.raftkms.chaos.cluster.ProcessCluster;
 import io.raftkms.chaos.cluster.Program;
-import io.raftkms.chaos.cluster.TestCluster;
 import java.nio.file.Files;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
@@ -26,7 +26,7 @@ class NewChainIdLifecycle {
 
     @Test
     void signsOnUnderTheNewIdAfterTheLeaderDiedAndTheOldOneIsRetired() throws Exception {
-        TestCluster cluster = VALIDATOR.running();
+        ProcessCluster cluster = VALIDATOR.running();
         for (Member member : cluster.members()) {
             String text = Files.readString(member.configuration());
             Files.writeString(member.configuration(), text.replace('"' + VALIDATOR.chainId() + '"', '"' + NEXT + '"'));
@@ -53,7 +53,7 @@ class NewChainIdLifecycle {
     }
 
     /** Runs exactly the command that the status shows. */
-    private static void retire(String status, TestCluster cluster) {
+    private static void retire(String status, ProcessCluster cluster) {
         String command = status.lines()
                 .filter(line -> line.contains("raftkms chain remove"))
                 .map(line -> line.substring(line.indexOf("raftkms chain remove")))

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.raftkms.chaos.cluster.FreePorts.MemberPorts;
 import io.raftkms.chaos.cluster.Member;
-import io.raftkms.chaos.cluster.TestCluster;
+import io.raftkms.chaos.cluster.ProcessCluster;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,7 +23,8 @@ record Newcomer(Member member, String argument) {
      *
      * @param change the words after {@code cluster} in the first step: add, or replace and the name of the old member
      */
-    static Newcomer make(TestValidator validator, TestCluster cluster, String name, String... change) throws Exception {
+    static Newcomer make(TestValidator validator, ProcessCluster cluster, String name, String... change)
+            throws Exception {
         MemberPorts ports = MemberPorts.take();
         Path home = validator.directory().resolve(name);
         List<String> words = new ArrayList<>(List.of("cluster"));

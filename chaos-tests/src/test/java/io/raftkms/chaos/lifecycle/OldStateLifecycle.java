@@ -9,8 +9,8 @@ import io.raftkms.chaos.cluster.ChildProcess;
 import io.raftkms.chaos.cluster.Cluster.LedgerView;
 import io.raftkms.chaos.cluster.FreePorts;
 import io.raftkms.chaos.cluster.Member;
+import io.raftkms.chaos.cluster.ProcessCluster;
 import io.raftkms.chaos.cluster.Program;
-import io.raftkms.chaos.cluster.TestCluster;
 import io.raftkms.chaos.cluster.Workplace;
 import io.raftkms.chaos.judge.Canonical.Position;
 import io.raftkms.chaos.run.InCi;
@@ -39,7 +39,7 @@ class OldStateLifecycle {
     static final TestValidator VALIDATOR = new TestValidator("oldstate");
 
     private static Program program;
-    private static TestCluster cluster;
+    private static ProcessCluster cluster;
     private static Member b;
 
     private interface Damage {
@@ -54,7 +54,7 @@ class OldStateLifecycle {
         b = cluster.member("b");
     }
 
-    private static TestCluster aClusterThatHasSigned() throws Exception {
+    private static ProcessCluster aClusterThatHasSigned() throws Exception {
         cluster = VALIDATOR.running();
         b = cluster.member("b");
         sign();

@@ -4,7 +4,7 @@ import static io.raftkms.chaos.lifecycle.TestValidator.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkms.chaos.cluster.ChildProcess;
-import io.raftkms.chaos.cluster.TestCluster;
+import io.raftkms.chaos.cluster.ProcessCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.concurrent.TimeUnit;
@@ -25,7 +25,7 @@ class OneTerminalLifecycle {
 
     @Test
     void killedMemberIsToldWhileTheOthersSignOnAndAStoppedBenchReports() throws Exception {
-        TestCluster cluster = validator.cluster();
+        ProcessCluster cluster = validator.cluster();
         try (ChildProcess run = start("run", "cluster", "run", cluster.homes().toString())) {
             cluster.enrolNewChain();
             try (ChildProcess bench = start(

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkms.chaos.cluster.Cluster.ClusterStatus;
 import io.raftkms.chaos.cluster.Member;
+import io.raftkms.chaos.cluster.ProcessCluster;
 import io.raftkms.chaos.cluster.Program;
-import io.raftkms.chaos.cluster.TestCluster;
 import io.raftkms.chaos.judge.Canonical.Position;
 import io.raftkms.chaos.run.InCi;
 import java.nio.file.Files;
@@ -37,7 +37,7 @@ class PlannedWorkLifecycle {
     @RegisterExtension
     static final TestValidator VALIDATOR = new TestValidator("planned");
 
-    private static TestCluster cluster;
+    private static ProcessCluster cluster;
 
     @BeforeEach
     void allStandAndNoneIsDrained() throws Exception {

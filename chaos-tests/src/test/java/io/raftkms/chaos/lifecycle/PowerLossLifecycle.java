@@ -4,7 +4,7 @@ import static io.raftkms.chaos.lifecycle.TestValidator.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkms.chaos.cluster.Member;
-import io.raftkms.chaos.cluster.TestCluster;
+import io.raftkms.chaos.cluster.ProcessCluster;
 import io.raftkms.chaos.faults.Machine.Call;
 import io.raftkms.chaos.faults.Machine.Moment;
 import io.raftkms.chaos.faults.PreloadedMachine;
@@ -154,7 +154,7 @@ class PowerLossLifecycle {
     @Test
     @Order(Integer.MAX_VALUE)
     void aHostThatLosesPowerWhileItsMemberJoinsGoesOnJoining() throws Exception {
-        TestCluster cluster = faulty.cluster();
+        ProcessCluster cluster = faulty.cluster();
         Member old = cluster.member("c");
         Newcomer fresh = Newcomer.make(VALIDATOR, cluster, "d", "replace", "c");
         PreloadedMachine machine = faulty.take(fresh.member());

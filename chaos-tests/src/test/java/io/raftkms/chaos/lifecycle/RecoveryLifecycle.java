@@ -6,8 +6,8 @@ import io.raftkms.chaos.cluster.ChildProcess;
 import io.raftkms.chaos.cluster.FreePorts.MemberPorts;
 import io.raftkms.chaos.cluster.HttpPage;
 import io.raftkms.chaos.cluster.Member;
+import io.raftkms.chaos.cluster.ProcessCluster;
 import io.raftkms.chaos.cluster.Program;
-import io.raftkms.chaos.cluster.TestCluster;
 import io.raftkms.chaos.cluster.Workplace;
 import java.io.IOException;
 import java.net.http.HttpClient;
@@ -73,7 +73,7 @@ class RecoveryLifecycle {
 
     @Test
     void pageLeadsFromALostMajorityToAClusterThatSignsAboveTheFloor() throws Exception {
-        TestCluster lost = signed();
+        ProcessCluster lost = signed();
         Member survivor = lost.member("a");
         for (String name : List.of("b", "c")) {
             lost.member(name).process().kill9();
@@ -101,7 +101,7 @@ class RecoveryLifecycle {
 
     @Test
     void pageReplacesOneMemberAndLeadsFromABundleToAClusterThatSignsAboveTheFloor() throws Exception {
-        TestCluster lost = signed();
+        ProcessCluster lost = signed();
         replace(lost, lost.member("c"));
         lost.onLeader(
                 "state",
@@ -122,8 +122,8 @@ class RecoveryLifecycle {
         aNewClusterSignsAbove(SIGNED + 250_000, shell.run(work, recover));
     }
 
-    private TestCluster signed() throws Exception {
-        TestCluster cluster = validator.running();
+    private ProcessCluster signed() throws Exception {
+        ProcessCluster cluster = validator.running();
         validator.sign(1, SIGNED);
         cluster.awaitEqualLedgers(LIMIT);
         Files.createSymbolicLink(work.resolve("mycluster"), cluster.homes());
@@ -133,7 +133,7 @@ class RecoveryLifecycle {
         return cluster;
     }
 
-    private void replace(TestCluster cluster, Member old) throws Exception {
+    private void replace(ProcessCluster cluster, Member old) throws Exception {
         if (cluster.awaitLeader() == old) {
             cluster.transferTo(cluster.member("a"));
         }
@@ -279,7 +279,7 @@ class RecoveryLifecycle {
     }
 
     /** Also puts in the addresses of a, b and c, and adds member d, which replaced c. */
-    private String ofOldMembers(TestCluster lost, String block) throws IOException {
+    private String ofOldMembers(ProcessCluster lost, String block) throws IOException {
         String text = block;
         List<String> names = List.of("a", "b", "c");
         for (int i = 0; i < names.size(); i++) {
@@ -288,7 +288,7 @@ class RecoveryLifecycle {
         return text.strip() + " --old-member d=" + ports.get(0).address() + fenced("a", "b", "c", "d");
     }
 
-    private static String addressOf(TestCluster cluster, String name) throws IOException {
+    private static String addressOf(ProcessCluster cluster, String name) throws IOException {
         String configuration = Files.readString(cluster.homes().resolve("a/raftkms.toml"));
         Matcher entry = Pattern.compile("name = \"" + name
                         + "\"\nnonce = .*\nhost = \"(.*)\"\nraft_port = (\\d+)\npeer_port = (\\d+)\n")

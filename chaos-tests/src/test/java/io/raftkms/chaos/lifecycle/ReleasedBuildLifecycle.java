@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.raftkms.chaos.cluster.FreePorts.MemberPorts;
 import io.raftkms.chaos.cluster.Member;
+import io.raftkms.chaos.cluster.ProcessCluster;
 import io.raftkms.chaos.cluster.Program;
-import io.raftkms.chaos.cluster.TestCluster;
 import io.raftkms.chaos.judge.Checker;
 import io.raftkms.chaos.judge.Observation.ObservationFiles;
 import io.raftkms.chaos.run.Relays;
@@ -47,7 +47,7 @@ class ReleasedBuildLifecycle {
     @Test
     void upgradesUnderLoadMemberByMemberAndGoesBack() throws Exception {
 
-        TestCluster cluster = validator.cluster(released);
+        ProcessCluster cluster = validator.cluster(released);
         cluster.start();
         cluster.enrolNewChain();
         try (Load load = Load.steady(validator, 1, false)) {
@@ -64,8 +64,8 @@ class ReleasedBuildLifecycle {
     @Test
     void sharesAndARelayLoseNoVoteInAnUpgradeARefreshAndTheWayBack() throws Exception {
         assumeShares();
-        List<TestCluster.Place> places = TestCluster.Place.onLoopback();
-        TestCluster cluster = validator.withShares(released, places);
+        List<ProcessCluster.Place> places = ProcessCluster.Place.onLoopback();
+        ProcessCluster cluster = validator.withShares(released, places);
         try (Relays relays = new Relays(released, cluster)) {
             relays.add("node", validator.chainId(), validator.address(), places);
             cluster.start();
@@ -95,7 +95,7 @@ class ReleasedBuildLifecycle {
 
     @Test
     void replacesAMemberByInvitationAfterAnUpgrade() throws Exception {
-        TestCluster cluster = validator.cluster(released);
+        ProcessCluster cluster = validator.cluster(released);
         cluster.start();
         cluster.enrolNewChain();
         try (Load load = Load.steady(validator, 1, false)) {
@@ -112,8 +112,8 @@ class ReleasedBuildLifecycle {
     @Test
     void replacesAHolderOfSharesByInvitationAfterAnUpgrade() throws Exception {
         assumeShares();
-        List<TestCluster.Place> places = TestCluster.Place.onLoopback();
-        TestCluster cluster = validator.withShares(released, places);
+        List<ProcessCluster.Place> places = ProcessCluster.Place.onLoopback();
+        ProcessCluster cluster = validator.withShares(released, places);
         try (Relays relays = new Relays(released, cluster)) {
             relays.add("node", validator.chainId(), validator.address(), places);
             cluster.start();
@@ -152,7 +152,7 @@ class ReleasedBuildLifecycle {
     }
 
     /** Starts member d, invited with the CA of the release. It gets no chain from raftkms.toml, so the cluster adopts the chain. */
-    private Invited invite(TestCluster cluster) throws Exception {
+    private Invited invite(ProcessCluster cluster) throws Exception {
         cluster.onLeader("cluster", "finalize-upgrade");
         cluster.onLeader("chain", "adopt", "--yes");
         MemberPorts ports = MemberPorts.take();
@@ -174,7 +174,7 @@ class ReleasedBuildLifecycle {
     }
 
     /** The new member leads while a is down, so no signature is possible without its key. */
-    private void signWithoutC(TestCluster cluster, Member newcomer, Load load) throws Exception {
+    private void signWithoutC(ProcessCluster cluster, Member newcomer, Load load) throws Exception {
         cluster.forget(cluster.member("c"));
         cluster.awaitReady(LIMIT);
         cluster.transferTo(newcomer);
@@ -189,7 +189,7 @@ class ReleasedBuildLifecycle {
      * Follows docs/maintain.md: the followers first, then the leader, and each only when a member may fail. Signatures are
      * awaited while each member is down, so the other two must sign together, also when their builds differ.
      */
-    private static void upgradeMembers(Program build, TestCluster cluster, Load load) throws Exception {
+    private static void upgradeMembers(Program build, ProcessCluster cluster, Load load) throws Exception {
         Member leader = cluster.awaitLeader();
         for (Member member : cluster.members().stream()
                 .sorted(Comparator.comparing(leader::equals))
@@ -203,7 +203,7 @@ class ReleasedBuildLifecycle {
         awaitSpareShare(cluster);
     }
 
-    private void refreshShares(TestCluster cluster, Load load) throws Exception {
+    private void refreshShares(ProcessCluster cluster, Load load) throws Exception {
         List<String> before = shareFiles(cluster);
         cluster.member("b").command("cluster", "shares", "refresh");
         awaitSpareShare(cluster);
@@ -211,7 +211,7 @@ class ReleasedBuildLifecycle {
         load.awaitMore(20);
     }
 
-    private List<String> shareFiles(TestCluster cluster) throws IOException {
+    private List<String> shareFiles(ProcessCluster cluster) throws IOException {
         List<String> contents = new ArrayList<>();
         for (Member member : cluster.members()) {
             contents.add(Files.readString(
@@ -220,7 +220,7 @@ class ReleasedBuildLifecycle {
         return contents;
     }
 
-    private static void awaitSpareShare(TestCluster cluster) {
+    private static void awaitSpareShare(ProcessCluster cluster) {
         cluster.awaitReady(LIMIT);
         Awaitility.await()
                 .atMost(LIMIT)
@@ -233,7 +233,7 @@ class ReleasedBuildLifecycle {
     }
 
     /** Switches every member to a build. Each of them leads once while the builds are mixed. */
-    private static void become(Program build, TestCluster cluster, Load load) throws Exception {
+    private static void become(Program build, ProcessCluster cluster, Load load) throws Exception {
         for (Member member : cluster.members()) {
             member.stop();
             member.become(build);

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkms.chaos.cluster.FreePorts;
 import io.raftkms.chaos.cluster.Member;
+import io.raftkms.chaos.cluster.ProcessCluster;
 import io.raftkms.chaos.cluster.Program;
-import io.raftkms.chaos.cluster.TestCluster;
 import io.raftkms.chaos.run.InCi;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -35,7 +35,7 @@ class ReluctantLeaderLifecycle {
     @InCi
     @Test
     void memberWithNeverLeaderAndTheNewestEntriesLeadsUntilAnotherHasThem() throws Exception {
-        TestCluster cluster = validator.running();
+        ProcessCluster cluster = validator.running();
         Member reluctant = cluster.member("c");
         reluctant.stop();
         replace(reluctant, "[cluster]\n", "[cluster]\nnever_leader = true\n");
@@ -47,7 +47,7 @@ class ReluctantLeaderLifecycle {
 
     @Test
     void drainedMemberWithTheNewestEntriesLeadsUntilAnotherHasThem() throws Exception {
-        TestCluster cluster = validator.running();
+        ProcessCluster cluster = validator.running();
         Member reluctant = cluster.member("c");
         reluctant.command("cluster", "drain");
 
@@ -55,7 +55,7 @@ class ReluctantLeaderLifecycle {
     }
 
     /** The member that lags cannot win an election before it has the entries that only the reluctant one has. */
-    private void leaderDiesWhileTheOtherLags(TestCluster cluster, Member reluctant) throws Exception {
+    private void leaderDiesWhileTheOtherLags(ProcessCluster cluster, Member reluctant) throws Exception {
         Member leader = cluster.awaitLeader();
         assertThat(leader).isNotEqualTo(reluctant);
         Member lagging = cluster.members().stream()
@@ -79,7 +79,7 @@ class ReluctantLeaderLifecycle {
 
     @Test
     void drainedMemberLeadsWhileItAloneHasTheKeyAndTheStatusSaysWhy() throws Exception {
-        TestCluster cluster = validator.running();
+        ProcessCluster cluster = validator.running();
         Member only = cluster.member("c");
         only.command("cluster", "drain");
         for (String name : List.of("a", "b")) {
@@ -110,7 +110,7 @@ class ReluctantLeaderLifecycle {
 
     @Test
     void chainWhoseKeyTheLeaderLacksIsNamed() throws Exception {
-        TestCluster cluster = validator.running();
+        ProcessCluster cluster = validator.running();
         for (Member member : cluster.members()) {
             replace(member, '"' + validator.chainId() + '"', '"' + NEXT + '"');
             member.command("reload");
@@ -132,7 +132,7 @@ class ReluctantLeaderLifecycle {
     /** Only the leader dials, and only b reaches the node. */
     @Test
     void leadershipComesToTheMemberThatReachesTheNode() throws Exception {
-        TestCluster cluster = validator.cluster();
+        ProcessCluster cluster = validator.cluster();
         for (Member member : cluster.members()) {
             replace(member, "profile = \"lan\"\n", "profile = \"lan\"\nlinks = \"leader\"\n");
             if (!member.name().equals("b")) {
@@ -148,7 +148,7 @@ class ReluctantLeaderLifecycle {
         awaitLeader(cluster, cluster.member("b"));
     }
 
-    private static void awaitLeader(TestCluster cluster, Member wanted) {
+    private static void awaitLeader(ProcessCluster cluster, Member wanted) {
         Awaitility.await("leadership on " + wanted.name()).atMost(LIMIT).until(() -> cluster.awaitLeader() == wanted);
     }
 

@@ -4,8 +4,8 @@ import static io.raftkms.chaos.lifecycle.TestValidator.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkms.chaos.cluster.Member;
+import io.raftkms.chaos.cluster.ProcessCluster;
 import io.raftkms.chaos.cluster.Program;
-import io.raftkms.chaos.cluster.TestCluster;
 import io.raftkms.chaos.judge.Judgement;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,7 +24,7 @@ class RenewalLifecycle {
     @RegisterExtension
     static final TestValidator VALIDATOR = new TestValidator("renewal");
 
-    private static TestCluster cluster;
+    private static ProcessCluster cluster;
 
     @BeforeEach
     void allStand() throws Exception {

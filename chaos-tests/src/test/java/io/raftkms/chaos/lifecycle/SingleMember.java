@@ -4,8 +4,8 @@ import static io.raftkms.chaos.lifecycle.TestValidator.LIMIT;
 
 import io.raftkms.chaos.cluster.FreePorts.MemberPorts;
 import io.raftkms.chaos.cluster.Member;
+import io.raftkms.chaos.cluster.ProcessCluster;
 import io.raftkms.chaos.cluster.Program;
-import io.raftkms.chaos.cluster.TestCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
@@ -15,7 +15,7 @@ final class SingleMember {
 
     /** Starts a member in a new home, with the validator's key enrolled on a new chain. */
     static Member start(TestValidator validator, String home) throws Exception {
-        TestCluster one = validator.emptyCluster();
+        ProcessCluster one = validator.emptyCluster();
         Member member = made(validator, one, home);
         member.start();
         one.enrolNewChain();
@@ -23,7 +23,7 @@ final class SingleMember {
     }
 
     /** Makes a home with the validator's key, as the operator does. */
-    static Member made(TestValidator validator, TestCluster one, String name) throws Exception {
+    static Member made(TestValidator validator, ProcessCluster one, String name) throws Exception {
         Path home = validator.directory().resolve(name);
         Path configuration = home.resolve("raftkms.toml");
         String key = home.resolve("secrets/" + validator.chainId() + "-consensus.key")

@@ -8,8 +8,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.raftkms.chaos.cluster.ChildProcess;
 import io.raftkms.chaos.cluster.Member;
+import io.raftkms.chaos.cluster.ProcessCluster;
 import io.raftkms.chaos.cluster.Program;
-import io.raftkms.chaos.cluster.TestCluster;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
@@ -35,7 +35,7 @@ class SiteDrillLifecycle {
 
     @Test
     void otherSitesSignWhileThatOfTheLeaderIsSilentAndTheReportSaysSo() throws Exception {
-        TestCluster cluster = ThreeSites.running(validator);
+        ProcessCluster cluster = ThreeSites.running(validator);
         cluster.transferTo(cluster.member("a"));
         try (Load load = Load.steady(validator, 1, false)) {
             Program.Outcome drill =
@@ -58,7 +58,7 @@ class SiteDrillLifecycle {
 
     @Test
     void siteComesBackAlthoughTheCommandWasKilled() throws Exception {
-        TestCluster cluster = ThreeSites.running(validator);
+        ProcessCluster cluster = ThreeSites.running(validator);
         Member silent = cluster.member("a");
         Member watching = cluster.member("b");
         try (Load load = Load.steady(validator, 1, false);
@@ -92,7 +92,7 @@ class SiteDrillLifecycle {
 
     @Test
     void siteThatTheClusterCannotLoseIsNotTakenAway() throws Exception {
-        TestCluster cluster = ThreeSites.running(validator);
+        ProcessCluster cluster = ThreeSites.running(validator);
         Member moved = cluster.member("w");
         Files.writeString(
                 moved.configuration(), Files.readString(moved.configuration()).replace("\"lon\"", "\"fra\""));

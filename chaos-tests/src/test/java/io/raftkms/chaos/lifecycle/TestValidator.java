@@ -2,8 +2,8 @@ package io.raftkms.chaos.lifecycle;
 
 import io.raftkms.chaos.cluster.ConsensusKey;
 import io.raftkms.chaos.cluster.FreePorts;
+import io.raftkms.chaos.cluster.ProcessCluster;
 import io.raftkms.chaos.cluster.Program;
-import io.raftkms.chaos.cluster.TestCluster;
 import io.raftkms.chaos.cluster.Workplace;
 import io.raftkms.chaos.judge.Canonical.MalformedException;
 import io.raftkms.chaos.judge.Checker;
@@ -50,12 +50,12 @@ final class TestValidator implements BeforeAllCallback, BeforeEachCallback, Afte
 
     private final Program program = Program.find();
     private final String chainId;
-    private final List<TestCluster> clusters = new ArrayList<>();
+    private final List<ProcessCluster> clusters = new ArrayList<>();
     private boolean ofTheClass;
     private boolean failed;
     private boolean kept;
     private int places;
-    private TestCluster shared;
+    private ProcessCluster shared;
     private Path directory;
     private ConsensusKey key;
     private int port;
@@ -109,7 +109,7 @@ final class TestValidator implements BeforeAllCallback, BeforeEachCallback, Afte
                     + context.getTestMethod()
                             .map(method -> "#" + method.getName() + "*")
                             .orElse("") + "' chaos-tests/suites/lifecycle";
-            for (TestCluster cluster : clusters) {
+            for (ProcessCluster cluster : clusters) {
                 cluster.leaveTraces(again);
                 cluster.dump(System.out);
             }
@@ -127,7 +127,7 @@ final class TestValidator implements BeforeAllCallback, BeforeEachCallback, Afte
     }
 
     private void kill() throws InterruptedException {
-        for (TestCluster cluster : clusters) {
+        for (ProcessCluster cluster : clusters) {
             cluster.kill();
         }
         clusters.clear();
@@ -155,41 +155,42 @@ final class TestValidator implements BeforeAllCallback, BeforeEachCallback, Afte
     }
 
     /** Three members that are not started yet. */
-    TestCluster cluster() throws IOException, InterruptedException {
+    ProcessCluster cluster() throws IOException, InterruptedException {
         return cluster(program);
     }
 
     /** Three members of another build, which also makes their homes. */
-    TestCluster cluster(Program build) throws IOException, InterruptedException {
+    ProcessCluster cluster(Program build) throws IOException, InterruptedException {
         return cluster(build, List.of(address()));
     }
 
     /** Three members with links to several nodes of the one key. */
-    TestCluster cluster(Program build, List<String> nodes) throws IOException, InterruptedException {
-        TestCluster cluster = TestCluster.create(build, place(), chainId, nodes, key.file());
+    ProcessCluster cluster(Program build, List<String> nodes) throws IOException, InterruptedException {
+        ProcessCluster cluster = ProcessCluster.create(build, place(), chainId, nodes, key.file());
         clusters.add(cluster);
         return cluster;
     }
 
     /** Three running members, with the key enrolled on a new chain. */
-    TestCluster running() throws IOException, InterruptedException {
+    ProcessCluster running() throws IOException, InterruptedException {
         return running(cluster());
     }
 
     /** As {@link #running()}, but each member has a share, and any two sign. */
-    TestCluster runningWithShares() throws IOException, InterruptedException {
-        return running(withShares(program, TestCluster.Place.onLoopback()));
+    ProcessCluster runningWithShares() throws IOException, InterruptedException {
+        return running(withShares(program, ProcessCluster.Place.onLoopback()));
     }
 
     /** Members of a build, with shares of which any two sign. They are not started yet. */
-    TestCluster withShares(Program build, List<TestCluster.Place> members) throws IOException, InterruptedException {
-        TestCluster cluster = TestCluster.create(
+    ProcessCluster withShares(Program build, List<ProcessCluster.Place> members)
+            throws IOException, InterruptedException {
+        ProcessCluster cluster = ProcessCluster.create(
                 build, place(), chainId, List.of(address()), key.file(), members, List.of("--threshold", "2"));
         clusters.add(cluster);
         return cluster;
     }
 
-    private static TestCluster running(TestCluster cluster) throws IOException {
+    private static ProcessCluster running(ProcessCluster cluster) throws IOException {
         cluster.start();
         cluster.enrolNewChain();
         return cluster;
@@ -197,14 +198,14 @@ final class TestValidator implements BeforeAllCallback, BeforeEachCallback, Afte
 
     /** Makes the cluster that cases share. */
     interface Maker {
-        TestCluster make() throws Exception;
+        ProcessCluster make() throws Exception;
     }
 
     /**
      * The cluster that the cases of a class share. It is made for the first case, and again after a failed case, in
      * whatever state that left it.
      */
-    TestCluster shared(Maker maker) throws Exception {
+    ProcessCluster shared(Maker maker) throws Exception {
         if (shared == null || failed) {
             kill();
             shared = maker.make();
@@ -214,8 +215,8 @@ final class TestValidator implements BeforeAllCallback, BeforeEachCallback, Afte
     }
 
     /** An empty cluster, for members whose homes are made in another way. */
-    TestCluster emptyCluster() throws IOException {
-        TestCluster cluster = TestCluster.of(program, place(), chainId);
+    ProcessCluster emptyCluster() throws IOException {
+        ProcessCluster cluster = ProcessCluster.of(program, place(), chainId);
         clusters.add(cluster);
         return cluster;
     }

@@ -4,7 +4,7 @@ import static io.raftkms.chaos.lifecycle.TestValidator.LIMIT;
 
 import io.raftkms.chaos.cluster.FreePorts.MemberPorts;
 import io.raftkms.chaos.cluster.Member;
-import io.raftkms.chaos.cluster.TestCluster;
+import io.raftkms.chaos.cluster.ProcessCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -18,8 +18,8 @@ final class ThreeSites {
     private ThreeSites() {}
 
     /** Makes the homes, starts the members, and enrols the key on a new chain. */
-    static TestCluster running(TestValidator validator) throws Exception {
-        TestCluster cluster = validator.emptyCluster();
+    static ProcessCluster running(TestValidator validator) throws Exception {
+        ProcessCluster cluster = validator.emptyCluster();
         List<MemberPorts> ports = MemberPorts.take(NAMES.size());
         List<String> init = new ArrayList<>(List.of("cluster", "init", "--chain-id", validator.chainId()));
         for (int i = 0; i < NAMES.size(); i++) {
@@ -44,7 +44,7 @@ final class ThreeSites {
     }
 
     /** The member with the key that is not this one. */
-    static Member otherWithKey(TestCluster cluster, Member than) {
+    static Member otherWithKey(ProcessCluster cluster, Member than) {
         return cluster.member(than.name().equals("a") ? "b" : "a");
     }
 }

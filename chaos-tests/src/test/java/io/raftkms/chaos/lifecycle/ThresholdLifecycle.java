@@ -4,8 +4,8 @@ import static io.raftkms.chaos.lifecycle.TestValidator.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkms.chaos.cluster.Member;
+import io.raftkms.chaos.cluster.ProcessCluster;
 import io.raftkms.chaos.cluster.Program;
-import io.raftkms.chaos.cluster.TestCluster;
 import io.raftkms.chaos.run.InCi;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,7 +28,7 @@ class ThresholdLifecycle {
     @Test
     @InCi
     void signsThroughARefreshAndTheLeadersDeathAndNoMemberHasTheKey() throws Exception {
-        TestCluster cluster = validator.runningWithShares();
+        ProcessCluster cluster = validator.runningWithShares();
         try (Load load = Load.steady(validator, 1, false)) {
             assertThat(cluster.member("b").command("cluster", "shares", "refresh"))
                     .contains("a, b, c have shares of generation 2");
@@ -59,7 +59,7 @@ class ThresholdLifecycle {
 
     @Test
     void losesNoVoteWhenAPartnerHangsDiesOrRestarts() throws Exception {
-        TestCluster cluster = validator.runningWithShares();
+        ProcessCluster cluster = validator.runningWithShares();
         try (Load load = Load.steady(validator, 1, false)) {
             Member leader = cluster.awaitLeader();
             for (Member partner :
@@ -78,7 +78,7 @@ class ThresholdLifecycle {
 
     @Test
     void replacementGetsItsShareFromTheOthers() throws Exception {
-        TestCluster cluster = validator.runningWithShares();
+        ProcessCluster cluster = validator.runningWithShares();
         try (Load load = Load.steady(validator, 1, false)) {
             Member lost = cluster.member("c");
             cluster.kill("c");
@@ -112,7 +112,7 @@ class ThresholdLifecycle {
 
     @Test
     void growsToThreeOfFourAndReplacesARunningMember() throws Exception {
-        TestCluster cluster = validator.runningWithShares();
+        ProcessCluster cluster = validator.runningWithShares();
         try (Load load = Load.steady(validator, 1, false)) {
             String reshare = "cluster shares reshare --threshold 3 --holders a,b,c,d";
             assertThat(add(cluster, Newcomer.make(validator, cluster, "d", "add")))
@@ -145,13 +145,13 @@ class ThresholdLifecycle {
         }
     }
 
-    private static String add(TestCluster cluster, Newcomer newcomer) throws Exception {
+    private static String add(ProcessCluster cluster, Newcomer newcomer) throws Exception {
         newcomer.member().start();
         newcomer.awaitAnswers();
         return cluster.onLeader("cluster", "add", newcomer.argument());
     }
 
-    private static void runOn(TestCluster cluster, String command, String... names) throws Exception {
+    private static void runOn(ProcessCluster cluster, String command, String... names) throws Exception {
         for (String name : names) {
             cluster.member(name).command(command.split(" "));
         }
@@ -171,7 +171,7 @@ class ThresholdLifecycle {
 
     @Test
     void wholeKeysBecomeSharesOneMemberAfterTheOther() throws Exception {
-        TestCluster cluster = validator.running();
+        ProcessCluster cluster = validator.running();
         Path shares = validator.directory().resolve("split");
         validator
                 .program()

@@ -4,8 +4,8 @@ import static io.raftkms.chaos.lifecycle.TestValidator.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkms.chaos.cluster.Member;
+import io.raftkms.chaos.cluster.ProcessCluster;
 import io.raftkms.chaos.cluster.Program;
-import io.raftkms.chaos.cluster.TestCluster;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeAll;
@@ -32,7 +32,7 @@ class UpgradeLifecycle {
 
     private static Program older;
     private static Program newer;
-    private static TestCluster cluster;
+    private static ProcessCluster cluster;
 
     @BeforeAll
     static void build() throws Exception {

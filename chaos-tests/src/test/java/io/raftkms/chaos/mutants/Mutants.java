@@ -126,18 +126,18 @@ public final class Mutants {
             all.addAll(edits);
             Program broken = build.with(all, directory.resolve("broken"));
             long begin = System.nanoTime();
-            try (TestBed testBed = new TestBed(member -> scene.breaks(member) ? broken : common, directory)) {
+            try (MutantStage stage = new MutantStage(member -> scene.breaks(member) ? broken : common, directory)) {
                 try {
-                    List<Finding> findings = scene.play(testBed);
-                    Ending ending = testBed.ended(findings, Duration.ofNanos(System.nanoTime() - begin));
+                    List<Finding> findings = scene.play(stage);
+                    Ending ending = stage.ended(findings, Duration.ofNanos(System.nanoTime() - begin));
                     asItShould = edits.isEmpty() == ending.clean();
                     if (!asItShould) {
-                        testBed.leaveTraces(variant);
+                        stage.leaveTraces(variant);
                     }
                     return ending;
                 } catch (Exception failed) {
-                    testBed.leaveTraces(variant);
-                    testBed.dump();
+                    stage.leaveTraces(variant);
+                    stage.dump();
                     throw failed;
                 }
             }

@@ -1,14 +1,14 @@
 package io.raftkms.chaos.mutants;
 
 import io.raftkms.chaos.cluster.Member;
-import io.raftkms.chaos.cluster.TestCluster;
+import io.raftkms.chaos.cluster.ProcessCluster;
 import io.raftkms.chaos.cluster.Workplace;
 import io.raftkms.chaos.judge.Canonical.Block;
 import io.raftkms.chaos.judge.Canonical.Position;
 import io.raftkms.chaos.judge.CelestiaRequest;
 import io.raftkms.chaos.mutants.ChangedBuild.Edit;
+import io.raftkms.chaos.mutants.MutantStage.Asker;
 import io.raftkms.chaos.mutants.Mutants.Finding;
-import io.raftkms.chaos.mutants.TestBed.Asker;
 import io.raftkms.chaos.validators.ValidatorNode.Answer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -61,7 +61,7 @@ abstract class Scene {
      * @return what is wrong beyond the observations, which are judged afterwards; empty for a sound signer
      * @throws Exception if the scene could not be played to its end, which proves nothing
      */
-    abstract List<Finding> play(TestBed testBed) throws Exception;
+    abstract List<Finding> play(MutantStage stage) throws Exception;
 
     static final class AskedAgain extends Scene {
         AskedAgain() {
@@ -73,9 +73,9 @@ abstract class Scene {
         }
 
         @Override
-        List<Finding> play(TestBed testBed) throws Exception {
-            TestCluster cluster = testBed.running(1, 1);
-            Asker node = testBed.node(0);
+        List<Finding> play(MutantStage stage) throws Exception {
+            ProcessCluster cluster = stage.running(1, 1);
+            Asker node = stage.node(0);
             Block block = node.block(1, 0);
             Position proposal = new Position(1, 0, Position.PROPOSAL);
             Position precommit = new Position(1, 0, Position.PRECOMMIT);
@@ -89,9 +89,9 @@ abstract class Scene {
             node.gets(new Position(1, 1, Position.PRECOMMIT), Block.NIL);
 
             node.gets(higher, node.block(2, 0));
-            cluster.onLeader("pause", "--chain-id", TestBed.CHAIN_ID);
-            cluster.awaitLeader().lower(TestBed.CHAIN_ID, 1);
-            cluster.onLeader("resume", "--chain-id", TestBed.CHAIN_ID);
+            cluster.onLeader("pause", "--chain-id", MutantStage.CHAIN_ID);
+            cluster.awaitLeader().lower(MutantStage.CHAIN_ID, 1);
+            cluster.onLeader("resume", "--chain-id", MutantStage.CHAIN_ID);
             node.asks(higher, node.block(2, 1));
             return List.of();
         }
@@ -109,15 +109,15 @@ abstract class Scene {
         }
 
         @Override
-        List<Finding> play(TestBed testBed) throws Exception {
-            testBed.running(1, 2);
+        List<Finding> play(MutantStage stage) throws Exception {
+            stage.running(1, 2);
             ExecutorService two = Executors.newFixedThreadPool(2);
             try {
                 CyclicBarrier start = new CyclicBarrier(2);
                 for (long height = 1; height <= HEIGHTS; height++) {
                     Position at = new Position(height, 0, Position.PREVOTE);
-                    Future<Answer> one = two.submit(() -> asks(testBed.node(0), at, 0, start));
-                    Future<Answer> other = two.submit(() -> asks(testBed.node(1), at, 1, start));
+                    Future<Answer> one = two.submit(() -> asks(stage.node(0), at, 0, start));
+                    Future<Answer> other = two.submit(() -> asks(stage.node(1), at, 1, start));
                     Answer first = one.get();
                     Answer second = other.get();
                     if (first instanceof Answer.Signed && second instanceof Answer.Signed) {
@@ -149,13 +149,13 @@ abstract class Scene {
         }
 
         @Override
-        List<Finding> play(TestBed testBed) throws Exception {
-            testBed.make(1, 2);
-            testBed.guessVotes();
-            testBed.start();
-            Asker one = testBed.node(0);
-            Asker other = testBed.node(1);
-            testBed.sign(one, 1, CONFIRMED);
+        List<Finding> play(MutantStage stage) throws Exception {
+            stage.make(1, 2);
+            stage.guessVotes();
+            stage.start();
+            Asker one = stage.node(0);
+            Asker other = stage.node(1);
+            stage.sign(one, 1, CONFIRMED);
             for (long height = CONFIRMED + 1; height <= CONFIRMED + 2; height++) {
                 one.gets(new Position(height, 0, Position.PREVOTE), one.block(height, 0));
                 Position precommit = new Position(height, 0, Position.PRECOMMIT);
@@ -178,12 +178,12 @@ abstract class Scene {
         }
 
         @Override
-        List<Finding> play(TestBed testBed) throws Exception {
-            testBed.running(1, 1);
-            Asker node = testBed.node(0);
+        List<Finding> play(MutantStage stage) throws Exception {
+            stage.running(1, 1);
+            Asker node = stage.node(0);
             node.gets(new Position(1, 0, Position.PREVOTE), node.block(1, 0));
-            node.asks(new CelestiaRequest(TestBed.CHAIN_ID, BLOCK, CelestiaRequest.COMPACT_BLOCK));
-            node.asks(new CelestiaRequest(TestBed.CHAIN_ID, BLOCK, "vote"));
+            node.asks(new CelestiaRequest(MutantStage.CHAIN_ID, BLOCK, CelestiaRequest.COMPACT_BLOCK));
+            node.asks(new CelestiaRequest(MutantStage.CHAIN_ID, BLOCK, "vote"));
             return List.of();
         }
     }
@@ -201,20 +201,20 @@ abstract class Scene {
         }
 
         @Override
-        List<Finding> play(TestBed testBed) throws Exception {
-            TestCluster cluster = testBed.make(3, 2);
+        List<Finding> play(MutantStage stage) throws Exception {
+            ProcessCluster cluster = stage.make(3, 2);
             Member a = cluster.member("a");
             Member b = cluster.member("b");
             Member c = cluster.member("c");
-            testBed.dialsOnly(a, 0);
-            testBed.dialsOnly(b, 1);
-            testBed.dialsOnly(c, 1);
+            stage.dialsOnly(a, 0);
+            stage.dialsOnly(b, 1);
+            stage.dialsOnly(c, 1);
             cluster.start();
-            testBed.enrol();
+            stage.enrol();
             cluster.transferTo(a);
-            Asker ofTheLeader = testBed.node(0);
-            Asker ofTheOthers = testBed.node(1);
-            testBed.sign(ofTheLeader, 1, 3);
+            Asker ofTheLeader = stage.node(0);
+            Asker ofTheOthers = stage.node(1);
+            stage.sign(ofTheLeader, 1, 3);
 
             Position contested = new Position(4, 0, Position.PREVOTE);
             b.process().kill9();
@@ -224,7 +224,7 @@ abstract class Scene {
 
             b.start();
             c.start();
-            List<Finding> findings = new ArrayList<>(testBed.covered());
+            List<Finding> findings = new ArrayList<>(stage.covered());
             ofTheOthers.gets(contested, ofTheOthers.block(4, 1));
             return findings;
         }
@@ -252,16 +252,16 @@ abstract class Scene {
         }
 
         @Override
-        List<Finding> play(TestBed testBed) throws Exception {
-            TestCluster cluster = testBed.make(3, 1);
+        List<Finding> play(MutantStage stage) throws Exception {
+            ProcessCluster cluster = stage.make(3, 1);
             for (Member member : cluster.members()) {
                 start(member);
             }
-            testBed.enrol();
+            stage.enrol();
             beforeAll(cluster);
             Member a = cluster.member("a");
             cluster.transferTo(a);
-            Asker node = testBed.node(0);
+            Asker node = stage.node(0);
             // A new key may jump only once these votes have shown where the chain is.
             for (long height = 1; height <= 2; height++) {
                 node.gets(new Position(height, 0, Position.PREVOTE), node.block(height, 0));
@@ -274,7 +274,7 @@ abstract class Scene {
             cluster.kill();
             start(cluster.member("b"));
             start(cluster.member("c"));
-            List<Finding> findings = new ArrayList<>(testBed.covered());
+            List<Finding> findings = new ArrayList<>(stage.covered());
             for (long height = 1 + NARROW; height < FAR; height += NARROW) {
                 node.asks(new Position(height, 0, Position.PREVOTE), node.block(height, 0));
             }
@@ -283,7 +283,7 @@ abstract class Scene {
         }
 
         /** Called once the key is enrolled. */
-        void beforeAll(TestCluster cluster) {}
+        void beforeAll(ProcessCluster cluster) {}
 
         /** Starts member a as it is, and the others with a setting of their own, which a sound signer ignores. */
         void start(Member member) throws Exception {
@@ -315,7 +315,7 @@ abstract class Scene {
         }
 
         @Override
-        void beforeAll(TestCluster cluster) {
+        void beforeAll(ProcessCluster cluster) {
             cluster.onLeader("cluster", "finalize-upgrade");
         }
 
@@ -334,20 +334,20 @@ abstract class Scene {
         }
 
         @Override
-        List<Finding> play(TestBed testBed) throws Exception {
-            TestCluster cluster = testBed.running(1, 1);
+        List<Finding> play(MutantStage stage) throws Exception {
+            ProcessCluster cluster = stage.running(1, 1);
             Member a = cluster.member("a");
-            Asker node = testBed.node(0);
-            testBed.sign(node, 1, 3);
+            Asker node = stage.node(0);
+            stage.sign(node, 1, 3);
             a.stop();
             // Only a member alone keeps this record. It would reveal the older ledger, if it was written in time.
             Files.deleteIfExists(a.configuration().resolveSibling("signed.json"));
             a.start();
-            Optional<Integer> end = testBed.awaitServingOrEnd(a);
+            Optional<Integer> end = stage.awaitServingOrEnd(a);
             if (end.isPresent()) {
-                return List.of(testBed.found(Finding.START_CHECK, "it ended with " + TestBed.lastWords(a)));
+                return List.of(stage.found(Finding.START_CHECK, "it ended with " + MutantStage.lastWords(a)));
             }
-            List<Finding> findings = new ArrayList<>(testBed.covered());
+            List<Finding> findings = new ArrayList<>(stage.covered());
             node.asks(new Position(2, 1, Position.PREVOTE), node.block(2, 0));
             return findings;
         }
@@ -363,28 +363,28 @@ abstract class Scene {
         }
 
         @Override
-        List<Finding> play(TestBed testBed) throws Exception {
-            TestCluster cluster = testBed.running(3, 1);
+        List<Finding> play(MutantStage stage) throws Exception {
+            ProcessCluster cluster = stage.running(3, 1);
             Member b = cluster.member("b");
-            testBed.sign(testBed.node(0), 1, 3);
-            exchange(testBed, cluster, b);
+            stage.sign(stage.node(0), 1, 3);
+            exchange(stage, cluster, b);
             b.start();
-            Optional<Integer> end = testBed.awaitTakingPartOrEnd(b);
+            Optional<Integer> end = stage.awaitTakingPartOrEnd(b);
             if (end.isEmpty()) {
-                return List.of(testBed.found(Finding.S4, "member b takes part, with " + name()));
+                return List.of(stage.found(Finding.S4, "member b takes part, with " + name()));
             }
-            String ended = "member b ended with " + TestBed.lastWords(b);
+            String ended = "member b ended with " + MutantStage.lastWords(b);
             if (end.get() < REFUSED_FROM || end.get() > REFUSED_TO) {
-                return List.of(testBed.found(Finding.S4, ended + ", not for safety"));
+                return List.of(stage.found(Finding.S4, ended + ", not for safety"));
             }
-            testBed.note(ended);
+            stage.note(ended);
             return List.of();
         }
 
         /**
          * Replaces files of member b. The member runs before this and is down afterwards; the other members run afterwards.
          */
-        abstract void exchange(TestBed testBed, TestCluster cluster, Member b) throws Exception;
+        abstract void exchange(MutantStage stage, ProcessCluster cluster, Member b) throws Exception;
 
         /** Replaces a directory by a copy. */
         static void putBack(Path copy, Path place) throws Exception {
@@ -393,7 +393,7 @@ abstract class Scene {
         }
 
         /** Makes a copy beside the homes. */
-        static Path copied(TestCluster cluster, Path from) throws Exception {
+        static Path copied(ProcessCluster cluster, Path from) throws Exception {
             Path copy = cluster.homes().resolveSibling("copy");
             Workplace.copy(from, copy);
             return copy;
@@ -408,7 +408,7 @@ abstract class Scene {
             }
 
             @Override
-            void exchange(TestBed testBed, TestCluster cluster, Member b) throws Exception {
+            void exchange(MutantStage stage, ProcessCluster cluster, Member b) throws Exception {
                 b.process().kill9();
                 byte[] identity = Files.readAllBytes(b.data().resolve("identity.json"));
                 Workplace.remove(b.data());
@@ -426,13 +426,13 @@ abstract class Scene {
             }
 
             @Override
-            void exchange(TestBed testBed, TestCluster cluster, Member b) throws Exception {
+            void exchange(MutantStage stage, ProcessCluster cluster, Member b) throws Exception {
                 b.stop();
                 Path copy = copied(cluster, b.data().resolve("raft"));
                 b.start();
-                cluster.awaitReady(TestBed.LIMIT);
-                testBed.sign(testBed.node(0), 4, 3);
-                cluster.awaitEqualLedgers(TestBed.LIMIT);
+                cluster.awaitReady(MutantStage.LIMIT);
+                stage.sign(stage.node(0), 4, 3);
+                cluster.awaitEqualLedgers(MutantStage.LIMIT);
                 b.stop();
                 putBack(copy, b.data().resolve("raft"));
             }
@@ -452,7 +452,7 @@ abstract class Scene {
             }
 
             @Override
-            void exchange(TestBed testBed, TestCluster cluster, Member b) throws Exception {
+            void exchange(MutantStage stage, ProcessCluster cluster, Member b) throws Exception {
                 Member c = cluster.member("c");
                 cluster.transferTo(cluster.member("a"));
                 c.stop();
@@ -460,24 +460,24 @@ abstract class Scene {
                 Path copy = copied(cluster, b.data());
                 b.start();
                 // While a was alone, it may only have claimed to lead.
-                testBed.awaitServingOrEnd(b);
+                stage.awaitServingOrEnd(b);
                 cluster.transferTo(cluster.member("a"));
-                testBed.sign(testBed.node(0), 4, 3);
+                stage.sign(stage.node(0), 4, 3);
                 b.process().kill9();
                 putBack(copy, b.data());
-                useUpAStart(testBed, b);
+                useUpAStart(stage, b);
                 c.start();
-                testBed.awaitServingOrEnd(c);
+                stage.awaitServingOrEnd(c);
             }
 
             /**
              * Uses up a start number: the original has used the copy's next one already, and that alone must not decide.
              */
-            private static void useUpAStart(TestBed testBed, Member b) throws Exception {
+            private static void useUpAStart(MutantStage stage, Member b) throws Exception {
                 Path run = b.data().resolve("run.json");
                 String before = Files.readString(run);
                 b.start();
-                testBed.await(
+                stage.await(
                         "a start is written down", () -> !Files.readString(run).equals(before));
                 b.process().kill9();
             }

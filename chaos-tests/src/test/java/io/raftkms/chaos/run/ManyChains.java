@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftkms.chaos.cluster.ConsensusKey;
 import io.raftkms.chaos.cluster.FreePorts;
 import io.raftkms.chaos.cluster.Member;
+import io.raftkms.chaos.cluster.ProcessCluster;
 import io.raftkms.chaos.cluster.Program;
-import io.raftkms.chaos.cluster.TestCluster;
 import io.raftkms.chaos.cluster.Workplace;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -59,11 +59,11 @@ public final class ManyChains {
             Duration applyingAll,
             long megabytes) {}
 
-    private final TestCluster cluster;
+    private final ProcessCluster cluster;
     private final ChainsLoad load;
     private int spares;
 
-    private ManyChains(TestCluster cluster, ChainsLoad load) {
+    private ManyChains(ProcessCluster cluster, ChainsLoad load) {
         this.cluster = cluster;
         this.load = load;
     }
@@ -79,7 +79,7 @@ public final class ManyChains {
         List<Figures> all = new ArrayList<>();
         List<String> failures = new ArrayList<>();
         try (ChainsLoad load = new ChainsLoad();
-                TestCluster cluster = signingCluster(program, directory.resolve("1"), load)) {
+                ProcessCluster cluster = signingCluster(program, directory.resolve("1"), load)) {
             ManyChains benchmark = new ManyChains(cluster, load);
             for (int size : sizes) {
                 all.add(benchmark.measure(size));
@@ -89,7 +89,7 @@ public final class ManyChains {
             lossOf(load).ifPresent(failures::add);
         }
         try (ChainsLoad load = new ChainsLoad();
-                TestCluster cluster = signingCluster(program, directory.resolve("2"), load)) {
+                ProcessCluster cluster = signingCluster(program, directory.resolve("2"), load)) {
             new ManyChains(cluster, load).adopt(sizes.get(sizes.size() - 1));
             lossOf(load).ifPresent(failures::add);
         }
@@ -102,11 +102,11 @@ public final class ManyChains {
     }
 
     /** Three running members with one chain, which the cluster defines. */
-    private static TestCluster signingCluster(Program program, Path directory, ChainsLoad load)
+    private static ProcessCluster signingCluster(Program program, Path directory, ChainsLoad load)
             throws IOException, InterruptedException {
         Path key = ConsensusKey.generate(Files.createDirectory(directory).resolve(FIRST + ".json"))
                 .file();
-        TestCluster cluster = TestCluster.create(program, directory, FIRST, List.of(load.listen(FIRST)), key);
+        ProcessCluster cluster = ProcessCluster.create(program, directory, FIRST, List.of(load.listen(FIRST)), key);
         Runtime.getRuntime().addShutdownHook(new Thread(cluster::close, "end-processes"));
         cluster.start();
         cluster.enrolNewChain();

@@ -4,9 +4,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.raftkms.chaos.cluster.ChildProcess;
 import io.raftkms.chaos.cluster.Member;
+import io.raftkms.chaos.cluster.ProcessCluster;
+import io.raftkms.chaos.cluster.ProcessCluster.Place;
 import io.raftkms.chaos.cluster.Program;
-import io.raftkms.chaos.cluster.TestCluster;
-import io.raftkms.chaos.cluster.TestCluster.Place;
 import io.raftkms.chaos.judge.Canonical;
 import io.raftkms.chaos.judge.Canonical.MalformedException;
 import io.raftkms.chaos.judge.Canonical.Position;
@@ -40,11 +40,11 @@ public final class Relays implements AutoCloseable {
     private static final long AT_THE_END = Long.MAX_VALUE - 1;
 
     private volatile Program program;
-    private final TestCluster members;
+    private final ProcessCluster members;
     private final List<String> names = new ArrayList<>();
     private final Map<String, ChildProcess> running = new ConcurrentHashMap<>();
 
-    public Relays(Program program, TestCluster members) {
+    public Relays(Program program, ProcessCluster members) {
         this.program = program;
         this.members = members;
     }

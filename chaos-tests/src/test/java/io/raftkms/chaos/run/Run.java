@@ -2,9 +2,9 @@ package io.raftkms.chaos.run;
 
 import io.raftkms.chaos.cluster.ConsensusKey;
 import io.raftkms.chaos.cluster.Member;
+import io.raftkms.chaos.cluster.ProcessCluster;
+import io.raftkms.chaos.cluster.ProcessCluster.Place;
 import io.raftkms.chaos.cluster.Program;
-import io.raftkms.chaos.cluster.TestCluster;
-import io.raftkms.chaos.cluster.TestCluster.Place;
 import io.raftkms.chaos.faults.Fault;
 import io.raftkms.chaos.faults.Machine;
 import io.raftkms.chaos.faults.Nemesis;
@@ -49,7 +49,7 @@ import org.awaitility.core.ConditionTimeoutException;
  * @param released the highest position that nodes have a signature for
  */
 public record Run(
-        TestCluster members,
+        ProcessCluster members,
         Targets targets,
         Nodes nodes,
         Relays relays,
@@ -196,8 +196,8 @@ public record Run(
         List<Place> places = Place.apart();
         try (ObserverFile observer = new ObserverFile(observations, Clock.systemUTC());
                 Nodes nodes = new Nodes(CHAIN_ID, plan, new Overheard(observer, released.andThen(listener)), first);
-                TestCluster members =
-                        TestCluster.create(program, directory, CHAIN_ID, nodes.addresses(), key.file(), places);
+                ProcessCluster members =
+                        ProcessCluster.create(program, directory, CHAIN_ID, nodes.addresses(), key.file(), places);
                 EndsWithUs hook = new EndsWithUs(members::close);
                 Relays relays = new Relays(program, members);
                 EndsWithUs relaysHook = new EndsWithUs(relays::close);
@@ -241,7 +241,7 @@ public record Run(
         }
     }
 
-    private static Map<String, Long> processes(TestCluster members, Relays relays) {
+    private static Map<String, Long> processes(ProcessCluster members, Relays relays) {
         Map<String, Long> all = new HashMap<>(members.processes());
         all.putAll(relays.processes());
         return all;
@@ -249,7 +249,7 @@ public record Run(
 
     /** The disks and clocks of members that do not run yet, by their names; empty if no fault in the schedule needs them. */
     private static Map<String, Machine> machines(
-            TestCluster members, Program program, Schedule schedule, Path directory)
+            ProcessCluster members, Program program, Schedule schedule, Path directory)
             throws IOException, InterruptedException {
         Map<String, Machine> machines = new HashMap<>();
         if (schedule.entries().stream().anyMatch(entry -> Fault.ofMachines().contains(entry.fault()))) {

@@ -1,7 +1,7 @@
 package io.raftkms.chaos.run;
 
 import io.raftkms.chaos.cluster.Member;
-import io.raftkms.chaos.cluster.TestCluster;
+import io.raftkms.chaos.cluster.ProcessCluster;
 import io.raftkms.chaos.faults.Fault;
 import io.raftkms.chaos.faults.Nemesis;
 import io.raftkms.chaos.faults.Schedule;
@@ -65,7 +65,7 @@ public record Strikes(Run run, Pulse pulse) {
      * @return the present time
      */
     public long arrange(boolean leaderHoldsLink) throws InterruptedException {
-        TestCluster members = run.members();
+        ProcessCluster members = run.members();
         for (int i = 0; i < ARRANGEMENTS; i++) {
             members.awaitReady(NO_SIGNATURE);
             Member holder = members.awaitLinkHolder(NO_SIGNATURE);

@@ -5,8 +5,8 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.raftkms.chaos.cluster.ChildProcess;
 import io.raftkms.chaos.cluster.FreePorts;
 import io.raftkms.chaos.cluster.Member;
+import io.raftkms.chaos.cluster.ProcessCluster;
 import io.raftkms.chaos.cluster.Program;
-import io.raftkms.chaos.cluster.TestCluster;
 import io.raftkms.chaos.cluster.Workplace;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -33,7 +33,7 @@ final class HostedMembers implements AutoCloseable {
     private final Program program;
     private final Path directory;
     private final List<String> hosts;
-    private final TestCluster cluster;
+    private final ProcessCluster cluster;
     private final List<ChildProcess> commands = new CopyOnWriteArrayList<>();
 
     /** @param hosts the id of a process in each member's namespace */
@@ -41,7 +41,7 @@ final class HostedMembers implements AutoCloseable {
         this.program = program;
         this.directory = directory;
         this.hosts = hosts;
-        this.cluster = TestCluster.of(program, directory, "");
+        this.cluster = ProcessCluster.of(program, directory, "");
     }
 
     /** A free priv_validator_laddr on the nodes' host. */

@@ -3,8 +3,8 @@ package io.raftkms.chaos.year;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkms.chaos.cluster.FreePorts.MemberPorts;
 import io.raftkms.chaos.cluster.Member;
+import io.raftkms.chaos.cluster.ProcessCluster;
 import io.raftkms.chaos.cluster.Program;
-import io.raftkms.chaos.cluster.TestCluster;
 import io.raftkms.chaos.cluster.Workplace;
 import io.raftkms.chaos.year.Signers.Line;
 import io.raftkms.chaos.year.TestChain.Precommit;
@@ -33,7 +33,7 @@ public final class LostHosts {
     private final Program program;
     private final Path directory;
     private final Duration blockTime;
-    private final TestCluster cluster;
+    private final ProcessCluster cluster;
     private final SdkChain chain;
     private final List<NodeHost> hosts;
     private final Prometheus prometheus;
@@ -45,7 +45,7 @@ public final class LostHosts {
         this.program = options.containsKey("--build") ? Program.in(Path.of(options.get("--build"))) : Program.find();
         this.directory = directory;
         this.blockTime = Duration.ofMillis(Long.parseLong(options.getOrDefault("--block-ms", "5000")));
-        this.cluster = TestCluster.of(program, directory, "");
+        this.cluster = ProcessCluster.of(program, directory, "");
         this.chain = new SdkChain(simd, directory, "standby-1", "127.0.0.1");
         this.hosts = List.of(
                 new NodeHost(program, directory, "val-1", chain.ours()),

@@ -7,9 +7,9 @@ import io.raftkms.chaos.cluster.ConsensusKey;
 import io.raftkms.chaos.cluster.FreePorts;
 import io.raftkms.chaos.cluster.HttpPage.HttpGet;
 import io.raftkms.chaos.cluster.Member;
+import io.raftkms.chaos.cluster.ProcessCluster;
+import io.raftkms.chaos.cluster.ProcessCluster.Place;
 import io.raftkms.chaos.cluster.Program;
-import io.raftkms.chaos.cluster.TestCluster;
-import io.raftkms.chaos.cluster.TestCluster.Place;
 import io.raftkms.chaos.cluster.Workplace;
 import io.raftkms.chaos.run.Relays;
 import java.io.IOException;
@@ -64,7 +64,7 @@ final class Signers implements AutoCloseable {
     private final String address = "tcp://127.0.0.1:" + FreePorts.take();
     private final Program program;
     private final Path directory;
-    private volatile TestCluster cluster;
+    private volatile ProcessCluster cluster;
     private volatile ChildProcess relay;
 
     Signers(Program program, Path directory) {
@@ -78,7 +78,7 @@ final class Signers implements AutoCloseable {
         if (Relays.WANTED) {
             options.addAll(List.of("--relay", RELAY));
         }
-        cluster = TestCluster.create(program, directory, chainId, List.of(address), key, places, options);
+        cluster = ProcessCluster.create(program, directory, chainId, List.of(address), key, places, options);
         // The members share the processors with the nodes, so short election timeouts would cause needless elections.
         cluster.distance("continent");
         for (Member member : cluster.members()) {

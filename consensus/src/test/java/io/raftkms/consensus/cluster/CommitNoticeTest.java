@@ -23,14 +23,14 @@ class CommitNoticeTest {
 
     @Test
     void commitsWithoutAHeartbeatAndChangesNeitherTermNorLeader(@TempDir Path directory) {
-        try (TestCluster cluster = new TestCluster(directory, RatisTuning.PRODUCTION, 3)) {
+        try (RaftCluster cluster = new RaftCluster(directory, RatisTuning.PRODUCTION, 3)) {
             List<MemberId> ids = cluster.ids();
             cluster.start(ids.get(0), RatisTuning.PRODUCTION, RARE_HEARTBEATS);
             ids.subList(1, 3).forEach(id -> cluster.start(id, RatisTuning.PRODUCTION, PATIENT));
             RatisClusterMember leader = cluster.leader();
             RatisClusterMember follower = cluster.member(ids.get(1));
             long index = cluster.commit(new Command.Noop()).index();
-            long term = TestCluster.patiently()
+            long term = RaftCluster.patiently()
                     .until(
                             () -> leader.followerHas(follower.self(), index)
                                     ? leader.announceCommit(follower.self(), index)
@@ -48,7 +48,7 @@ class CommitNoticeTest {
             follower.learnCommit(leader.self(), term, index + 1);
             follower.learnCommit(leader.self(), term, index);
 
-            TestCluster.patiently().until(() -> follower.status().appliedIndex() == index);
+            RaftCluster.patiently().until(() -> follower.status().appliedIndex() == index);
             assertThat(leader.announceCommit(follower.self(), index + 1)).isEmpty();
             cluster.assertNoFaults();
         }
@@ -56,10 +56,10 @@ class CommitNoticeTest {
 
     @Test
     void followerExpectsAnEntryAsSoonAsItIsAppended(@TempDir Path directory) {
-        try (TestCluster cluster = TestCluster.running(directory, 3)) {
+        try (RaftCluster cluster = RaftCluster.running(directory, 3)) {
             cluster.commit(new Command.Noop());
             RatisClusterMember follower = cluster.follower();
-            TestCluster.patiently()
+            RaftCluster.patiently()
                     .until(() -> follower.status().appliedIndex()
                             == cluster.leader().status().appliedIndex());
             CompletableFuture<LedgerState> expected =
@@ -68,8 +68,8 @@ class CommitNoticeTest {
             cluster.enrol();
 
             assertThat(expected)
-                    .succeedsWithin(TestCluster.PATIENCE)
-                    .matches(ledger -> ledger.key(TestCluster.KEY).isPresent());
+                    .succeedsWithin(RaftCluster.PATIENCE)
+                    .matches(ledger -> ledger.key(RaftCluster.KEY).isPresent());
             cluster.assertNoFaults();
         }
     }

@@ -26,11 +26,11 @@ class FailedHandoverTest {
     private static final Duration LIMIT = Duration.ofSeconds(3);
 
     @AutoClose
-    private static TestCluster cluster;
+    private static RaftCluster cluster;
 
     @BeforeAll
     static void startThreeMembers(@TempDir Path directory) {
-        cluster = TestCluster.running(directory, 3);
+        cluster = RaftCluster.running(directory, 3);
     }
 
     @AfterEach
@@ -48,7 +48,7 @@ class FailedHandoverTest {
 
     @Test
     void successorThatDoesNotStandCostsNoPause() {
-        TestCluster.patiently().untilAsserted(() -> {
+        RaftCluster.patiently().untilAsserted(() -> {
             reset();
             RatisClusterMember leader = cluster.leader();
             RatisClusterMember successor = cluster.follower();
@@ -68,7 +68,7 @@ class FailedHandoverTest {
     /** Ratis calls the successor on another thread. On its own thread, the refusal is always there when it looks. */
     @Test
     void clusterCommitsAgainAfterARefusalThatRatisNeverForgets() {
-        TestCluster.patiently().untilAsserted(() -> {
+        RaftCluster.patiently().untilAsserted(() -> {
             reset();
             RatisClusterMember leader = cluster.leader();
             RatisClusterMember successor = cluster.follower();
@@ -85,7 +85,7 @@ class FailedHandoverTest {
             }
         });
 
-        TestCluster.patiently()
+        RaftCluster.patiently()
                 .untilAsserted(() -> assertThat(
                                 cluster.leader().submit(new Command.Noop()).join())
                         .isInstanceOf(Submission.Applied.class));
@@ -93,7 +93,7 @@ class FailedHandoverTest {
 
     @Test
     void secondHandoverWaitsForTheFirstAndSharesItsResult() {
-        TestCluster.patiently()
+        RaftCluster.patiently()
                 .ignoreExceptionsInstanceOf(CompletionException.class)
                 .untilAsserted(() -> {
                     RatisClusterMember leader = cluster.leader();

@@ -20,7 +20,7 @@ class FailoverTest extends OwnCluster {
 
     @BeforeEach
     void startThreeMembers() {
-        cluster = TestCluster.running(directory, 3);
+        cluster = RaftCluster.running(directory, 3);
         cluster.enrol();
         cluster.reserve(PREVOTE);
     }
@@ -33,7 +33,7 @@ class FailoverTest extends OwnCluster {
 
         assertThat(cluster.leader().self()).isNotEqualTo(before);
         assertThat(cluster.reserve(PREVOTE))
-                .isEqualTo(new Decision.Reuse(PREVOTE.position(), PREVOTE.signBytes(TestCluster.CHAIN)));
+                .isEqualTo(new Decision.Reuse(PREVOTE.position(), PREVOTE.signBytes(RaftCluster.CHAIN)));
         assertThat(cluster.reserve(Ask.prevote(5, 0, 'B')))
                 .isInstanceOfSatisfying(
                         Decision.Refuse.class,
@@ -50,7 +50,7 @@ class FailoverTest extends OwnCluster {
 
         cluster.leader();
         assertThat(cluster.members())
-                .allSatisfy(member -> TestCluster.patiently()
+                .allSatisfy(member -> RaftCluster.patiently()
                         .untilAsserted(() -> assertThat(member.ledger().hash()).isEqualTo(before)));
         assertThat(cluster.reserve(PREVOTE)).isInstanceOf(Decision.Reuse.class);
     }
@@ -61,10 +61,10 @@ class FailoverTest extends OwnCluster {
         byte[] before = last.ledger().hash();
         cluster.ids().stream().filter(id -> !id.equals(last.self())).forEach(cluster::stop);
 
-        CompletableFuture<Submission> submitted = last.submit(TestCluster.reservation(Ask.prevote(6, 0, 'A')));
+        CompletableFuture<Submission> submitted = last.submit(RaftCluster.reservation(Ask.prevote(6, 0, 'A')));
 
         assertThat(submitted.join()).isInstanceOf(Submission.NoOutcome.class);
-        TestCluster.patiently()
+        RaftCluster.patiently()
                 .untilAsserted(() -> assertThat(last.sinceLeaderHeard()).isGreaterThan(Duration.ofMillis(1500)));
         assertThat(last.leadership().ready()).isFalse();
         assertThat(last.submit(new Command.Noop()).join()).isInstanceOf(Submission.NoOutcome.class);
@@ -82,7 +82,7 @@ class FailoverTest extends OwnCluster {
 
         cluster.start(gone);
 
-        TestCluster.patiently()
+        RaftCluster.patiently()
                 .until(() -> caller.callSign(gone, new byte[0], deadline)
                         .handle((reply, failure) -> Optional.ofNullable(reply))
                         .join()

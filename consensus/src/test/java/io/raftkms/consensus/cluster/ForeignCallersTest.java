@@ -77,14 +77,14 @@ class ForeignCallersTest {
     @TempDir
     static Path directory;
 
-    private static TestCluster cluster;
+    private static RaftCluster cluster;
     private static MemberSettings.Member member;
     private static ScheduledExecutorService timer;
     private final List<ManagedChannel> channels = new ArrayList<>();
 
     @BeforeAll
     static void startOneMember() {
-        cluster = TestCluster.running(directory, 1);
+        cluster = RaftCluster.running(directory, 1);
         member = cluster.configured(cluster.ids().get(0));
         timer = Executors.newSingleThreadScheduledExecutor();
     }
@@ -103,7 +103,7 @@ class ForeignCallersTest {
 
     @Test
     void peerPortRefusesAMemberOfTheSameAuthorityThatIsNotInTheGroup() {
-        assertThatThrownBy(() -> sign(strangersTls(cluster.authority, TestCluster.CLUSTER_ID)))
+        assertThatThrownBy(() -> sign(strangersTls(cluster.authority, RaftCluster.CLUSTER_ID)))
                 .hasCauseInstanceOf(PeerCallException.class)
                 .satisfies(failure ->
                         assertThat(Status.fromThrowable(failure).getCode()).isEqualTo(Status.Code.PERMISSION_DENIED))
@@ -112,7 +112,7 @@ class ForeignCallersTest {
 
     @Test
     void peerPortRefusesACertificateOfAnotherAuthority() {
-        assertThatThrownBy(() -> sign(strangersTls(new TestAuthority("other CA"), TestCluster.CLUSTER_ID)))
+        assertThatThrownBy(() -> sign(strangersTls(new TestAuthority("other CA"), RaftCluster.CLUSTER_ID)))
                 .hasCauseInstanceOf(PeerCallException.class)
                 .satisfies(failure ->
                         assertThat(Status.fromThrowable(failure).getCode()).isEqualTo(Status.Code.UNAVAILABLE));
@@ -123,9 +123,9 @@ class ForeignCallersTest {
     void whoeverRefusesACertificateIsToldWhoseItWas() throws Exception {
         List<String> told = new CopyOnWriteArrayList<>();
         MemberSettings.Tls files =
-                new TestAuthority("other CA").issue(directory.resolve("told"), STRANGER, TestCluster.CLUSTER_ID);
+                new TestAuthority("other CA").issue(directory.resolve("told"), STRANGER, RaftCluster.CLUSTER_ID);
         MemberTls tls = MemberTls.load(
-                strangersSettings(files, TestCluster.CLUSTER_ID),
+                strangersSettings(files, RaftCluster.CLUSTER_ID),
                 "127.0.0.1",
                 Clock.systemUTC(),
                 (fault, detail) -> told.add(fault.name() + " " + detail));
@@ -136,7 +136,7 @@ class ForeignCallersTest {
                 .isNotEmpty()
                 .allSatisfy(text -> assertThat(text)
                         .startsWith("IDENTITY_MISMATCH ")
-                        .contains(member.id().toString(), "member of cluster " + TestCluster.CLUSTER_ID));
+                        .contains(member.id().toString(), "member of cluster " + RaftCluster.CLUSTER_ID));
     }
 
     @Test
@@ -158,7 +158,7 @@ class ForeignCallersTest {
     @Test
     void relayMayCallNoMethodOfMembers() throws Exception {
         MemberSettings.Tls files =
-                cluster.authority.issueRelay(directory.resolve("relay"), "node", TestCluster.CLUSTER_ID);
+                cluster.authority.issueRelay(directory.resolve("relay"), "node", RaftCluster.CLUSTER_ID);
         SslContext relay =
                 RelayTls.load(files, Clock.systemUTC(), (fault, detail) -> {}).forChannels();
         ManagedChannel peer = track(
@@ -176,7 +176,7 @@ class ForeignCallersTest {
     @Test
     void selfSignedRelayConnectsOnlyWhenAdmittedAndThenOnlyForTheMethodsOfRelays() throws Exception {
         MemberSettings.Tls files =
-                cluster.authority.selfSigned(directory.resolve("own"), TestCluster.CLUSTER_ID, "relay:node");
+                cluster.authority.selfSigned(directory.resolve("own"), RaftCluster.CLUSTER_ID, "relay:node");
         assertStatus(Status.Code.UNAVAILABLE, () -> call(channel(files, member.peerPort()), PeerMethods.RELAY_STATUS));
 
         admit(files);
@@ -200,7 +200,7 @@ class ForeignCallersTest {
         String name = member.id().toString();
         for (List<String> names : List.of(List.of(name), List.of("relay:node", name), List.of(name, "relay:node"))) {
             MemberSettings.Tls files = cluster.authority.selfSigned(
-                    directory.resolve("as-member"), TestCluster.CLUSTER_ID, names.toArray(String[]::new));
+                    directory.resolve("as-member"), RaftCluster.CLUSTER_ID, names.toArray(String[]::new));
             admit(files);
 
             assertStatus(Status.Code.UNAVAILABLE, () -> call(channel(files, member.peerPort()), PeerMethods.STATUS));
@@ -213,7 +213,7 @@ class ForeignCallersTest {
     @Test
     void relayOfAnotherAuthorityIsRefusedEvenIfItsKeyIsAdmitted() throws Exception {
         MemberSettings.Tls files =
-                new TestAuthority("other CA").issueRelay(directory.resolve("other"), "node", TestCluster.CLUSTER_ID);
+                new TestAuthority("other CA").issueRelay(directory.resolve("other"), "node", RaftCluster.CLUSTER_ID);
         admit(files);
 
         assertStatus(Status.Code.UNAVAILABLE, () -> call(channel(files, member.peerPort()), PeerMethods.RELAY_STATUS));
@@ -317,7 +317,7 @@ class ForeignCallersTest {
 
     @Test
     void raftPortRefusesAMemberThatIsNotInTheGroup() throws Exception {
-        ManagedChannel channel = raftChannel(strangersTls(cluster.authority, TestCluster.CLUSTER_ID));
+        ManagedChannel channel = raftChannel(strangersTls(cluster.authority, RaftCluster.CLUSTER_ID));
 
         assertStatus(Status.Code.PERMISSION_DENIED, () -> requestVote(channel, STRANGER, member.id()));
     }
@@ -366,7 +366,7 @@ class ForeignCallersTest {
                         .setRequestorId(ByteString.copyFromUtf8(member.id().toString()))
                         .setReplyId(ByteString.copyFromUtf8(member.id().toString()))
                         .setRaftGroupId(RaftGroupIdProto.newBuilder()
-                                .setId(GroupLayout.groupId(TestCluster.CLUSTER_ID)
+                                .setId(GroupLayout.groupId(RaftCluster.CLUSTER_ID)
                                         .toByteString())))
                 .setLeaderTerm(0)
                 .setSnapshotChunk(SnapshotChunkProto.newBuilder().setTermIndex(TermIndexProto.getDefaultInstance()))
@@ -397,7 +397,7 @@ class ForeignCallersTest {
                 .onNext(late);
 
         assertThat(answer)
-                .failsWithin(TestCluster.PATIENCE)
+                .failsWithin(RaftCluster.PATIENCE)
                 .withThrowableOfType(ExecutionException.class)
                 .withMessageContaining("FAILED_PRECONDITION");
         assertThat(cluster.leader().group()).isEqualTo(before);
@@ -424,7 +424,7 @@ class ForeignCallersTest {
 
     private static byte[] sign(MemberTls tls) throws MemberFaultException {
         try (PeerClients clients = new PeerClients(
-                strangersSettings(null, TestCluster.CLUSTER_ID), tls, Runnable::run, timer, new Silence())) {
+                strangersSettings(null, RaftCluster.CLUSTER_ID), tls, Runnable::run, timer, new Silence())) {
             return clients.sign(member.id(), new byte[1], DEADLINE).join();
         }
     }

@@ -35,11 +35,11 @@ class HelloTest {
     Path directory;
 
     private final List<RatisClusterMember> strays = new ArrayList<>();
-    private TestCluster cluster;
+    private RaftCluster cluster;
 
     @BeforeEach
     void configureThreeMembers() {
-        cluster = new TestCluster(directory, RatisTuning.PRODUCTION, 3);
+        cluster = new RaftCluster(directory, RatisTuning.PRODUCTION, 3);
     }
 
     @AfterEach
@@ -55,13 +55,13 @@ class HelloTest {
         cluster.start(ids.get(1));
         cluster.stop(ids.get(1));
         RatisClusterMember again = cluster.start(ids.get(1));
-        TestCluster.patiently().until(() -> first.waitingFor().orElse("").contains("c (no answer"));
+        RaftCluster.patiently().until(() -> first.waitingFor().orElse("").contains("c (no answer"));
         assertThat(first.leadership().role()).isEqualTo(RaftRole.STARTING);
 
         cluster.start(ids.get(2));
 
         cluster.leader();
-        TestCluster.patiently()
+        RaftCluster.patiently()
                 .until(() -> first.waitingFor().isEmpty() && again.waitingFor().isEmpty());
         cluster.enrol();
         cluster.assertNoFaults();
@@ -97,11 +97,11 @@ class HelloTest {
         cluster.enrol();
         MemberSettings.Member joiner = cluster.joiner("d", false);
         cluster.start(joiner.id());
-        TestCluster.patiently()
+        RaftCluster.patiently()
                 .until(() -> cluster.member(joiner.id()).waitingFor().isEmpty());
         cluster.stop(joiner.id());
         cluster.start(joiner.id());
-        cluster.change(new GroupChange.Add(joiner));
+        cluster.change(new GroupChange.Add(joiner, answer -> Optional.empty()));
         cluster.awaitEqualLedgers();
         cluster.assertNoFaults();
         cluster.stop(joiner.id());
@@ -129,7 +129,7 @@ class HelloTest {
 
         cluster.start(restored);
 
-        TestCluster.patiently()
+        RaftCluster.patiently()
                 .until(() -> cluster.faults.get(restored).faults().stream()
                         .anyMatch(fault ->
                                 fault == MessageCode.HELLO_START_SUPERSEDED || fault == MessageCode.HELLO_STATE_OLD));
@@ -144,11 +144,11 @@ class HelloTest {
         MemberId leader = cluster.leader().self();
         List<MemberId> followers = ids.stream().filter(id -> !id.equals(leader)).toList();
         cluster.stop(followers.get(1));
-        Submission.Applied released = cluster.commit(TestCluster.reservation(Ask.prevote(2, 0, 'A')));
+        Submission.Applied released = cluster.commit(RaftCluster.reservation(Ask.prevote(2, 0, 'A')));
 
         cluster.stop(followers.get(0));
 
-        TestCluster.patiently()
+        RaftCluster.patiently()
                 .untilAsserted(() -> assertThat(known(leader, followers.get(0)).forced())
                         .hasValueSatisfying(
                                 forced -> assertThat(forced.index()).isGreaterThanOrEqualTo(released.index())));
@@ -168,7 +168,7 @@ class HelloTest {
 
         cluster.stop(voter);
 
-        TestCluster.patiently()
+        RaftCluster.patiently()
                 .untilAsserted(
                         () -> assertThat(known(leader.self(), voter).voteTerm()).isGreaterThanOrEqualTo(term));
     }
@@ -185,7 +185,7 @@ class HelloTest {
 
         strays.add(clone(copied, stopped));
 
-        TestCluster.patiently().until(() -> !stopped.faults().isEmpty());
+        RaftCluster.patiently().until(() -> !stopped.faults().isEmpty());
         assertThat(stopped.faults().get(0)).isIn(MessageCode.HELLO_START_SUPERSEDED, MessageCode.HELLO_STATE_OLD);
         assertThat(cluster.reserve(Ask.prevote(2, 0, 'A'))).isInstanceOf(Decision.Reserve.class);
         cluster.assertNoFaults();
@@ -204,7 +204,7 @@ class HelloTest {
 
         strays.add(clone(copied, stopped));
 
-        TestCluster.patiently().until(() -> stopped.faults().contains(MessageCode.HELLO_RUNS_TWICE));
+        RaftCluster.patiently().until(() -> stopped.faults().contains(MessageCode.HELLO_RUNS_TWICE));
         assertThat(stopped.details()).last().asString().contains("an earlier start of this member is still running");
         assertThat(cluster.reserve(Ask.prevote(2, 0, 'A'))).isInstanceOf(Decision.Reserve.class);
         cluster.assertNoFaults();
@@ -267,7 +267,7 @@ class HelloTest {
             cluster.ids().stream()
                     .filter(of -> !of.equals(by))
                     .forEach(of ->
-                            TestCluster.patiently().until(() -> known(by, of).startNumber() == 2));
+                            RaftCluster.patiently().until(() -> known(by, of).startNumber() == 2));
         }
     }
 
@@ -276,13 +276,13 @@ class HelloTest {
      * reason first.
      */
     private void awaitNothingLeftToReplicate() {
-        TestCluster.patiently().until(() -> {
+        RaftCluster.patiently().until(() -> {
             long committed = cluster.leader().status().commitIndex();
             return cluster.members().stream().allMatch(member -> member.status().appliedIndex() == committed);
         });
     }
 
     private void awaitFault(MemberId id, MessageCode fault) {
-        TestCluster.patiently().until(() -> cluster.faults.get(id).faults().contains(fault));
+        RaftCluster.patiently().until(() -> cluster.faults.get(id).faults().contains(fault));
     }
 }

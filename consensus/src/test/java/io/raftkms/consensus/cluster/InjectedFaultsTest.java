@@ -40,13 +40,13 @@ class InjectedFaultsTest {
     Path directory;
 
     private final CountDownLatch release = new CountDownLatch(1);
-    private TestCluster cluster;
+    private RaftCluster cluster;
     private RatisClusterMember leader;
     private List<MemberId> followers;
 
     @BeforeEach
     void startThreeMembers() {
-        cluster = TestCluster.running(directory, 3);
+        cluster = RaftCluster.running(directory, 3);
         cluster.enrol();
         leader = cluster.leader();
         followers =
@@ -100,7 +100,7 @@ class InjectedFaultsTest {
         assertThat(votesAsked).hasValue(0);
         release.countDown();
         // The vote request may not arrive any more if the candidate has already cancelled the call.
-        TestCluster.patiently()
+        RaftCluster.patiently()
                 .until(() -> cluster.member(slow).leadership().leader().isPresent());
         cluster.awaitEqualLedgers();
         cluster.assertNoFaults();
@@ -145,7 +145,7 @@ class InjectedFaultsTest {
     void aTransferToAMemberThatDoesNotAnswerIsRefused() {
         MemberId gone = followers.get(0);
         cluster.stop(gone);
-        TestCluster.patiently()
+        RaftCluster.patiently()
                 .untilAsserted(() -> assertThatThrownBy(() -> cluster.leader()
                                 .transferLeadership(Optional.of(gone), LONG)
                                 .join())
@@ -158,7 +158,7 @@ class InjectedFaultsTest {
         cluster.stop(leader.self());
         RatisClusterMember one = cluster.member(followers.get(0));
         RatisClusterMember other = cluster.member(followers.get(1));
-        TestCluster.patiently().untilAsserted(() -> {
+        RaftCluster.patiently().untilAsserted(() -> {
             assertThat(one.sinceLeaderHeard()).isGreaterThan(Duration.ofMillis(2500));
             assertThat(other.sinceLeaderHeard()).isGreaterThan(Duration.ofMillis(2500));
         });
@@ -169,7 +169,7 @@ class InjectedFaultsTest {
 
         MemberId next = cluster.leader().self();
         for (RatisClusterMember member : List.of(one, other)) {
-            TestCluster.patiently().until(() -> member.leadership().leader().equals(Optional.of(next)));
+            RaftCluster.patiently().until(() -> member.leadership().leader().equals(Optional.of(next)));
         }
         cluster.assertNoFaults();
     }
@@ -183,7 +183,7 @@ class InjectedFaultsTest {
 
         assertThat(leader.transferLeadership(Optional.of(next), LONG)).succeedsWithin(LONG);
 
-        TestCluster.patiently()
+        RaftCluster.patiently()
                 .until(() -> cluster.faults.get(broken).faults().contains(MessageCode.DISK_WRITE_FAILED));
     }
 
@@ -197,7 +197,7 @@ class InjectedFaultsTest {
 
         leader.closeAtOnce();
 
-        TestCluster.patiently()
+        RaftCluster.patiently()
                 .until(() -> followers.stream()
                         .anyMatch(id -> cluster.faults.get(id).faults().contains(MessageCode.RAFT_WORKER_DEAD)));
         assertThat(followers.stream().flatMap(id -> cluster.faults.get(id).details().stream()))
@@ -225,7 +225,7 @@ class InjectedFaultsTest {
     }
 
     private Path raftFiles(MemberId id) {
-        String group = GroupLayout.groupId(TestCluster.CLUSTER_ID).getUuid().toString();
+        String group = GroupLayout.groupId(RaftCluster.CLUSTER_ID).getUuid().toString();
         return directory.resolve(id.name()).resolve("raft").resolve(group).resolve("current");
     }
 

@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import org.junit.jupiter.api.AfterEach;
@@ -43,9 +44,9 @@ class LockOutTest extends OwnCluster {
 
     @BeforeEach
     void startThreeMembersAndARelay() throws Exception {
-        cluster = TestCluster.running(directory, 3);
+        cluster = RaftCluster.running(directory, 3);
         relay = RelayTls.load(
-                cluster.authority.issueRelay(directory.resolve("relay"), "r", TestCluster.CLUSTER_ID),
+                cluster.authority.issueRelay(directory.resolve("relay"), "r", RaftCluster.CLUSTER_ID),
                 cluster.clock,
                 (fault, detail) -> {});
         cluster.ids().forEach(id -> channels.put(id, RelayChannel.open(peerPort(id), relay, timer, timer)));
@@ -74,21 +75,21 @@ class LockOutTest extends OwnCluster {
         cluster.start(joiner.id());
         RatisClusterMember leader = cluster.leader();
         leader.clients.connectJoiner(joiner);
-        TestCluster.patiently().until(() -> succeeds(leader.callStatus(joiner.id(), new byte[0], LIMIT)));
-        cluster.change(new GroupChange.Add(joiner));
-        TestCluster.patiently().until(() -> succeeds(channels.get(gone).trust(LIMIT)));
+        RaftCluster.patiently().until(() -> succeeds(leader.callStatus(joiner.id(), new byte[0], LIMIT)));
+        cluster.change(new GroupChange.Add(joiner, answer -> Optional.empty()));
+        RaftCluster.patiently().until(() -> succeeds(channels.get(gone).trust(LIMIT)));
 
         cluster.change(new GroupChange.Remove(gone));
 
         awaitItsExit(gone);
-        TestCluster.patiently().until(() -> relay.trust().isRemoved(gone));
+        RaftCluster.patiently().until(() -> relay.trust().isRemoved(gone));
         assertThat(succeeds(channels.get(gone).trust(LIMIT))).isFalse();
         assertThatThrownBy(() -> relay.handshakeWith(peerPort(gone), LIMIT))
                 .hasCauseInstanceOf(CertificateException.class);
         assertThatThrownBy(() -> cluster.leader().certificates().handshakeWith(cluster.configured(gone), LIMIT))
                 .hasCauseInstanceOf(CertificateException.class);
         assertThat(refused(
-                                new GroupChange.Add(cluster.configured(gone)),
+                                new GroupChange.Add(cluster.configured(gone), answer -> Optional.empty()),
                                 cluster.leader().group())
                         .reason())
                 .isEqualTo(GroupChangeFailure.NO_SUCH_CHANGE);
@@ -96,7 +97,7 @@ class LockOutTest extends OwnCluster {
 
         // Without a majority, Raft does not start. The file alone tells this member about the removal.
         MemberId alone = cluster.leader().self();
-        TestCluster.patiently()
+        RaftCluster.patiently()
                 .until(() -> Files.readString(directory.resolve(alone.name()).resolve("trust.json"))
                         .matches("(?s).*\"removed\".*" + gone + ".*\"certificates\".*"));
         cluster.stopAll();
@@ -112,44 +113,44 @@ class LockOutTest extends OwnCluster {
         MemberId id = renewed.self();
         MemberId other = cluster.follower().self();
         MemberSettings stolen =
-                cluster.settings(id, cluster.authority.issue(directory.resolve("stolen"), id, TestCluster.CLUSTER_ID));
+                cluster.settings(id, cluster.authority.issue(directory.resolve("stolen"), id, RaftCluster.CLUSTER_ID));
         X509Certificate previous = MemberTrustTest.certificate(stolen.tls());
         MemberTls thief = MemberTls.load(stolen, "127.0.0.1", cluster.clock, (fault, detail) -> {});
         try (PeerClients open = new PeerClients(stolen, thief, timer, timer, new Silence())) {
-            TestCluster.patiently().until(() -> succeeds(open.status(other, new byte[0], LIMIT)));
+            RaftCluster.patiently().until(() -> succeeds(open.status(other, new byte[0], LIMIT)));
             Instant now = Instant.now();
             cluster.authority.issue(
                     directory.resolve("tls-" + id.name()),
                     id,
-                    TestCluster.CLUSTER_ID,
+                    RaftCluster.CLUSTER_ID,
                     "127.0.0.1",
                     now.minusSeconds(60),
                     now.plus(Duration.ofHours(12)));
 
-            TestCluster.patiently()
+            RaftCluster.patiently()
                     .until(() ->
                             cluster.ids().stream().allMatch(member -> member.equals(id) || connects(thief, member)));
 
             renewed.certificates().prepareReload().orElseThrow().run();
 
             for (RatisClusterMember member : cluster.members()) {
-                TestCluster.patiently().until(() -> member.tls.trust().needsNewConnection(previous));
+                RaftCluster.patiently().until(() -> member.tls.trust().needsNewConnection(previous));
                 assertThat(member == renewed || !connects(thief, member.self())).isTrue();
             }
-            TestCluster.patiently().until(() -> relay.trust().needsNewConnection(previous));
+            RaftCluster.patiently().until(() -> relay.trust().needsNewConnection(previous));
             cluster.clock.setAhead(MemberTrust.GRACE.multipliedBy(2));
             assertThatThrownBy(() -> open.status(other, new byte[0], LIMIT).join())
                     .hasMessageContaining("is revoked");
         }
-        TestCluster.patiently().until(() -> succeeds(renewed.callSign(other, new byte[0], LIMIT)));
-        TestCluster.patiently().until(() -> succeeds(cluster.member(other).callStatus(id, new byte[0], LIMIT)));
-        TestCluster.patiently().until(() -> succeeds(channels.get(id).trust(LIMIT)));
+        RaftCluster.patiently().until(() -> succeeds(renewed.callSign(other, new byte[0], LIMIT)));
+        RaftCluster.patiently().until(() -> succeeds(cluster.member(other).callStatus(id, new byte[0], LIMIT)));
+        RaftCluster.patiently().until(() -> succeeds(channels.get(id).trust(LIMIT)));
         cluster.commit(new Command.Noop());
         cluster.awaitEqualLedgers();
     }
 
     private void awaitItsExit(MemberId gone) {
-        TestCluster.patiently().until(() -> !cluster.faults.get(gone).faults().isEmpty());
+        RaftCluster.patiently().until(() -> !cluster.faults.get(gone).faults().isEmpty());
         assertThat(cluster.faults.get(gone).faults().get(0)).isEqualTo(MessageCode.MEMBER_REMOVED);
     }
 

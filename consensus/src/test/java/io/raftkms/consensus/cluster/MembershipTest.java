@@ -30,14 +30,14 @@ class MembershipTest extends OwnCluster {
 
     @Test
     void growsFromThreeToFiveAndShrinksBackWhileSigning() {
-        cluster = TestCluster.running(directory, 3);
+        cluster = RaftCluster.running(directory, 3);
         cluster.enrol();
         try (Load load = new Load()) {
             MemberId d = join("d", false);
             MemberId e = join("e", false);
             assertThat(cluster.leader().group().voters()).hasSize(5);
             cluster.leader()
-                    .transferLeadership(Optional.of(d), TestCluster.PATIENCE)
+                    .transferLeadership(Optional.of(d), RaftCluster.PATIENCE)
                     .join();
             for (MemberId leaving : cluster.ids().subList(1, 3)) {
                 remove(leaving);
@@ -51,7 +51,7 @@ class MembershipTest extends OwnCluster {
 
     @Test
     void everyMemberAnnouncesACommittedMembership() {
-        cluster = TestCluster.running(directory, 3);
+        cluster = RaftCluster.running(directory, 3);
         List<MemberId> first = cluster.ids();
         Set<MemberId> announced = ConcurrentHashMap.newKeySet();
         for (RatisClusterMember member : cluster.members()) {
@@ -64,12 +64,12 @@ class MembershipTest extends OwnCluster {
 
         join("d", false);
 
-        TestCluster.patiently().untilAsserted(() -> assertThat(announced).containsAll(first));
+        RaftCluster.patiently().untilAsserted(() -> assertThat(announced).containsAll(first));
     }
 
     @Test
     void replacesAMemberWhileSigning() {
-        cluster = TestCluster.running(directory, 3);
+        cluster = RaftCluster.running(directory, 3);
         cluster.enrol();
         try (Load load = new Load()) {
             MemberId old = cluster.follower().self();
@@ -86,7 +86,7 @@ class MembershipTest extends OwnCluster {
 
     @Test
     void aListenerCatchesUpButNeitherVotesNorForwardsRequests() {
-        cluster = TestCluster.running(directory, 3);
+        cluster = RaftCluster.running(directory, 3);
         cluster.enrol();
         votes(30);
 
@@ -125,7 +125,7 @@ class MembershipTest extends OwnCluster {
 
     @Test
     void aListenerCanRestartAndBeRemoved() {
-        cluster = TestCluster.running(directory, 3);
+        cluster = RaftCluster.running(directory, 3);
         cluster.enrol();
         MemberId listener = join("audit", true);
         awaitGroup(listener);
@@ -144,7 +144,7 @@ class MembershipTest extends OwnCluster {
     /** Its log may or may not already say that it is a listener. In both cases it must become one. */
     @Test
     void aListenerThatStopsRightAfterItWasAddedWorksAfterAtMostTwoStarts() {
-        cluster = TestCluster.running(directory, 3);
+        cluster = RaftCluster.running(directory, 3);
         cluster.enrol();
         MemberId listener = join("audit", true);
         cluster.stop(listener);
@@ -153,7 +153,7 @@ class MembershipTest extends OwnCluster {
         cluster.start(listener);
 
         List<MessageCode> ended = cluster.faults.get(listener).faults();
-        TestCluster.patiently().until(() -> listens(listener) || !ended.isEmpty());
+        RaftCluster.patiently().until(() -> listens(listener) || !ended.isEmpty());
         if (!ended.isEmpty()) {
             assertThat(ended).containsExactly(MessageCode.RAFT_START_FAILED);
             cluster.closeEnded(listener);
@@ -165,7 +165,7 @@ class MembershipTest extends OwnCluster {
 
     @Test
     void newMembersCatchUpBySnapshot() {
-        cluster = TestCluster.running(directory, HASTY, 3);
+        cluster = RaftCluster.running(directory, HASTY, 3);
         cluster.enrol();
         votes(80);
 
@@ -181,25 +181,26 @@ class MembershipTest extends OwnCluster {
 
     @Test
     void aChangeBasedOnAnOldMembershipIsAConflict() {
-        cluster = TestCluster.running(directory, 3);
+        cluster = RaftCluster.running(directory, 3);
         cluster.enrol();
         GroupConfiguration before = cluster.leader().group();
         join("d", false);
         MemberSettings.Member late = cluster.joiner("e", false);
 
-        assertThat(reason(new GroupChange.Add(late), before)).isEqualTo(GroupChangeFailure.CONFLICT);
+        assertThat(reason(new GroupChange.Add(late, answer -> Optional.empty()), before))
+                .isEqualTo(GroupChangeFailure.CONFLICT);
     }
 
     @Test
     void aSecondChangeAtTheSameTimeIsAConflict() {
-        cluster = TestCluster.running(directory, 3);
+        cluster = RaftCluster.running(directory, 3);
         RatisClusterMember leader = cluster.leader();
         GroupConfiguration group = leader.group();
         MemberSettings.Member one = cluster.joiner("d", false);
         cluster.start(one.id());
 
         CompletableFuture<GroupConfiguration> first =
-                leader.changeGroup(new GroupChange.Add(one), group, TestCluster.PATIENCE);
+                leader.changeGroup(new GroupChange.Add(one, answer -> Optional.empty()), group, RaftCluster.PATIENCE);
         assertThat(reason(new GroupChange.Remove(cluster.follower().self()), group))
                 .isEqualTo(GroupChangeFailure.CONFLICT);
         first.join();
@@ -207,7 +208,7 @@ class MembershipTest extends OwnCluster {
 
     @Test
     void whatWouldLoseTheQuorumIsRefused() {
-        cluster = TestCluster.running(directory, 5);
+        cluster = RaftCluster.running(directory, 5);
         cluster.enrol();
         MemberId leader = cluster.leader().self();
         List<MemberId> others =
@@ -217,7 +218,7 @@ class MembershipTest extends OwnCluster {
         // If the leader had just heard from one of them, it would begin the change but could not complete it.
         awaitSilence(others.get(0));
         awaitSilence(others.get(1));
-        TestCluster.patiently()
+        RaftCluster.patiently()
                 .until(() -> reason(
                                 new GroupChange.Remove(others.get(2)),
                                 cluster.leader().group())
@@ -232,30 +233,34 @@ class MembershipTest extends OwnCluster {
 
     @Test
     void refusesToAddAMemberThatDoesNotRun() {
-        cluster = TestCluster.running(directory, 3);
+        cluster = RaftCluster.running(directory, 3);
         cluster.enrol();
         MemberSettings.Member absent = cluster.joiner("d", false);
 
-        assertThat(reason(new GroupChange.Add(absent), cluster.leader().group()))
+        assertThat(reason(
+                        new GroupChange.Add(absent, answer -> Optional.empty()),
+                        cluster.leader().group()))
                 .isEqualTo(GroupChangeFailure.NO_ANSWER);
         votes(1);
     }
 
     @Test
     void aNewMemberTakesTheAddressOfASilentOneButNotItsRaftVote() {
-        cluster = TestCluster.running(directory, 3);
+        cluster = RaftCluster.running(directory, 3);
         cluster.enrol();
         List<MemberId> first = cluster.ids();
         MemberId old = cluster.follower().self();
         List<MemberId> staying = first.stream().filter(id -> !id.equals(old)).toList();
         MemberSettings.Member joiner = cluster.joinerAt("d", old);
-        assertThat(reason(new GroupChange.Add(joiner), cluster.leader().group()))
+        assertThat(reason(
+                        new GroupChange.Add(joiner, answer -> Optional.empty()),
+                        cluster.leader().group()))
                 .isIn(GroupChangeFailure.NO_SUCH_CHANGE, GroupChangeFailure.NO_ANSWER);
         cluster.stop(old);
         awaitSilence(old);
         cluster.start(joiner.id(), List.of(staying.get(0), staying.get(1), joiner.id()));
 
-        cluster.change(new GroupChange.Add(joiner));
+        cluster.change(new GroupChange.Add(joiner, answer -> Optional.empty()));
         long added = cluster.leader().group().index();
         votes(5);
 
@@ -275,7 +280,7 @@ class MembershipTest extends OwnCluster {
 
     /** Waits until the leader considers the member down. */
     private void awaitSilence(MemberId away) {
-        TestCluster.patiently()
+        RaftCluster.patiently()
                 .until(() -> cluster.leader().status().members().stream()
                         .anyMatch(one -> one.id().equals(away)
                                 && one.lastHeard().orElse(Duration.ZERO).toMillis() > 700));
@@ -283,7 +288,7 @@ class MembershipTest extends OwnCluster {
 
     @Test
     void removedMemberThatWasAwayLearnsItFromTheOthers() {
-        cluster = TestCluster.running(directory, 4);
+        cluster = RaftCluster.running(directory, 4);
         cluster.enrol();
         MemberId away = cluster.follower().self();
         cluster.stop(away);
@@ -302,7 +307,7 @@ class MembershipTest extends OwnCluster {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void aMemberThatMissedAReplacementFollowsTheNewMember(boolean configured) {
-        cluster = TestCluster.running(directory, 3);
+        cluster = RaftCluster.running(directory, 3);
         cluster.enrol();
         List<MemberId> first = cluster.ids();
         MemberId stays = cluster.leader().self();
@@ -314,7 +319,7 @@ class MembershipTest extends OwnCluster {
         remove(others.get(1));
         if (!cluster.leader().self().equals(d)) {
             cluster.leader()
-                    .transferLeadership(Optional.of(d), TestCluster.PATIENCE)
+                    .transferLeadership(Optional.of(d), RaftCluster.PATIENCE)
                     .join();
         }
 
@@ -326,7 +331,7 @@ class MembershipTest extends OwnCluster {
             cluster.member(away).acceptMessagesFrom(Set.of(d));
         }
 
-        TestCluster.patiently()
+        RaftCluster.patiently()
                 .until(() -> cluster.member(away).leadership().leader().equals(Optional.of(d)));
         votes(1);
         cluster.awaitEqualLedgers();
@@ -338,7 +343,7 @@ class MembershipTest extends OwnCluster {
      */
     @Test
     void aMemberThatMissedAReplacementElectsTheNewMember() {
-        cluster = TestCluster.running(directory, 3);
+        cluster = RaftCluster.running(directory, 3);
         cluster.enrol();
         List<MemberId> first = cluster.ids();
         MemberId away = cluster.follower().self();
@@ -354,7 +359,7 @@ class MembershipTest extends OwnCluster {
 
         cluster.start(away, first);
 
-        TestCluster.patiently()
+        RaftCluster.patiently()
                 .until(() -> cluster.member(away).leadership().leader().equals(Optional.of(d)));
         votes(1);
         cluster.awaitEqualLedgers();
@@ -364,7 +369,7 @@ class MembershipTest extends OwnCluster {
     /** All members that it knows were replaced one after the other. */
     @Test
     void aMemberThatKnowsNobodyAnyMoreIsFoundByTheOthers() {
-        cluster = TestCluster.running(directory, 3);
+        cluster = RaftCluster.running(directory, 3);
         cluster.enrol();
         List<MemberId> first = cluster.ids();
         MemberId away = cluster.follower().self();
@@ -383,7 +388,7 @@ class MembershipTest extends OwnCluster {
     private MemberId join(String name, boolean listener) {
         MemberSettings.Member joiner = cluster.joiner(name, listener);
         cluster.start(joiner.id());
-        GroupConfiguration group = cluster.change(new GroupChange.Add(joiner));
+        GroupConfiguration group = cluster.change(new GroupChange.Add(joiner, answer -> Optional.empty()));
         assertThat(group.find(joiner.id())).contains(joiner);
         assertThat(group.settled()).isTrue();
         return joiner.id();
@@ -394,7 +399,7 @@ class MembershipTest extends OwnCluster {
      */
     private void awaitGroup(MemberId member) {
         long index = cluster.leader().group().index();
-        TestCluster.patiently().until(() -> cluster.member(member).group().index() == index);
+        RaftCluster.patiently().until(() -> cluster.member(member).group().index() == index);
     }
 
     private boolean listens(MemberId listener) {
@@ -402,13 +407,13 @@ class MembershipTest extends OwnCluster {
     }
 
     private void awaitListening(MemberId listener) {
-        TestCluster.patiently().until(() -> listens(listener));
+        RaftCluster.patiently().until(() -> listens(listener));
     }
 
     private void remove(MemberId leaving) {
         if (cluster.leader().self().equals(leaving)) {
             cluster.leader()
-                    .transferLeadership(Optional.empty(), TestCluster.PATIENCE)
+                    .transferLeadership(Optional.empty(), RaftCluster.PATIENCE)
                     .join();
         }
         cluster.change(new GroupChange.Remove(leaving));
@@ -417,7 +422,7 @@ class MembershipTest extends OwnCluster {
 
     /** Waits until a removed member has ended itself with the right message. */
     private void awaitRemoved(MemberId gone) {
-        TestCluster.patiently().until(() -> !cluster.faults.get(gone).faults().isEmpty());
+        RaftCluster.patiently().until(() -> !cluster.faults.get(gone).faults().isEmpty());
         assertThat(cluster.faults.get(gone).faults().get(0)).isEqualTo(MessageCode.MEMBER_REMOVED);
         assertThat(cluster.faults.get(gone).details().get(0)).startsWith("The cluster has removed ");
         cluster.closeEnded(gone);
@@ -448,7 +453,7 @@ class MembershipTest extends OwnCluster {
 
         void goesOn() {
             int before = done.get();
-            TestCluster.patiently().until(() -> done.get() > before + 3);
+            RaftCluster.patiently().until(() -> done.get() > before + 3);
         }
 
         @Override

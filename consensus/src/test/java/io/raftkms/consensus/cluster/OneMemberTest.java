@@ -18,11 +18,11 @@ import org.junit.jupiter.api.io.TempDir;
 
 class OneMemberTest {
     @AutoClose
-    private TestCluster cluster;
+    private RaftCluster cluster;
 
     @BeforeEach
     void start(@TempDir Path directory) {
-        cluster = TestCluster.running(directory, 1);
+        cluster = RaftCluster.running(directory, 1);
     }
 
     @Test
@@ -47,7 +47,7 @@ class OneMemberTest {
         assertThat(recorded.faults()).first().isEqualTo(MessageCode.ENTRY_UNKNOWN);
         assertThat(recorded.details().get(0)).startsWith("Log entry ").contains(" cannot be applied: ");
         // Ratis then shuts itself down, which is reported as a separate fault.
-        TestCluster.patiently().until(() -> recorded.faults().contains(MessageCode.RAFT_CLOSED));
+        RaftCluster.patiently().until(() -> recorded.faults().contains(MessageCode.RAFT_CLOSED));
         assertThat(member.ledger().hash()).isEqualTo(before);
     }
 
@@ -59,7 +59,7 @@ class OneMemberTest {
         server.getDivision(member.running().stateMachine.getGroupId()).close();
 
         RecordedFailStop recorded = cluster.faults.get(member.self());
-        TestCluster.patiently().until(() -> !recorded.faults().isEmpty());
+        RaftCluster.patiently().until(() -> !recorded.faults().isEmpty());
         assertThat(recorded.faults()).first().isEqualTo(MessageCode.RAFT_CLOSED);
         assertThat(recorded.details().get(0)).contains("closed the group");
     }
@@ -78,7 +78,7 @@ class OneMemberTest {
         member.close();
 
         Submission submission =
-                member.submit(TestCluster.reservation(Ask.prevote(1, 0, 'A'))).join();
+                member.submit(RaftCluster.reservation(Ask.prevote(1, 0, 'A'))).join();
 
         assertThat(submission)
                 .isInstanceOfSatisfying(

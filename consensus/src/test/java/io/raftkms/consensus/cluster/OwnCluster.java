@@ -22,7 +22,7 @@ abstract class OwnCluster {
     @TempDir
     Path directory;
 
-    TestCluster cluster;
+    RaftCluster cluster;
 
     @AfterEach
     void stop() {
@@ -33,7 +33,7 @@ abstract class OwnCluster {
     /** The exception with which the leader refuses to change this membership. */
     GroupChangeException refused(GroupChange change, GroupConfiguration from) {
         Throwable failure = catchThrowable(() ->
-                cluster.leader().changeGroup(change, from, TestCluster.PATIENCE).join());
+                cluster.leader().changeGroup(change, from, RaftCluster.PATIENCE).join());
         assertThat(failure).hasCauseInstanceOf(GroupChangeException.class);
         return (GroupChangeException) failure.getCause();
     }

@@ -77,14 +77,14 @@ class PeerReconnectionTest {
 
     private MemberSettings settings() {
         return new MemberSettings(
-                TestCluster.CLUSTER_ID,
+                RaftCluster.CLUSTER_ID,
                 SELF,
                 "127.0.0.1",
                 List.of(
                         new MemberSettings.Member(SELF, "127.0.0.1", 1, 2),
                         new MemberSettings.Member(OTHER, "127.0.0.1", 3, other.getLocalPort())),
                 directory.resolve("a"),
-                new TestAuthority("test CA").issue(directory.resolve("tls"), SELF, TestCluster.CLUSTER_ID),
+                new TestAuthority("test CA").issue(directory.resolve("tls"), SELF, RaftCluster.CLUSTER_ID),
                 MemberSettings.Timeouts.LAN,
                 true);
     }

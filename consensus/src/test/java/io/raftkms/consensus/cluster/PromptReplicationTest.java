@@ -22,16 +22,16 @@ class PromptReplicationTest {
 
     @Test
     void entriesOfSeveralThreadsAreCommittedWithoutAHeartbeat(@TempDir Path directory) {
-        try (TestCluster cluster = new TestCluster(directory, RatisTuning.PRODUCTION, 3)) {
+        try (RaftCluster cluster = new RaftCluster(directory, RatisTuning.PRODUCTION, 3)) {
             List<MemberId> ids = cluster.ids();
             cluster.start(ids.get(0), RatisTuning.PRODUCTION, FIRST_LEADER);
             ids.subList(1, 3).forEach(id -> cluster.start(id, RatisTuning.PRODUCTION, NO_HEARTBEATS));
             RatisClusterMember leader = cluster.member(ids.get(1));
             cluster.commit(new Command.Noop());
-            TestCluster.patiently().ignoreExceptions().until(() -> {
+            RaftCluster.patiently().ignoreExceptions().until(() -> {
                 if (cluster.member(ids.get(0)).leadership().ready()) {
                     cluster.member(ids.get(0))
-                            .transferLeadership(Optional.of(leader.self()), TestCluster.PATIENCE)
+                            .transferLeadership(Optional.of(leader.self()), RaftCluster.PATIENCE)
                             .join();
                 }
                 return leader.leadership().ready();
@@ -45,7 +45,7 @@ class PromptReplicationTest {
                         .limit(threads)
                         .toList();
                 submitted.forEach(CompletableFuture::join);
-                TestCluster.patiently()
+                RaftCluster.patiently()
                         .pollInterval(Duration.ofMillis(1))
                         .untilAsserted(
                                 () -> assertThat(leader.status().appliedIndex()).isGreaterThanOrEqualTo(expected));

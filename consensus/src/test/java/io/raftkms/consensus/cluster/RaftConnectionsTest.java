@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 class RaftConnectionsTest extends OwnCluster {
     @BeforeEach
     void startThreeMembers() {
-        cluster = TestCluster.running(directory, 3);
+        cluster = RaftCluster.running(directory, 3);
         cluster.enrol();
     }
 
@@ -31,7 +31,7 @@ class RaftConnectionsTest extends OwnCluster {
                 cluster.members().stream().filter(member -> member != leader).toList();
         followers.forEach(member -> channels(member, null).forEach(ManagedChannel::enterIdle));
 
-        TestCluster.patiently().until(() -> followers.stream().allMatch(RaftConnectionsTest::isConnected));
+        RaftCluster.patiently().until(() -> followers.stream().allMatch(RaftConnectionsTest::isConnected));
         List<ManagedChannel> lost = new CopyOnWriteArrayList<>();
         for (RatisClusterMember member : followers) {
             channels(member, leader.self())
@@ -52,7 +52,7 @@ class RaftConnectionsTest extends OwnCluster {
 
         cluster.start(back.self());
 
-        TestCluster.patiently().until(() -> cluster.members().stream().allMatch(RaftConnectionsTest::isConnected));
+        RaftCluster.patiently().until(() -> cluster.members().stream().allMatch(RaftConnectionsTest::isConnected));
     }
 
     /** A timeout of zero makes all members look silent. */
@@ -63,7 +63,7 @@ class RaftConnectionsTest extends OwnCluster {
 
         leader.running().connections.probe(Duration.ofNanos(1));
 
-        TestCluster.patiently().until(() -> before.stream().allMatch(ManagedChannel::isTerminated));
+        RaftCluster.patiently().until(() -> before.stream().allMatch(ManagedChannel::isTerminated));
         assertThat(cluster.reserve(Ask.prevote(5, 0, 'A'))).isInstanceOf(Decision.Reserve.class);
         cluster.awaitEqualLedgers();
         assertThat(channels(cluster.leader(), null)).doesNotContainAnyElementsOf(before);

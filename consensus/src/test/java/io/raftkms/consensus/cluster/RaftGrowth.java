@@ -63,7 +63,7 @@ class RaftGrowth {
         System.out.println(
                 "    entries   a second   longest round ms   disk MB   log segments   snapshots   start ms   all marks ms");
         List<GrowthSteps.Step> steps = new ArrayList<>();
-        try (TestCluster cluster = TestCluster.running(directory, 3)) {
+        try (RaftCluster cluster = RaftCluster.running(directory, 3)) {
             List<KeyId> keys = enrol(cluster);
             for (int step = 1; step <= STEPS; step++) {
                 steps.add(step(cluster, keys, step));
@@ -79,7 +79,7 @@ class RaftGrowth {
         assertThat(seen.growth()).as("what grows").isEmpty();
     }
 
-    private GrowthSteps.Step step(TestCluster cluster, List<KeyId> keys, int step) throws IOException {
+    private GrowthSteps.Step step(RaftCluster cluster, List<KeyId> keys, int step) throws IOException {
         double disk = 0;
         longestRound = 0;
         long nanos = 0;
@@ -111,7 +111,7 @@ class RaftGrowth {
         return (int) ((long) ENTRIES * part / (STEPS * LOOKS_A_STEP));
     }
 
-    private static List<KeyId> enrol(TestCluster cluster) {
+    private static List<KeyId> enrol(RaftCluster cluster) {
         List<KeyId> keys = new ArrayList<>();
         for (int chain = 0; chain < CHAINS; chain++) {
             KeyId key = new KeyId(
@@ -126,7 +126,7 @@ class RaftGrowth {
      * Reserves one height of all chains at once, or several heights if there are few chains. Repeats the whole round if
      * an outcome is unknown.
      */
-    private void reserve(TestCluster cluster, List<KeyId> keys, int from, int to) {
+    private void reserve(RaftCluster cluster, List<KeyId> keys, int from, int to) {
         int next = from;
         while (next < to) {
             int end = Math.min(to, next + Math.max(LEAST_AT_ONCE, keys.size()));
@@ -152,12 +152,12 @@ class RaftGrowth {
         return outcome instanceof Submission.Applied;
     }
 
-    private static Start startAgain(TestCluster cluster, byte[] before) {
+    private static Start startAgain(RaftCluster cluster, byte[] before) {
         long begun = System.nanoTime();
         cluster.ids().forEach(cluster::start);
         cluster.leader();
         double ready = (System.nanoTime() - begun) / MILLISECOND;
-        TestCluster.patiently()
+        RaftCluster.patiently()
                 .untilAsserted(() -> assertThat(cluster.members())
                         .allSatisfy(member -> assertThat(member.ledger().hash()).isEqualTo(before)));
         double known = (System.nanoTime() - begun) / MILLISECOND;

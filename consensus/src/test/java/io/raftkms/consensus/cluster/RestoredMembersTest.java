@@ -35,11 +35,11 @@ class RestoredMembersTest {
     Path directory;
 
     @AutoClose
-    private TestCluster cluster;
+    private RaftCluster cluster;
 
     @BeforeEach
     void threeMembersWithAFewVotes() {
-        cluster = TestCluster.running(directory, 3);
+        cluster = RaftCluster.running(directory, 3);
         cluster.enrol();
         votes(1, KNOWN_TO_ALL);
         cluster.awaitEqualLedgers();
@@ -53,7 +53,7 @@ class RestoredMembersTest {
 
         RatisClusterMember member = cluster.start(healthy);
 
-        TestCluster.patiently()
+        RaftCluster.patiently()
                 .until(() -> restored.stream()
                         .allMatch(id -> cluster.faults.get(id).faults().contains(MessageCode.HELLO_STATE_OLD)));
         assertThat(cluster.faults.get(healthy).faults()).isEmpty();
@@ -73,12 +73,12 @@ class RestoredMembersTest {
 
         RatisClusterMember member = cluster.start(healthy);
 
-        TestCluster.patiently()
+        RaftCluster.patiently()
                 .until(() -> cluster.faults.get(healthy).faults().contains(MessageCode.WATERMARK_REGRESSION));
         assertThat(cluster.faults.get(healthy).details()).anyMatch(detail -> detail.contains("log diverges"));
         assertThat(member.caughtUp()).isFalse();
         assertThat(member.leadership().ready()).isFalse();
-        assertThat(member.ledger().key(TestCluster.KEY).stream()
+        assertThat(member.ledger().key(RaftCluster.KEY).stream()
                         .flatMap(key -> key
                                 .recent()
                                 .at(Ask.prevote(KNOWN_TO_ONE, 0, 'B').position())
@@ -101,7 +101,7 @@ class RestoredMembersTest {
                 .isEqualTo(new Submission.NoOutcome(
                         "this member is waiting for hello from other members", Optional.empty(), true));
         cluster.start(ids.get(1));
-        TestCluster.patiently().until(alone::caughtUp);
+        RaftCluster.patiently().until(alone::caughtUp);
         assertThat(cluster.leader().caughtUp()).isTrue();
         assertThat(cluster.reserve(Ask.prevote(KNOWN_TO_ALL, 0, 'A'))).isInstanceOf(Decision.Reuse.class);
         cluster.assertNoFaults();
@@ -127,7 +127,7 @@ class RestoredMembersTest {
     /** Waits until the member's records of the others are durable, which takes up to two seconds. */
     private void awaitRecorded(MemberId healthy) {
         Path peers = directory.resolve(healthy.name()).resolve("peers.json");
-        TestCluster.patiently().until(() -> {
+        RaftCluster.patiently().until(() -> {
             long applied = cluster.leader().status().appliedIndex();
             String text = Files.readString(peers);
             return text.split("\"forcedIndex\" : " + applied + "\\b", -1).length == 3;

@@ -32,11 +32,11 @@ class RunningClusterTest {
     private static final Duration SOON = Duration.ofSeconds(20);
 
     @AutoClose
-    private static TestCluster cluster;
+    private static RaftCluster cluster;
 
     @BeforeAll
     static void startThreeMembers(@TempDir Path directory) {
-        cluster = TestCluster.running(directory, 3);
+        cluster = RaftCluster.running(directory, 3);
         cluster.enrol();
     }
 
@@ -49,7 +49,7 @@ class RunningClusterTest {
     void electsOneLeaderThatAllFollow() {
         MemberId leader = cluster.leader().self();
 
-        TestCluster.patiently()
+        RaftCluster.patiently()
                 .untilAsserted(() -> assertThat(cluster.members())
                         .allSatisfy(member ->
                                 assertThat(member.leadership().leader()).contains(leader)));
@@ -64,9 +64,9 @@ class RunningClusterTest {
 
         Decision decision = cluster.reserve(prevote);
 
-        assertThat(decision).isEqualTo(new Decision.Reserve(prevote.on(TestCluster.CHAIN)));
+        assertThat(decision).isEqualTo(new Decision.Reserve(prevote.on(RaftCluster.CHAIN)));
         cluster.awaitEqualLedgers();
-        assertThat(cluster.follower().ledger().key(TestCluster.KEY)).isPresent();
+        assertThat(cluster.follower().ledger().key(RaftCluster.KEY)).isPresent();
     }
 
     @Test
@@ -90,7 +90,7 @@ class RunningClusterTest {
     void everyMemberLearnsOfTheFirstCommit() {
         assertThat(cluster.members())
                 .hasSize(3)
-                .allSatisfy(member -> assertThat(member.firstLeaderCommit()).succeedsWithin(TestCluster.PATIENCE));
+                .allSatisfy(member -> assertThat(member.firstLeaderCommit()).succeedsWithin(RaftCluster.PATIENCE));
     }
 
     @Test
@@ -133,7 +133,7 @@ class RunningClusterTest {
             assertThat(times.committed()).isLessThanOrEqualTo(System.nanoTime());
         });
         // Wait for it, because two followers may have been faster than the leader's own disk.
-        TestCluster.patiently().untilAsserted(() -> assertThat(fsyncs).isNotEmpty());
+        RaftCluster.patiently().untilAsserted(() -> assertThat(fsyncs).isNotEmpty());
         assertThat(fsyncs).allSatisfy(nanos -> assertThat(nanos).isPositive());
     }
 
@@ -170,7 +170,7 @@ class RunningClusterTest {
 
         // The named member has only the time of one election. Try again if it misses that on a busy machine, or
         // loses leadership there before it is ready.
-        TestCluster.patiently()
+        RaftCluster.patiently()
                 .ignoreExceptionsInstanceOf(CompletionException.class)
                 .until(() -> {
                     RatisClusterMember leader = cluster.leader();
@@ -182,7 +182,7 @@ class RunningClusterTest {
                     return follower.leadership().ready();
                 });
 
-        TestCluster.patiently().untilAsserted(() -> assertThat(seen).last().isEqualTo(follower.leadership()));
+        RaftCluster.patiently().untilAsserted(() -> assertThat(seen).last().isEqualTo(follower.leadership()));
         assertThat(seen).isSortedAccordingTo((one, other) -> Long.compare(one.term(), other.term()));
     }
 
@@ -193,7 +193,7 @@ class RunningClusterTest {
         MemberId after = before.transferLeadership(Optional.empty(), SOON).join();
 
         assertThat(after).isNotEqualTo(before.self());
-        TestCluster.patiently().until(() -> cluster.member(after).leadership().ready());
+        RaftCluster.patiently().until(() -> cluster.member(after).leadership().ready());
     }
 
     @Test
@@ -208,7 +208,7 @@ class RunningClusterTest {
     @Test
     void refusesToTransferLeadershipThatItDoesNotHave() {
         // The other follower learns of the new leader a little later.
-        TestCluster.patiently().untilAsserted(() -> {
+        RaftCluster.patiently().untilAsserted(() -> {
             RatisClusterMember follower = cluster.follower();
             assertThatThrownBy(() ->
                             follower.transferLeadership(Optional.empty(), SOON).join())
@@ -238,7 +238,7 @@ class RunningClusterTest {
         MemberId called = cluster.leader().self();
         EchoHandler handler = cluster.handlers.get(called);
         // Until there is a connection, calls fail at once as unavailable.
-        TestCluster.patiently()
+        RaftCluster.patiently()
                 .untilAsserted(() ->
                         assertThat(caller.callSign(called, new byte[0], SOON)).succeedsWithin(SOON));
         handler.unanswered.clear();
@@ -249,7 +249,7 @@ class RunningClusterTest {
                 .isInstanceOf(CompletionException.class)
                 .hasCauseInstanceOf(PeerCallException.class)
                 .hasMessageContaining("no answer in time");
-        TestCluster.patiently()
+        RaftCluster.patiently()
                 .untilAsserted(
                         () -> assertThat(handler.unanswered).singleElement().matches(CompletableFuture::isCancelled));
     }
@@ -260,11 +260,11 @@ class RunningClusterTest {
         handler.unanswered.clear();
         CompletableFuture<byte[]> call =
                 cluster.follower().callStatus(cluster.leader().self(), new byte[1], Duration.ofSeconds(30));
-        TestCluster.patiently().until(() -> handler.unanswered.size() == 1);
+        RaftCluster.patiently().until(() -> handler.unanswered.size() == 1);
 
         call.cancel(false);
 
-        TestCluster.patiently().until(() -> handler.unanswered.get(0).isCancelled());
+        RaftCluster.patiently().until(() -> handler.unanswered.get(0).isCancelled());
     }
 
     @Test
@@ -281,7 +281,7 @@ class RunningClusterTest {
     @Test
     void alwaysHasRecentContactWithItsLeader() {
         assertThat(cluster.members())
-                .allSatisfy(member -> TestCluster.patiently()
+                .allSatisfy(member -> RaftCluster.patiently()
                         .untilAsserted(() ->
                                 assertThat(member.sinceLeaderHeard()).isLessThan(MemberSettings.Timeouts.LAN.max())));
     }

@@ -15,18 +15,18 @@ import org.junit.jupiter.api.Test;
 class SmallGroupsTest extends OwnCluster {
     @Test
     void groupOfOneTakesNoVoterIn() {
-        cluster = TestCluster.running(directory, 1);
+        cluster = RaftCluster.running(directory, 1);
         cluster.enrol();
         MemberSettings.Member joiner = cluster.joiner("d", false);
 
-        assertTooFew(new GroupChange.Add(joiner), "single-member");
+        assertTooFew(new GroupChange.Add(joiner, answer -> Optional.empty()), "single-member");
         assertThat(cluster.leader().group().voters()).hasSize(1);
         assertThat(cluster.reserve(Ask.prevote(1, 0, 'A'))).isInstanceOf(Decision.Reserve.class);
     }
 
     @Test
     void noVoterIsTakenOutOfThree() {
-        cluster = TestCluster.running(directory, 3);
+        cluster = RaftCluster.running(directory, 3);
         cluster.enrol();
         MemberId leader = cluster.leader().self();
         MemberId other = cluster.follower().self();
@@ -38,7 +38,7 @@ class SmallGroupsTest extends OwnCluster {
     /** The leader asks a new member for its status before giving it a vote. */
     @Test
     void refusesToAddAMemberWithAnUnsuitableStatus() {
-        cluster = TestCluster.running(directory, 3);
+        cluster = RaftCluster.running(directory, 3);
         MemberSettings.Member joiner = cluster.joiner("d", false);
         cluster.start(joiner.id());
 

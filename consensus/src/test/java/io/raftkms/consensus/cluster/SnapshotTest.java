@@ -20,7 +20,7 @@ class SnapshotTest extends OwnCluster {
 
     @Test
     void memberStartsFromItsSnapshot() throws IOException {
-        cluster = TestCluster.running(directory, HASTY, 1);
+        cluster = RaftCluster.running(directory, HASTY, 1);
         cluster.enrol();
         reserveVotes();
         byte[] before = cluster.leader().ledger().hash();
@@ -37,12 +37,12 @@ class SnapshotTest extends OwnCluster {
 
     @Test
     void memberThatWasAwayTooLongCatchesUpByTheLeadersSnapshot() throws IOException {
-        cluster = TestCluster.running(directory, HASTY, 3);
+        cluster = RaftCluster.running(directory, HASTY, 3);
         cluster.enrol();
         MemberId away = cluster.follower().self();
         cluster.stop(away);
         reserveVotes();
-        TestCluster.patiently().until(() -> !hasFirstSegment(cluster.leader().self()));
+        RaftCluster.patiently().until(() -> !hasFirstSegment(cluster.leader().self()));
         List<Path> before = snapshots(away);
 
         cluster.start(away);
@@ -56,7 +56,7 @@ class SnapshotTest extends OwnCluster {
 
     @Test
     void filesStayBoundedWhileAnotherMemberIsAway() throws IOException {
-        cluster = TestCluster.running(directory, HASTY, 3);
+        cluster = RaftCluster.running(directory, HASTY, 3);
         cluster.enrol();
         cluster.stop(cluster.follower().self());
         reserveVotes();
@@ -65,7 +65,7 @@ class SnapshotTest extends OwnCluster {
             cluster.reserve(Ask.prevote(height, 0, 'A'));
         }
 
-        TestCluster.patiently()
+        RaftCluster.patiently()
                 .untilAsserted(() -> assertThat(files(leader, "current", "log_"))
                         .as("segments of about 20 entries; 320 were written")
                         .hasSizeLessThanOrEqualTo(5));
@@ -89,7 +89,7 @@ class SnapshotTest extends OwnCluster {
     }
 
     private List<Path> files(MemberId member, String room, String prefix) throws IOException {
-        String group = GroupLayout.groupId(TestCluster.CLUSTER_ID).getUuid().toString();
+        String group = GroupLayout.groupId(RaftCluster.CLUSTER_ID).getUuid().toString();
         Path in =
                 directory.resolve(member.name()).resolve("raft").resolve(group).resolve(room);
         try (Stream<Path> files = Files.list(in)) {

@@ -36,7 +36,7 @@ class StartFaultsTest extends OwnCluster {
 
     @BeforeEach
     void configureOneMember() {
-        cluster = new TestCluster(directory, RatisTuning.PRODUCTION, 1);
+        cluster = new RaftCluster(directory, RatisTuning.PRODUCTION, 1);
         self = cluster.ids().get(0);
         tls = directory.resolve("tls");
     }
@@ -67,7 +67,7 @@ class StartFaultsTest extends OwnCluster {
         Path lock = directory
                 .resolve(self.name())
                 .resolve("raft")
-                .resolve(GroupLayout.groupId(TestCluster.CLUSTER_ID).getUuid().toString())
+                .resolve(GroupLayout.groupId(RaftCluster.CLUSTER_ID).getUuid().toString())
                 .resolve("in_use.lock");
         Files.deleteIfExists(lock);
         Files.createDirectory(lock);
@@ -174,7 +174,7 @@ class StartFaultsTest extends OwnCluster {
 
     @Test
     void missingCertificate() throws IOException {
-        MemberSettings.Tls files = cluster.authority.issue(tls, self, TestCluster.CLUSTER_ID);
+        MemberSettings.Tls files = cluster.authority.issue(tls, self, RaftCluster.CLUSTER_ID);
         Files.delete(files.certificate());
 
         assertFault(MessageCode.TLS_MISSING, files)
@@ -183,7 +183,7 @@ class StartFaultsTest extends OwnCluster {
 
     @Test
     void garbageInsteadOfAKey() throws IOException {
-        MemberSettings.Tls files = cluster.authority.issue(tls, self, TestCluster.CLUSTER_ID);
+        MemberSettings.Tls files = cluster.authority.issue(tls, self, RaftCluster.CLUSTER_ID);
         Files.writeString(files.key(), "not a key", StandardCharsets.US_ASCII);
 
         assertFault(MessageCode.TLS_INVALID, files)
@@ -192,8 +192,8 @@ class StartFaultsTest extends OwnCluster {
 
     @Test
     void keyOfAnotherCertificate() {
-        MemberSettings.Tls files = cluster.authority.issue(tls, self, TestCluster.CLUSTER_ID);
-        MemberSettings.Tls other = cluster.authority.issue(directory.resolve("other"), self, TestCluster.CLUSTER_ID);
+        MemberSettings.Tls files = cluster.authority.issue(tls, self, RaftCluster.CLUSTER_ID);
+        MemberSettings.Tls other = cluster.authority.issue(directory.resolve("other"), self, RaftCluster.CLUSTER_ID);
 
         assertFault(MessageCode.TLS_INVALID, new MemberSettings.Tls(files.ca(), files.certificate(), other.key()))
                 .hasMessageContaining("not the key of the certificate");
@@ -201,9 +201,9 @@ class StartFaultsTest extends OwnCluster {
 
     @Test
     void certificateOfAnotherAuthority() {
-        MemberSettings.Tls files = cluster.authority.issue(tls, self, TestCluster.CLUSTER_ID);
+        MemberSettings.Tls files = cluster.authority.issue(tls, self, RaftCluster.CLUSTER_ID);
         MemberSettings.Tls other =
-                new TestAuthority("test CA").issue(directory.resolve("other"), self, TestCluster.CLUSTER_ID);
+                new TestAuthority("test CA").issue(directory.resolve("other"), self, RaftCluster.CLUSTER_ID);
 
         assertFault(MessageCode.TLS_INVALID, new MemberSettings.Tls(other.ca(), files.certificate(), files.key()))
                 .hasMessageContaining("not issued by the CA");
@@ -227,7 +227,7 @@ class StartFaultsTest extends OwnCluster {
     void certificateOfAnotherMember() {
         MemberId other = new MemberId("z", "00000000000000aa");
 
-        assertFault(MessageCode.TLS_MISMATCH, cluster.authority.issue(tls, other, TestCluster.CLUSTER_ID))
+        assertFault(MessageCode.TLS_MISMATCH, cluster.authority.issue(tls, other, RaftCluster.CLUSTER_ID))
                 .hasMessageContaining(other.toString())
                 .hasMessageContaining(self.toString());
     }
@@ -242,13 +242,13 @@ class StartFaultsTest extends OwnCluster {
     void certificateOfAnotherHost() {
         Instant now = Instant.now();
         MemberSettings.Tls files = cluster.authority.issue(
-                tls, self, TestCluster.CLUSTER_ID, "127.0.0.9", now.minus(HOUR), now.plus(HOUR));
+                tls, self, RaftCluster.CLUSTER_ID, "127.0.0.9", now.minus(HOUR), now.plus(HOUR));
 
         assertFault(MessageCode.TLS_MISMATCH, files).hasMessageContaining("127.0.0.1");
     }
 
     private MemberSettings.Tls issued(MemberId member, Instant from, Instant until) {
-        return cluster.authority.issue(tls, member, TestCluster.CLUSTER_ID, "127.0.0.1", from, until);
+        return cluster.authority.issue(tls, member, RaftCluster.CLUSTER_ID, "127.0.0.1", from, until);
     }
 
     private AbstractThrowableAssert<?, ? extends Throwable> assertFault(MessageCode fault, MemberSettings.Tls files) {

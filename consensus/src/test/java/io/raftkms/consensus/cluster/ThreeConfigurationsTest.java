@@ -44,7 +44,7 @@ class ThreeConfigurationsTest extends OwnCluster {
         long seed = new Random().nextLong();
         System.out.println("three configurations: seed " + seed);
         Random random = new Random(seed);
-        cluster = new TestCluster(directory, RatisTuning.PRODUCTION, 3);
+        cluster = new RaftCluster(directory, RatisTuning.PRODUCTION, 3);
         startWithConfigurationsFrom(0);
         cluster.enrol();
         LedgerState applied = cluster.leader().ledger();
@@ -71,14 +71,14 @@ class ThreeConfigurationsTest extends OwnCluster {
     }
 
     private void assertAllHave(LedgerState expected) {
-        TestCluster.patiently()
+        RaftCluster.patiently()
                 .untilAsserted(() -> assertThat(cluster.members())
                         .hasSize(3)
                         .allSatisfy(member -> assertThat(member.ledger().hash()).isEqualTo(expected.hash())));
     }
 
     private static Command random(Random random, long height) {
-        KeySelection key = new KeySelection.One(TestCluster.KEY);
+        KeySelection key = new KeySelection.One(RaftCluster.KEY);
         Step[] steps = {Step.PROPOSAL, Step.PREVOTE, Step.PRECOMMIT};
         Ask ask = new Ask(
                 steps[random.nextInt(steps.length)],
@@ -90,8 +90,8 @@ class ThreeConfigurationsTest extends OwnCluster {
         return switch (random.nextInt(12)) {
             case 0 -> new Command.Pause(key, new Pause(OptionalLong.empty()));
             case 1, 2 -> new Command.Resume(key);
-            case 3 -> new Command.Lower(TestCluster.KEY, ask.position(), false, "a test");
-            default -> TestCluster.reservation(ask);
+            case 3 -> new Command.Lower(RaftCluster.KEY, ask.position(), false, "a test");
+            default -> RaftCluster.reservation(ask);
         };
     }
 }

@@ -29,7 +29,7 @@ class TlsLifeTest extends OwnCluster {
 
     @BeforeEach
     void startThreeMembers() {
-        cluster = TestCluster.running(directory, 3);
+        cluster = RaftCluster.running(directory, 3);
         other = cluster.leader();
         renewed = cluster.follower();
         cluster.enrol();
@@ -67,9 +67,9 @@ class TlsLifeTest extends OwnCluster {
         }
 
         for (RatisClusterMember follower : followers) {
-            TestCluster.patiently().ignoreExceptions().until(() -> call(other, follower) != null);
+            RaftCluster.patiently().ignoreExceptions().until(() -> call(other, follower) != null);
         }
-        TestCluster.patiently().until(() -> leads(other));
+        RaftCluster.patiently().until(() -> leads(other));
         assertThat(cluster.commit(new Command.Noop())).isNotNull();
         cluster.awaitEqualLedgers();
         assertThat(followers)
@@ -89,7 +89,7 @@ class TlsLifeTest extends OwnCluster {
             }
         }
 
-        TestCluster.patiently()
+        RaftCluster.patiently()
                 .until(() -> renewed.leadership()
                         .leader()
                         .filter(leader -> !leader.equals(other.self()))
@@ -121,7 +121,7 @@ class TlsLifeTest extends OwnCluster {
     void movesToAnotherAuthorityWhileBothAreAccepted() throws Exception {
         TestAuthority next = new TestAuthority("next CA");
         Path fresh = directory.resolve("fresh");
-        MemberSettings.Tls files = next.issue(fresh, renewed.self(), TestCluster.CLUSTER_ID);
+        MemberSettings.Tls files = next.issue(fresh, renewed.self(), RaftCluster.CLUSTER_ID);
         for (RatisClusterMember member : cluster.members()) {
             Path ca = tls(member).resolve("ca.pem");
             Files.writeString(ca, Files.readString(files.ca()) + Files.readString(ca));
@@ -142,7 +142,7 @@ class TlsLifeTest extends OwnCluster {
     @Test
     void refusesToUseACertificateOfAnUnknownAuthority() throws Exception {
         MemberSettings.Tls foreign = new TestAuthority("foreign CA")
-                .issue(directory.resolve("foreign"), renewed.self(), TestCluster.CLUSTER_ID);
+                .issue(directory.resolve("foreign"), renewed.self(), RaftCluster.CLUSTER_ID);
         Files.copy(foreign.certificate(), tls(renewed).resolve("member.pem"), StandardCopyOption.REPLACE_EXISTING);
         Files.copy(foreign.key(), tls(renewed).resolve("member.key"), StandardCopyOption.REPLACE_EXISTING);
 
@@ -201,7 +201,7 @@ class TlsLifeTest extends OwnCluster {
         assertThat(cluster.handlers.get(renewed.self()).refusals)
                 .anySatisfy(text -> assertThat(text)
                         .startsWith("TLS_EXPIRED")
-                        .contains(other.self().toString(), "refused", TestCluster.CLUSTER_ID));
+                        .contains(other.self().toString(), "refused", RaftCluster.CLUSTER_ID));
         assertThat(other.leadership().term()).isEqualTo(term);
         cluster.clock.setAhead(Duration.ZERO);
         assertThat(renewed.certificates().handshakeWith(at(other), LIMIT))

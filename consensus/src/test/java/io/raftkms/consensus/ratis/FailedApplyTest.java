@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkms.consensus.AppliedObserver;
 import io.raftkms.consensus.RecordedFailStop;
-import io.raftkms.consensus.cluster.TestCluster;
+import io.raftkms.consensus.cluster.RaftCluster;
 import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.ledger.CommandCodec;
 import io.raftkms.consensus.ledger.LedgerState;
@@ -45,7 +45,7 @@ class FailedApplyTest {
                         .setIndex(7)
                         .setStateMachineLogEntry(StateMachineLogEntryProto.newBuilder()
                                 .setLogData(ByteString.copyFrom(CommandCodec.encode(
-                                        new Command.Enrol(TestCluster.KEY, new Enrolment.NewChain(1))))))
+                                        new Command.Enrol(RaftCluster.KEY, new Enrolment.NewChain(1))))))
                         .build())
                 .build();
 

@@ -2,7 +2,7 @@ package io.raftkms.consensus.ratis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkms.consensus.cluster.TestCluster;
+import io.raftkms.consensus.cluster.RaftCluster;
 import io.raftkms.consensus.ratis.RaftGate.OneAtATimeInterceptor;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -104,12 +104,12 @@ class OneAtATimeInterceptorTest {
     private void assertWaits(Runnable delivery) throws InterruptedException {
         Thread caller = new Thread(delivery, "caller");
         caller.start();
-        TestCluster.patiently().until(() -> caller.getState() == Thread.State.WAITING);
+        RaftCluster.patiently().until(() -> caller.getState() == Thread.State.WAITING);
         assertThat(delivered).isEmpty();
 
         release.countDown();
 
-        caller.join(TestCluster.PATIENCE.toMillis());
+        caller.join(RaftCluster.PATIENCE.toMillis());
         append.join();
     }
 

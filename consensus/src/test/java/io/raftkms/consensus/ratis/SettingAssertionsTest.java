@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.MemberId;
-import io.raftkms.consensus.cluster.TestCluster;
+import io.raftkms.consensus.cluster.RaftCluster;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.ratis.RatisProperties.RatisTuning;
 import java.nio.file.Path;
@@ -28,7 +28,7 @@ class SettingAssertionsTest {
 
     @BeforeEach
     void productionSettings(@TempDir Path directory) {
-        TestCluster cluster = new TestCluster(directory, RatisTuning.PRODUCTION, 1);
+        RaftCluster cluster = new RaftCluster(directory, RatisTuning.PRODUCTION, 1);
         MemberId self = cluster.ids().get(0);
         properties = RatisProperties.of(cluster.settings(self), cluster.configured(self), RatisTuning.PRODUCTION);
     }

@@ -3,7 +3,7 @@ package io.raftkms.consensus.ratis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkms.consensus.RecordedFailStop;
-import io.raftkms.consensus.cluster.TestCluster;
+import io.raftkms.consensus.cluster.RaftCluster;
 import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.ledger.Entry;
 import io.raftkms.consensus.ledger.LedgerState;
@@ -116,8 +116,8 @@ class SnapshotWriterTest {
     }
 
     private static LedgerState state(long height) {
-        Command enrol = new Command.Enrol(TestCluster.KEY, new Enrolment.NewChain(1));
-        Command reserve = TestCluster.reservation(Ask.prevote(height, 0, 'A'));
+        Command enrol = new Command.Enrol(RaftCluster.KEY, new Enrolment.NewChain(1));
+        Command reserve = RaftCluster.reservation(Ask.prevote(height, 0, 'A'));
         return LedgerState.EMPTY
                 .apply(new Entry(1, enrol), 1)
                 .next()

@@ -5,9 +5,9 @@ import io.raftkms.chaos.cluster.Cluster.LedgerView;
 import io.raftkms.chaos.cluster.ConsensusKey;
 import io.raftkms.chaos.cluster.FreePorts;
 import io.raftkms.chaos.cluster.Member;
+import io.raftkms.chaos.cluster.ProcessCluster;
+import io.raftkms.chaos.cluster.ProcessCluster.Place;
 import io.raftkms.chaos.cluster.Program;
-import io.raftkms.chaos.cluster.TestCluster;
-import io.raftkms.chaos.cluster.TestCluster.Place;
 import io.raftkms.chaos.judge.Canonical.Block;
 import io.raftkms.chaos.judge.Canonical.MalformedException;
 import io.raftkms.chaos.judge.Canonical.Position;
@@ -45,8 +45,8 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 
-/** What a scene needs: members, validator nodes of one key, and an observer that records everything. */
-final class TestBed implements AutoCloseable {
+/** What a scene needs: a {@link ProcessCluster}, validator nodes of one key, and an observer that records everything. */
+final class MutantStage implements AutoCloseable {
     static final String CHAIN_ID = "mutants";
 
     /** Time limit for everything that takes seconds. */
@@ -71,14 +71,14 @@ final class TestBed implements AutoCloseable {
     private final List<String> notes = new ArrayList<>();
     private final List<Asker> nodes = new ArrayList<>();
     private List<String> addresses = List.of();
-    private TestCluster cluster;
+    private ProcessCluster cluster;
     private boolean guessing;
 
     /**
      * @param builds the program of each member, by its name
      * @param directory empty, and with a short path, because unix sockets are created below it
      */
-    TestBed(Function<String, Program> builds, Path directory) throws IOException {
+    MutantStage(Function<String, Program> builds, Path directory) throws IOException {
         this.builds = builds;
         this.directory = directory;
         observations = directory.resolve("observations.jsonl");
@@ -87,7 +87,7 @@ final class TestBed implements AutoCloseable {
     }
 
     /** Makes members a, b, c or fewer, which do not run yet, and nodes that listen. */
-    TestCluster make(int members, int validators) throws IOException, InterruptedException {
+    ProcessCluster make(int members, int validators) throws IOException, InterruptedException {
         List<Integer> ports = FreePorts.take(validators);
         for (int port : ports) {
             ValidatorNode node = new ValidatorNode(
@@ -101,7 +101,7 @@ final class TestBed implements AutoCloseable {
         }
         addresses = ports.stream().map(port -> "tcp://127.0.0.1:" + port).toList();
         List<Place> places = Place.onLoopback().subList(0, members);
-        cluster = TestCluster.create(builds.apply("a"), directory, CHAIN_ID, addresses, key.file(), places);
+        cluster = ProcessCluster.create(builds.apply("a"), directory, CHAIN_ID, addresses, key.file(), places);
         cluster.allowRawBytes();
         cluster.members().forEach(member -> member.become(builds.apply(member.name())));
         return cluster;
@@ -111,7 +111,7 @@ final class TestBed implements AutoCloseable {
      * As {@link #make}, and also starts the members, enrols the key on a new chain, and lets every node ask for the
      * key.
      */
-    TestCluster running(int members, int validators) throws IOException, InterruptedException {
+    ProcessCluster running(int members, int validators) throws IOException, InterruptedException {
         make(members, validators);
         start();
         return cluster;

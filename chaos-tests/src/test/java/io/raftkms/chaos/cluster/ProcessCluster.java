@@ -25,7 +25,7 @@ import org.awaitility.core.ConditionFactory;
 import org.awaitility.core.ConditionTimeoutException;
 
 /** A cluster whose members are processes on this machine, made by {@code cluster init}. */
-public final class TestCluster implements Cluster {
+public final class ProcessCluster implements Cluster {
     private static final Duration INIT = Duration.ofMinutes(2);
     private static final Duration LEADER = Duration.ofMinutes(2);
     /** Exit codes for "another member leads, or none": on a busy machine leadership can move while a command runs. */
@@ -48,7 +48,7 @@ public final class TestCluster implements Cluster {
     private final HttpClient http;
     private final List<Member> members;
 
-    private TestCluster(String chainId, Program program, Path directory, HttpClient http, List<Member> members) {
+    private ProcessCluster(String chainId, Program program, Path directory, HttpClient http, List<Member> members) {
         this.chainId = chainId;
         this.program = program;
         this.directory = directory;
@@ -56,7 +56,8 @@ public final class TestCluster implements Cluster {
         this.members = new CopyOnWriteArrayList<>(members);
     }
 
-    public static TestCluster create(Program program, Path directory, String chainId, List<String> validators, Path key)
+    public static ProcessCluster create(
+            Program program, Path directory, String chainId, List<String> validators, Path key)
             throws IOException, InterruptedException {
         return create(program, directory, chainId, validators, key, Place.onLoopback());
     }
@@ -68,14 +69,14 @@ public final class TestCluster implements Cluster {
      * @param validators addresses of validator nodes
      * @param key priv_validator_key.json
      */
-    public static TestCluster create(
+    public static ProcessCluster create(
             Program program, Path directory, String chainId, List<String> validators, Path key, List<Place> places)
             throws IOException, InterruptedException {
         return create(program, directory, chainId, validators, key, places, ConsensusKey.sharing());
     }
 
     /** @param options further options of {@code cluster init} */
-    public static TestCluster create(
+    public static ProcessCluster create(
             Program program,
             Path directory,
             String chainId,
@@ -109,7 +110,7 @@ public final class TestCluster implements Cluster {
                     place.ports().http(),
                     http));
         }
-        return new TestCluster(chainId, program, directory, http, members);
+        return new ProcessCluster(chainId, program, directory, http, members);
     }
 
     /**
@@ -117,8 +118,8 @@ public final class TestCluster implements Cluster {
      *
      * @param directory for the logs
      */
-    public static TestCluster of(Program program, Path directory, String chainId) {
-        return new TestCluster(chainId, program, directory, HttpClient.newHttpClient(), List.of());
+    public static ProcessCluster of(Program program, Path directory, String chainId) {
+        return new ProcessCluster(chainId, program, directory, HttpClient.newHttpClient(), List.of());
     }
 
     /** The directory of this cluster: homes and logs, and what a run adds. */

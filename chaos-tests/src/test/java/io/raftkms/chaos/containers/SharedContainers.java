@@ -17,8 +17,8 @@ import java.util.Random;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** A cluster that several scenarios share, with its network and the present heights of its chains. */
-final class TestBed implements AutoCloseable {
+/** A {@link ContainerCluster} that several scenarios share, with its network and the present heights of its chains. */
+final class SharedContainers implements AutoCloseable {
     private static final Duration READY = Duration.ofMinutes(2);
     /** How far a chain moves on between scenarios: more than any node can have been ahead of the honest one. */
     private static final long STEP = 10;
@@ -32,7 +32,7 @@ final class TestBed implements AutoCloseable {
     private Optional<ChildProcess> relay = Optional.empty();
     private boolean sound = true;
 
-    private TestBed(Layout layout, Random random) throws IOException, InterruptedException {
+    private SharedContainers(Layout layout, Random random) throws IOException, InterruptedException {
         cluster = ContainerCluster.make(directory, layout, random);
         network = Sites.of(cluster, random);
         heights = Stream.generate(() -> new Heights(0)).limit(layout.chains()).toList();
@@ -40,17 +40,17 @@ final class TestBed implements AutoCloseable {
     }
 
     /** Makes a cluster and starts it. */
-    static TestBed make(Layout layout, Random random) throws IOException, InterruptedException {
-        TestBed testBed = new TestBed(layout, random);
+    static SharedContainers make(Layout layout, Random random) throws IOException, InterruptedException {
+        SharedContainers containers = new SharedContainers(layout, random);
         try {
-            testBed.cluster.begin();
+            containers.cluster.begin();
             if (layout.relayed()) {
-                testBed.relay = Optional.of(testBed.cluster.homes().startRelay(testBed.directory));
-                testBed.awaitRelay();
+                containers.relay = Optional.of(containers.cluster.homes().startRelay(containers.directory));
+                containers.awaitRelay();
             }
-            return testBed;
+            return containers;
         } catch (IOException | InterruptedException | RuntimeException failed) {
-            testBed.close();
+            containers.close();
             throw failed;
         }
     }

@@ -43,8 +43,8 @@ import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import org.awaitility.core.ConditionFactory;
 
-/** Members of one cluster in this JVM, connected over loopback, with real files and certificates. */
-public final class TestCluster implements AutoCloseable {
+/** The Raft members of one cluster in this JVM, without a signer. They use loopback, real files and certificates. */
+public final class RaftCluster implements AutoCloseable {
     public static final String CLUSTER_ID = "test-cluster";
     public static final String CHAIN = "test-chain";
     public static final KeyId KEY =
@@ -65,7 +65,7 @@ public final class TestCluster implements AutoCloseable {
     private final List<MemberSettings.Member> members = new CopyOnWriteArrayList<>();
     private final Map<MemberId, RatisClusterMember> running = new ConcurrentHashMap<>();
 
-    public TestCluster(Path directory, RatisTuning tuning, int size) {
+    public RaftCluster(Path directory, RatisTuning tuning, int size) {
         this.directory = directory;
         this.tuning = tuning;
         for (int i = 0; i < size; i++) {
@@ -130,12 +130,12 @@ public final class TestCluster implements AutoCloseable {
     }
 
     /** Starts all members and waits until they are connected to each other and one of them is a ready leader. */
-    public static TestCluster running(Path directory, int size) {
+    public static RaftCluster running(Path directory, int size) {
         return running(directory, RatisTuning.PRODUCTION, size);
     }
 
-    public static TestCluster running(Path directory, RatisTuning tuning, int size) {
-        TestCluster cluster = new TestCluster(directory, tuning, size);
+    public static RaftCluster running(Path directory, RatisTuning tuning, int size) {
+        RaftCluster cluster = new RaftCluster(directory, tuning, size);
         cluster.members.forEach(member -> cluster.start(member.id()));
         cluster.awaitConnections();
         cluster.leader();
