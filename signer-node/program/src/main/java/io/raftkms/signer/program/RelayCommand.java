@@ -10,7 +10,6 @@ import io.raftkms.signer.cli.console.BaseCommand;
 import io.raftkms.signer.cli.console.ExitHelp;
 import io.raftkms.signer.cli.console.RaftkmsCommand;
 import io.raftkms.signer.cli.console.VersionCommand;
-import io.raftkms.signer.cli.options.ConfigurationOption;
 import io.raftkms.signer.cli.relay.RelayInitCommand;
 import io.raftkms.signer.config.ConfigurationFile;
 import io.raftkms.signer.config.ConfigurationReading;
@@ -19,6 +18,7 @@ import io.raftkms.signer.config.RelayConfiguration;
 import io.raftkms.signer.daemon.relay.RelayProcess;
 import io.raftkms.signer.home.OwnProgram;
 import io.raftkms.signer.home.relay.RelayStart;
+import io.raftkms.signer.operator.config.ConfigurationCheck;
 import io.raftkms.signer.operator.host.Environment;
 import io.raftkms.signer.operator.relay.RelayMove;
 import io.raftkms.signer.signing.keys.KeyFaultException;
@@ -76,7 +76,7 @@ public final class RelayCommand extends BaseCommand {
         ConfigurationReading.OfRelay read = read();
         RelayConfiguration configuration = read.configuration();
         LogSetup.apply(configuration.log(), root.verbose());
-        read.notices().forEach(notice -> LOG.info(ConfigurationOption.text(configuration.file(), notice)));
+        read.notices().forEach(notice -> LOG.info(ConfigurationCheck.note(configuration.file(), notice)));
         LOG.info(
                 "raftkms {} ({}) is starting with {}",
                 VersionCommand.number(),

@@ -14,6 +14,7 @@ import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.config.ConfigurationReading;
 import io.raftkms.signer.daemon.member.RunningMember;
 import io.raftkms.signer.home.OwnProgram;
+import io.raftkms.signer.operator.config.ConfigurationCheck;
 import io.raftkms.signer.operator.host.Environment;
 import io.raftkms.signer.signing.keys.KeyFaultException;
 import java.util.concurrent.CountDownLatch;
@@ -59,8 +60,8 @@ public final class StartCommand extends BaseCommand {
         ConfigurationReading.Valid read = config.load();
         Configuration configuration = read.configuration();
         LogSetup.apply(configuration.log(), root.verbose());
-        ConfigurationOption.notices(read, environment)
-                .forEach(notice -> LOG.info(ConfigurationOption.text(configuration.file(), notice)));
+        ConfigurationCheck.notices(read, environment)
+                .forEach(notice -> LOG.info(ConfigurationCheck.note(configuration.file(), notice)));
         SerialFilter.installUnlessSet();
         LOG.info(
                 "raftkms {} ({}) is starting with {}",

@@ -2,13 +2,9 @@ package io.raftkms.signer.cli.certificate;
 
 import io.raftkms.signer.cli.console.BaseCommand;
 import io.raftkms.signer.cli.console.CommandGroup;
-import io.raftkms.signer.cli.options.ConfigurationOption;
-import io.raftkms.signer.operator.certificate.TlsHome;
-import io.raftkms.signer.operator.config.RelayFiles;
 import io.raftkms.signer.operator.homes.CertificateAuthority;
 import io.raftkms.signer.operator.homes.PemText;
 import io.raftkms.signer.operator.homes.UnusableMaterialException;
-import io.raftkms.signer.operator.host.Environment;
 import java.time.Duration;
 import picocli.CommandLine.Command;
 
@@ -44,12 +40,5 @@ public final class CertificateCommand extends CommandGroup {
     static PemText piped(BaseCommand command, String otherwise) throws UnusableMaterialException {
         command.require(System.console() == null, otherwise);
         return PemText.ofPipe(System.in);
-    }
-
-    /** The home that {@code -c} names. */
-    static TlsHome home(ConfigurationOption config, Environment environment) {
-        return RelayFiles.meantBy(config.given(), environment)
-                .<TlsHome>map(TlsHome.OfRelay::new)
-                .orElseGet(() -> new TlsHome.OfMember(config.configuration()));
     }
 }

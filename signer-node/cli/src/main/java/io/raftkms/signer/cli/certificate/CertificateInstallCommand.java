@@ -11,7 +11,6 @@ import io.raftkms.signer.cli.console.BaseCommand;
 import io.raftkms.signer.cli.console.ExitHelp;
 import io.raftkms.signer.cli.console.ResultOption;
 import io.raftkms.signer.cli.options.ConfigurationOption;
-import io.raftkms.signer.operator.certificate.ChangeGuard;
 import io.raftkms.signer.operator.certificate.TlsHome;
 import io.raftkms.signer.operator.homes.UnusableMaterialException;
 import io.raftkms.signer.operator.host.Environment;
@@ -74,23 +73,13 @@ final class CertificateInstallCommand extends BaseCommand {
 
     @Override
     public Integer call() throws MemberFaultException {
-        TlsHome home = CertificateCommand.home(config, environment);
+        TlsHome home = TlsHome.of(config.given(), config::configuration, environment, err());
         // All commands of a pipe start together. The pending key exists only when the input has ended.
         List<X509Certificate> chain = certificate == null ? piped() : read(environment.path(certificate));
-        ChangeGuard guard = new ChangeGuard(allowAbsent || certificate != null, err());
-        try {
-            home.install(
-                    chain,
-                    certificate == null
-                            ? "standard input"
-                            : environment.path(certificate).toString(),
-                    environment.clock(),
-                    guard);
-        } catch (IOException e) {
-            throw new CommandException(
-                    MessageCode.FILE_NOT_WRITTEN, "installing the certificate failed: " + Text.reason(e), e);
-        }
-        Optional<ReloadReport> reload = home.reload(err());
+        String source = certificate == null
+                ? "standard input"
+                : environment.path(certificate).toString();
+        Optional<ReloadReport> reload = home.install(chain, source, allowAbsent || certificate != null);
         result.print(
                 new Result(reload.isPresent(), reload.map(ReloadReport::changed).orElse(List.of())), out -> {
                     out.println("installed: " + home.certificate());

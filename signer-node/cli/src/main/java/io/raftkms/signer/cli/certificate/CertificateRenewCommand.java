@@ -1,27 +1,19 @@
 package io.raftkms.signer.cli.certificate;
 
-import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.ExitCode;
-import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.tls.CertificateSubject;
 import io.raftkms.consensus.tls.MemberCertificates.CertificateFacts;
 import io.raftkms.signer.cli.console.BaseCommand;
 import io.raftkms.signer.cli.console.ExitHelp;
 import io.raftkms.signer.cli.console.ResultOption;
 import io.raftkms.signer.home.authority.AuthorityFile;
+import io.raftkms.signer.operator.certificate.IssuedCertificate;
+import io.raftkms.signer.operator.certificate.PemSource;
 import io.raftkms.signer.operator.homes.AuthorityDirectory;
 import io.raftkms.signer.operator.homes.CertificateAuthority;
-import io.raftkms.signer.operator.homes.CertificateRequest;
-import io.raftkms.signer.operator.homes.NewFiles;
 import io.raftkms.signer.operator.homes.PemText;
-import io.raftkms.signer.operator.homes.RelayRequest;
-import io.raftkms.signer.operator.homes.UnusableMaterialException;
 import io.raftkms.signer.operator.host.Environment;
-import io.raftkms.signer.operator.text.Text;
-import java.io.IOException;
-import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Path;
-import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -96,9 +88,6 @@ final class CertificateRenewCommand extends BaseCommand {
      */
     record Result(String file, String member, String host, String serial, String until) {}
 
-    /** @param chain begins with the new certificate */
-    private record Issued(List<X509Certificate> chain, String title, String host) {}
-
     CertificateRenewCommand(Environment environment) {
         super(environment);
     }
@@ -112,78 +101,29 @@ final class CertificateRenewCommand extends BaseCommand {
                 "--chain-id must consist of printable ASCII characters without spaces");
         require(out != null || !result.asJson(), "--json needs --out");
         Duration term = CertificateCommand.term(this, days);
+        PemSource source = () -> request == null
+                ? CertificateCommand.piped(this, "give --request, or pipe the request into this command")
+                : PemText.of(environment.path(request));
         CertificateAuthority authority =
                 AuthorityDirectory.openNamed(environment, ca).authority();
-        Issued issued;
-        try {
-            PemText text = request == null
-                    ? CertificateCommand.piped(this, "give --request, or pipe the request into this command")
-                    : PemText.of(environment.path(request));
-            issued = member != null ? forMember(authority, text, term) : forRelay(authority, text, term);
-        } catch (UnusableMaterialException e) {
-            throw new CommandException(MessageCode.CERTIFICATE_REQUEST_UNUSABLE, e.getMessage(), e);
-        }
-        deliver(issued);
+        deliver(
+                member != null
+                        ? IssuedCertificate.forMember(authority, source, member, term)
+                        : IssuedCertificate.forRelay(authority, source, relay, chains, term));
         return ExitCode.OK.code();
     }
 
-    private Issued forMember(CertificateAuthority authority, PemText text, Duration term)
-            throws UnusableMaterialException {
-        CertificateRequest asked = CertificateRequest.read(text);
-        requireSame(text, "member", asked.member().name(), member);
-        requireCluster(text, asked.clusterId(), authority);
-        return new Issued(
-                List.of(authority.certify(asked, term)),
-                (asked.member().isWitness() ? "witness " : "member ") + asked.member() + " at " + asked.host(),
-                asked.host());
-    }
-
-    /** The CA's certificate follows the relay's, so that one line is enough for a relay when the CA is new. */
-    private Issued forRelay(CertificateAuthority authority, PemText text, Duration term)
-            throws UnusableMaterialException {
-        RelayRequest asked = RelayRequest.read(text);
-        requireSame(text, "relay", asked.relay(), relay);
-        requireCluster(text, asked.clusterId(), authority);
-        X509Certificate certificate = authority.certifyRelay(
-                relay, asked.key(), chains.stream().distinct().toList(), term);
-        return new Issued(List.of(certificate, authority.credential().certificate()), "relay " + relay, null);
-    }
-
-    private static void requireSame(PemText text, String kind, String asked, String named)
-            throws UnusableMaterialException {
-        if (!asked.equals(named)) {
-            throw new UnusableMaterialException(
-                    "the request in " + text.source() + " is for " + kind + " " + asked + ", not for " + named);
-        }
-    }
-
-    private static void requireCluster(PemText text, String clusterId, CertificateAuthority authority)
-            throws UnusableMaterialException {
-        if (!clusterId.equals(authority.clusterId())) {
-            throw new UnusableMaterialException("the request in " + text.source() + " is for cluster " + clusterId
-                    + ", but this CA belongs to cluster " + authority.clusterId());
-        }
-    }
-
-    private void deliver(Issued issued) {
-        String pem = AuthorityFile.pem(issued.chain());
+    private void deliver(IssuedCertificate issued) {
         CertificateFacts facts = CertificateFacts.of(issued.chain().get(0));
         String summary = issued.title() + ", serial number " + facts.serial() + ", valid until " + facts.until();
         if (out == null) {
             say("issued: " + summary);
-            out().print(pem);
+            out().print(AuthorityFile.pem(issued.chain()));
             out().flush();
             return;
         }
         Path file = environment.path(out);
-        try {
-            NewFiles.writeReadable(file, pem);
-        } catch (FileAlreadyExistsException e) {
-            throw new CommandException(MessageCode.FILE_EXISTS, file + " already exists", e);
-        } catch (IOException e) {
-            throw new CommandException(
-                    MessageCode.FILE_NOT_WRITTEN, "writing " + file + " failed: " + Text.reason(e), e);
-        }
+        issued.writeTo(file);
         String owner = CertificateSubject.of(issued.chain().get(0)).commonName().orElseThrow();
         result.print(
                 new Result(

@@ -1,50 +1,16 @@
 package io.raftkms.signer.cli.doctor;
 
-import io.raftkms.consensus.message.CommandException;
-import io.raftkms.consensus.message.ExitCode;
-import io.raftkms.consensus.message.MessageCode;
-import io.raftkms.consensus.storage.DataDirectory;
-import io.raftkms.signer.admin.api.ChainDefinition;
-import io.raftkms.signer.admin.calls.AdminRoute;
-import io.raftkms.signer.admin.report.ClusterReport;
 import io.raftkms.signer.cli.console.BaseCommand;
 import io.raftkms.signer.cli.console.ExitHelp;
 import io.raftkms.signer.cli.console.ResultOption;
 import io.raftkms.signer.cli.options.ConfigurationOption;
-import io.raftkms.signer.config.ClusterSettings;
-import io.raftkms.signer.config.Configuration;
-import io.raftkms.signer.config.RelayConfiguration;
-import io.raftkms.signer.home.definitions.AcceptedDefinitions;
-import io.raftkms.signer.home.definitions.DefinedChains;
-import io.raftkms.signer.operator.config.RelayFiles;
-import io.raftkms.signer.operator.connection.MemberConnection;
-import io.raftkms.signer.operator.doctor.FileChecks;
-import io.raftkms.signer.operator.doctor.FileChecks.DataDirectoryCheck;
-import io.raftkms.signer.operator.doctor.FileChecks.DiskChecks;
-import io.raftkms.signer.operator.doctor.FileChecks.EnrolmentChecks;
+import io.raftkms.signer.operator.doctor.Doctor;
 import io.raftkms.signer.operator.doctor.Finding;
 import io.raftkms.signer.operator.doctor.FindingLevel;
-import io.raftkms.signer.operator.doctor.MachineChecks;
-import io.raftkms.signer.operator.doctor.MachineChecks.ClockCheck;
-import io.raftkms.signer.operator.doctor.MachineChecks.ProcessLimits;
-import io.raftkms.signer.operator.doctor.MachineChecks.SystemProgram;
-import io.raftkms.signer.operator.doctor.NodeNameCheck;
-import io.raftkms.signer.operator.doctor.PeerChecks;
-import io.raftkms.signer.operator.doctor.PeerChecks.Profile;
-import io.raftkms.signer.operator.doctor.PeerChecks.WrongHostCheck;
-import io.raftkms.signer.operator.doctor.RelayChecks;
-import io.raftkms.signer.operator.doctor.SecondSignerCheck;
 import io.raftkms.signer.operator.host.Environment;
 import io.raftkms.signer.operator.text.Table;
 import java.io.PrintWriter;
-import java.net.InetAddress;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -68,147 +34,39 @@ import picocli.CommandLine.Mixin;
             "10-24, 32:a check found an error; the code has the same meaning as for `start` and the other commands"
         })
 public final class DoctorCommand extends BaseCommand {
-    /** A file that is no configuration at all can have thousands of errors. */
-    private static final int MOST_ERRORS = 20;
-
     @Mixin
     private ConfigurationOption config;
 
     @Mixin
     private ResultOption result;
 
-    public DoctorCommand(Environment environment) {
+    DoctorCommand(Environment environment) {
         super(environment);
     }
 
     @Override
     public Integer call() {
-        DoctorReport report = examine();
-        result.print(report, report::print);
+        Doctor.Report report = new Doctor(environment, err()).examine(config.given(), config::configuration);
+        result.print(report, out -> print(report.findings(), out));
         return report.worst().code();
     }
 
-    private DoctorReport examine() {
-        List<Finding> findings = new ArrayList<>();
-        Configuration configuration;
-        try {
-            Optional<RelayConfiguration> relay = RelayFiles.meantBy(config.given(), environment);
-            if (relay.isPresent()) {
-                findings.addAll(RelayChecks.of(relay.get(), environment.clock()));
-                findings.add(new ClockCheck(SystemProgram::output).finding());
-                return new DoctorReport(findings, null);
+    private static void print(List<Finding> findings, PrintWriter out) {
+        Table table = new Table("%-5s %-14s %s");
+        for (Finding finding : findings) {
+            List<String> lines = finding.text().lines().toList();
+            table.row(finding.level(), finding.check(), lines.isEmpty() ? "" : lines.get(0));
+            lines.stream().skip(1).forEach(more -> table.row("", "", more));
+            if (finding.fix() != null) {
+                table.row("", "", "to do: " + finding.fix());
             }
-            configuration = config.configuration();
-        } catch (CommandException unusable) {
-            add(findings, "configuration", unusable);
-            findings.addAll(machine(Optional.empty()));
-            return new DoctorReport(findings, null);
         }
-        findings.add(Finding.pass("configuration", configuration.file().toString()));
-        findings.addAll(new FileChecks(configuration, environment.clock()).findings());
-        Path data = configuration.dataDirectory();
-        if (Files.isDirectory(data)) {
-            findings.add(DataDirectoryCheck.of(data));
-            findings.addAll(DiskChecks.of(data, configuration.disk()));
-        }
-        Map<String, ChainDefinition> defined =
-                AcceptedDefinitions.read(new DataDirectory(data)).chains();
-        findings.addAll(SecondSignerCheck.findings(configuration, defined));
-        if (!configuration.isKeyless()) {
-            findings.addAll(
-                    NodeNameCheck.ofMember(DefinedChains.addTo(configuration, defined), InetAddress::getAllByName));
-        }
-        Optional<RunningMember> running = running(configuration, findings);
-        running.ifPresent(member -> findings.addAll(new EnrolmentChecks(configuration).against(member.status())));
-        // The tables in the file are those of the first start; members may have come and gone since.
-        Configuration present = configuration.withSavedMembers();
-        present.cluster().flatMap(WrongHostCheck::finding).ifPresent(findings::add);
-        String profile = present.cluster()
-                .flatMap(cluster -> others(present, cluster, findings))
-                .map(Profile::toString)
-                .orElse(null);
-        findings.addAll(machine(running));
-        return new DoctorReport(findings, profile);
+        table.print(out);
+        out.println(count(findings, FindingLevel.PASS) + ", " + count(findings, FindingLevel.WARN) + ", "
+                + count(findings, FindingLevel.FAIL));
     }
 
-    /**
-     * What the running member says about itself.
-     *
-     * @param pid number of its process
-     */
-    private record RunningMember(ClusterReport status, long pid) {}
-
-    /** Asks over the admin socket; empty if no member runs here, or if it does not answer. */
-    private Optional<RunningMember> running(Configuration configuration, List<Finding> findings) {
-        try (MemberConnection connection = new MemberConnection(configuration, environment.poller(), err())) {
-            return Optional.of(new RunningMember(
-                    connection.status(), connection.get(AdminRoute.PROCESS).pid()));
-        } catch (CommandException silent) {
-            if (silent.failures().get(0).code() == MessageCode.MEMBER_NOT_RUNNING) {
-                findings.add(Finding.warn(
-                        "enrolment",
-                        "not checked, because the member is not running",
-                        "run this command again after you start the member"));
-            } else {
-                add(findings, "cluster", silent);
-            }
-            return Optional.empty();
-        }
-    }
-
-    /** The profile that fits the round trips; empty if no other voter answered. */
-    private Optional<Profile> others(Configuration configuration, ClusterSettings cluster, List<Finding> findings) {
-        PeerChecks others = new PeerChecks(configuration, cluster, environment.clock());
-        findings.addAll(others.measure());
-        Optional<Duration> farthest = others.farthest();
-        farthest.ifPresent(time -> findings.add(Profile.of(time).judge(time, configuration.timeouts())));
-        others.waiting().ifPresent(findings::add);
-        return farthest.map(Profile::of);
-    }
-
-    private static List<Finding> machine(Optional<RunningMember> running) {
-        String process = running.map(member -> Long.toString(member.pid())).orElse("self");
-        List<Finding> findings = new ArrayList<>();
-        findings.add(new ClockCheck(SystemProgram::output).finding());
-        findings.addAll(MachineChecks.of(new ProcessLimits(Path.of("/"), process)));
-        return findings;
-    }
-
-    private static void add(List<Finding> findings, String check, CommandException failed) {
-        failed.failures().stream().limit(MOST_ERRORS).forEach(failure -> findings.add(Finding.fail(check, failure)));
-    }
-
-    /**
-     * What {@code raftkms doctor} found.
-     *
-     * @param profile the {@code profile} that fits the round trips to the other members; null if none was measured
-     */
-    record DoctorReport(List<Finding> findings, String profile) {
-        /** The exit code of the first FAIL; 0 without one. */
-        ExitCode worst() {
-            return findings.stream()
-                    .filter(finding -> finding.level() == FindingLevel.FAIL)
-                    .findFirst()
-                    .flatMap(finding -> ExitCode.of(finding.exitCode()))
-                    .orElse(ExitCode.OK);
-        }
-
-        void print(PrintWriter out) {
-            Table table = new Table("%-5s %-14s %s");
-            for (Finding finding : findings) {
-                List<String> lines = finding.text().lines().toList();
-                table.row(finding.level(), finding.check(), lines.isEmpty() ? "" : lines.get(0));
-                lines.stream().skip(1).forEach(more -> table.row("", "", more));
-                if (finding.fix() != null) {
-                    table.row("", "", "to do: " + finding.fix());
-                }
-            }
-            table.print(out);
-            out.println(count(FindingLevel.PASS) + ", " + count(FindingLevel.WARN) + ", " + count(FindingLevel.FAIL));
-        }
-
-        private String count(FindingLevel level) {
-            return findings.stream().filter(finding -> finding.level() == level).count() + " " + level;
-        }
+    private static String count(List<Finding> findings, FindingLevel level) {
+        return findings.stream().filter(finding -> finding.level() == level).count() + " " + level;
     }
 }

@@ -8,31 +8,20 @@ import io.raftkms.consensus.message.Remedy;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.KeyType;
 import io.raftkms.protocol.files.ConsensusAddress;
-import io.raftkms.protocol.files.Passphrase;
-import io.raftkms.protocol.files.PrivValidatorKeyFile;
 import io.raftkms.protocol.files.PublicKeyText;
-import io.raftkms.protocol.files.SecretSeed;
-import io.raftkms.protocol.files.ShareFile;
-import io.raftkms.protocol.files.ShareLock;
 import io.raftkms.protocol.files.SoftsignFormat;
 import io.raftkms.protocol.files.SoftsignKey;
-import io.raftkms.protocol.threshold.KeyShare;
 import io.raftkms.signer.cli.console.BaseCommand;
 import io.raftkms.signer.cli.console.CommandGroup;
-import io.raftkms.signer.cli.keys.ShareCommands.Content;
 import io.raftkms.signer.cli.options.NewShares;
 import io.raftkms.signer.operator.host.Environment;
-import io.raftkms.signer.operator.keys.HorcruxConfiguration;
-import io.raftkms.signer.operator.keys.NewPassphrase;
+import io.raftkms.signer.operator.keys.KeyFacts;
+import io.raftkms.signer.operator.keys.Softsign;
 import io.raftkms.signer.signing.keys.KeyFaultException;
-import io.raftkms.signer.signing.keys.PassphrasePrompt;
 import io.raftkms.signer.signing.keys.Passphrases;
 import io.raftkms.signer.signing.keys.SecretFile;
-import io.raftkms.signer.signing.keys.ShareKeyFile;
-import io.raftkms.signer.signing.keys.SoftsignKeyFile;
 import java.io.PrintWriter;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.Locale;
 import java.util.Optional;
 import picocli.CommandLine;
@@ -65,10 +54,8 @@ import picocli.CommandLine.Spec;
             TimingCommand.class
         })
 public final class SoftsignCommand extends CommandGroup {
-    /** Key files as this process may read them; asks on the terminal for passphrases that are in no file. */
-    static SoftsignKeyFile files() {
-        SecretFile secrets = SecretFile.ofThisProcess();
-        return new SoftsignKeyFile(secrets, Passphrases.storedOrTyped(secrets));
+    private static Softsign softsign(BaseCommand command) {
+        return new Softsign(command.environment.random(), command::usage);
     }
 
     /** {@code softsign keygen [-t consensus] PATH}. */
@@ -125,10 +112,8 @@ public final class SoftsignCommand extends CommandGroup {
                                 + " creates consensus keys only");
             }
             output.requireUsablePrefix();
-            try (SecretSeed seed = SecretSeed.random(algorithm, environment.random())) {
-                files().create(path, seed);
-                output.print("wrote a new key to " + path + KeyOutput.format(seed.type()), path, seed.publicKey());
-            }
+            KeyFacts key = softsign(this).generate(algorithm, path);
+            output.print("wrote a new key to " + path + KeyOutput.format(key), path, key);
             return 0;
         }
     }
@@ -201,47 +186,19 @@ public final class SoftsignCommand extends CommandGroup {
         public Integer call() throws KeyFaultException {
             output.requireUsablePrefix();
             Optional<String> exposure = SecretFile.ofThisProcess().accessProblem(in);
-            Content content = Content.of(in);
-            if (content != Content.OTHER) {
-                importShare(content);
-                exposure.ifPresent(sentence -> output.warn(sentence + "; other users may have copied the share"));
-                return 0;
-            }
-            try (SecretSeed seed = algorithm == null
-                    ? files().readToImport(in, format == Form.HEX)
-                    : files().readToImport(in, algorithm)) {
-                require(
-                        threshold == null && !shares.encrypted(),
-                        in + " contains a whole key, but --threshold, --encrypt and --passphrase-file apply"
-                                + " only to shares; use softsign split or softsign encrypt");
-                files().create(out, seed);
-                output.print(
-                        "imported " + in + " into " + out + KeyOutput.format(seed.type())
-                                + "; shred the original once every member has its copy",
-                        out,
-                        seed.publicKey());
-            }
-            exposure.ifPresent(sentence -> output.warn(sentence + "; other users may have copied the key"));
+            Softsign.Import how =
+                    new Softsign.Import(format == Form.HEX, algorithm, threshold, shares.maker(environment.random()));
+            KeyFacts key = softsign(this).importFile(in, out, how, output::warn);
+            boolean share = key.share().isPresent();
+            String next = share
+                    ? ", for [[providers.threshold]]; shred the original once the cluster signs and you have an offline"
+                            + " backup: the whole key, or as many shares of one generation as the threshold, each in a"
+                            + " different place"
+                    : KeyOutput.format(key) + "; shred the original once every member has its copy";
+            output.print("imported " + in + " into " + out + next, out, key);
+            exposure.ifPresent(sentence ->
+                    output.warn(sentence + "; other users may have copied the " + (share ? "share" : "key")));
             return 0;
-        }
-
-        private void importShare(Content content) throws KeyFaultException {
-
-            require(
-                    algorithm == null || algorithm == KeyType.ED25519,
-                    in + " is a share, but only ed25519 keys can have shares");
-            require(threshold == null || ShareCommands.isThreshold(threshold), ShareCommands.THRESHOLDS);
-            Optional<Integer> known = Optional.ofNullable(threshold);
-            if (content == Content.SHARD) {
-                known = HorcruxConfiguration.thresholdOf(in, known);
-                require(known.isPresent(), in + HorcruxConfiguration.NO_THRESHOLD);
-            }
-            output.print(
-                    "imported " + in + " into " + out + ", for [[providers.threshold]]; shred the original once the"
-                            + " cluster signs and you have an offline backup: the whole key, or as many shares of one generation"
-                            + " as the threshold, each in a different place",
-                    out,
-                    ShareCommands.importShare(in, out, known, shares, output, environment.random()));
         }
     }
 
@@ -289,26 +246,14 @@ public final class SoftsignCommand extends CommandGroup {
         @Override
         public Integer call() throws KeyFaultException {
             output.requireUsablePrefix();
-            try (SecretSeed seed = files().readAnyForm(in)) {
-                PrivValidatorKeyFile key = new PrivValidatorKeyFile(seed.publicKey(), seed);
-                require(
-                        format != Form.AMINO || seed.type() == KeyType.ED25519,
-                        "--format amino is only for ed25519 keys, but this is a " + seed.type() + " key");
-                byte[] content = format == Form.AMINO ? key.encodeAmino() : key.encode();
-                try {
-                    SecretFile.ofThisProcess().create(out, content);
-                } finally {
-                    Arrays.fill(content, (byte) 0);
-                }
-                output.print(
-                        "exported " + in + " into " + out
-                                + ". Two signers with the same key can double-sign. Before you start the node, run "
-                                + Remedy.local("chain remove").with(Placeholder.CHAIN_ID) + " and replace the node's"
-                                + " data/priv_validator_state.json with the exported state file. The node's current"
-                                + " state file is outdated, and starting with it can cause a double signature",
-                        out,
-                        key.publicKey());
-            }
+            output.print(
+                    "exported " + in + " into " + out
+                            + ". Two signers with the same key can double-sign. Before you start the node, run "
+                            + Remedy.local("chain remove").with(Placeholder.CHAIN_ID) + " and replace the node's"
+                            + " data/priv_validator_state.json with the exported state file. The node's current"
+                            + " state file is outdated, and starting with it can cause a double signature",
+                    out,
+                    softsign(this).export(in, out, format == Form.AMINO));
             return 0;
         }
     }
@@ -322,9 +267,6 @@ public final class SoftsignCommand extends CommandGroup {
                 "To change a passphrase, give the encrypted file as the input (IN)."
             })
     public static final class EncryptCommand extends BaseCommand {
-        private final SecretFile secrets;
-        private final PassphrasePrompt prompt;
-
         @Option(
                 names = "--passphrase-file",
                 paramLabel = "FILE",
@@ -340,42 +282,20 @@ public final class SoftsignCommand extends CommandGroup {
         @Parameters(index = "1", paramLabel = "OUT", description = "The file to create; it must not exist.")
         private Path out;
 
-        /** Asks on the terminal of this process. */
         EncryptCommand(Environment environment) {
-            this(environment, SecretFile.ofThisProcess(), Passphrases::askOnTerminal);
-        }
-
-        EncryptCommand(Environment environment, SecretFile secrets, PassphrasePrompt prompt) {
             super(environment);
-            this.secrets = secrets;
-            this.prompt = prompt;
         }
 
         @Override
         public Integer call() throws KeyFaultException {
             output.requireUsablePrefix();
-            Passphrases passphrases = Passphrases.storedOrTyped(secrets);
-            SoftsignKeyFile files = new SoftsignKeyFile(secrets, passphrases);
-            String done =
-                    "encrypted " + in + " into " + out + "; shred the original once the member has started with " + out;
-            if (Content.of(in) == Content.SHARE) {
-                ShareKeyFile share = ShareCommands.open(in, Optional.empty());
-                try (Passphrase passphrase = newPassphrase(passphrases)) {
-                    Optional<ShareLock> lock = Optional.of(ShareLock.random(passphrase, environment.random()));
-                    output.print(done, out, ShareCommands.copy(share, out, lock, environment.random()));
-                }
-                return 0;
-            }
-            try (SecretSeed seed = files.readAnyForm(in);
-                    Passphrase passphrase = newPassphrase(passphrases)) {
-                files.createEncrypted(out, seed, passphrase, environment.random());
-                output.print(done, out, seed.publicKey());
-            }
+            KeyFacts key =
+                    softsign(this).encrypt(in, out, Optional.ofNullable(passphraseFile), Passphrases::askOnTerminal);
+            output.print(
+                    "encrypted " + in + " into " + out + "; shred the original once the member has started with " + out,
+                    out,
+                    key);
             return 0;
-        }
-
-        private Passphrase newPassphrase(Passphrases passphrases) throws KeyFaultException {
-            return passphraseFile == null ? NewPassphrase.typedTwice(prompt, out) : passphrases.read(passphraseFile);
         }
     }
 
@@ -404,18 +324,8 @@ public final class SoftsignCommand extends CommandGroup {
         @Override
         public Integer call() throws KeyFaultException {
             output.requireUsablePrefix();
-            if (Content.of(in) != Content.OTHER) {
-                ShareKeyFile share = ShareCommands.open(in, Optional.ofNullable(passphraseFile));
-                output.print(
-                        "decrypted " + in + " into " + out,
-                        out,
-                        ShareCommands.copy(share, out, Optional.empty(), environment.random()));
-                return 0;
-            }
-            try (SecretSeed seed = files().readEncrypted(in, Optional.ofNullable(passphraseFile))) {
-                files().create(out, seed);
-                output.print("decrypted " + in + " into " + out + KeyOutput.format(seed.type()), out, seed.publicKey());
-            }
+            KeyFacts key = softsign(this).decrypt(in, out, Optional.ofNullable(passphraseFile));
+            output.print("decrypted " + in + " into " + out + KeyOutput.format(key), out, key);
             return 0;
         }
     }
@@ -446,15 +356,7 @@ public final class SoftsignCommand extends CommandGroup {
         @Override
         public Integer call() throws KeyFaultException {
             output.requireUsablePrefix();
-            switch (format == null ? Content.of(path) : Content.OTHER) {
-                case SHARE -> output.print("", path, ShareCommands.shareFile(path));
-                case SHARD -> output.printShard(path, ShareCommands.shard(path));
-                case OTHER -> {
-                    try (SecretSeed seed = format == null ? files().readAnyForm(path) : files().read(path, format)) {
-                        output.print("", path, seed.publicKey());
-                    }
-                }
-            }
+            output.print("", path, Softsign.describe(path, format));
             return 0;
         }
     }
@@ -487,51 +389,18 @@ public final class SoftsignCommand extends CommandGroup {
         }
 
         /** @param done what the command did, as a line for people; empty if it changed nothing */
-        void print(String done, Path file, ConsensusPublicKey key) {
-            print(done, key, "", asJson(file, key));
-        }
-
-        /** Likewise for a share file. In JSON, {@code share} is 0 if the file has none. */
-        void print(String done, Path file, ShareFile share) {
-            boolean encrypted = share.salt().isPresent();
-            print(
-                    done,
-                    share.publicKey(),
-                    (share.index() == 0 ? "none yet" : share.index()) + ", threshold " + share.threshold()
-                            + (encrypted ? ", encrypted" : ""),
-                    asJson(file, share.publicKey())
-                            .put("share", share.index())
-                            .put("threshold", share.threshold())
-                            .put("encrypted", encrypted));
-        }
-
-        void printShard(Path file, KeyShare shard) {
-            Optional<Integer> threshold = HorcruxConfiguration.thresholdBeside(file);
-            ObjectNode object = asJson(file, shard.publicKey()).put("share", shard.index());
-            threshold.ifPresent(found -> object.put("threshold", found));
-            print(
-                    "",
-                    shard.publicKey(),
-                    shard.index() + ", a Horcrux shard"
-                            + threshold
-                                    .map(found -> ", threshold " + found + " in its config.yaml")
-                                    .orElse(""),
-                    object);
-        }
-
-        private void print(String done, ConsensusPublicKey key, String share, ObjectNode object) {
+        void print(String done, Path file, KeyFacts facts) {
+            ConsensusPublicKey key = facts.key();
             PrintWriter out = spec.commandLine().getOut();
             if (json) {
-                out.println(object);
+                out.println(asJson(file, facts));
             } else {
                 if (!done.isEmpty()) {
                     out.println(done);
                 }
                 ConsensusAddress address = ConsensusAddress.of(key);
                 out.println("type        " + key.type());
-                if (!share.isEmpty()) {
-                    out.println("share       " + share);
-                }
+                facts.share().ifPresent(share -> out.println("share       " + described(share)));
                 out.println("public key  " + key.typePrefix() + PublicKeyText.base64(key) + "  (base64)");
                 out.println("            " + PublicKeyText.hex(key) + "  (hex)");
                 out.println("            " + PublicKeyText.cosmosJson(key));
@@ -544,10 +413,23 @@ public final class SoftsignCommand extends CommandGroup {
             out.flush();
         }
 
-        /** What the configuration needs to read a file with a new key of this type; empty if it needs nothing. */
-        static String format(KeyType type) {
-            SoftsignFormat format = SoftsignKey.formatOf(type);
-            return format == SoftsignFormat.BASE64 ? "" : ", which needs key_format = \"" + format + "\"";
+        private static String described(KeyFacts.Share share) {
+            String threshold = share.threshold()
+                    .map(found -> ", threshold " + found + (share.shard() ? " in its config.yaml" : ""))
+                    .orElse("");
+            return share.shard()
+                    ? share.index() + ", a Horcrux shard" + threshold
+                    : (share.index() == 0 ? "none yet" : share.index())
+                            + threshold
+                            + (share.encrypted() ? ", encrypted" : "");
+        }
+
+        /** What the configuration needs to read a new file with this key; empty if it needs nothing. */
+        static String format(KeyFacts facts) {
+            SoftsignFormat format = SoftsignKey.formatOf(facts.key().type());
+            return facts.share().isPresent() || format == SoftsignFormat.BASE64
+                    ? ""
+                    : ", which needs key_format = \"" + format + "\"";
         }
 
         void warn(String sentence) {
@@ -556,9 +438,10 @@ public final class SoftsignCommand extends CommandGroup {
             err.flush();
         }
 
-        private ObjectNode asJson(Path file, ConsensusPublicKey key) {
+        private ObjectNode asJson(Path file, KeyFacts facts) {
+            ConsensusPublicKey key = facts.key();
             ConsensusAddress address = ConsensusAddress.of(key);
-            return JsonNodeFactory.instance
+            ObjectNode object = JsonNodeFactory.instance
                     .objectNode()
                     .put("file", file.toString())
                     .put("type", key.type().toString())
@@ -566,6 +449,14 @@ public final class SoftsignCommand extends CommandGroup {
                     .put("public_key_hex", PublicKeyText.hex(key))
                     .put("address", address.hex())
                     .put("consensus_address", address.bech32(ConsensusPrefix.of(prefix)));
+            facts.share().ifPresent(share -> {
+                object.put("share", share.index());
+                share.threshold().ifPresent(threshold -> object.put("threshold", threshold));
+                if (!share.shard()) {
+                    object.put("encrypted", share.encrypted());
+                }
+            });
+            return object;
         }
     }
 }

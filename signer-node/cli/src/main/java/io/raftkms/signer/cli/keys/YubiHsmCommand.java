@@ -1,32 +1,18 @@
 package io.raftkms.signer.cli.keys;
 
-import com.google.protobuf.ByteString;
-import io.raftkms.consensus.message.CommandException;
-import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.message.Remedy;
-import io.raftkms.protocol.Ed25519Verifier;
-import io.raftkms.protocol.files.Passphrase;
 import io.raftkms.signer.cli.console.BaseCommand;
 import io.raftkms.signer.cli.console.CommandGroup;
 import io.raftkms.signer.cli.console.ResultOption;
 import io.raftkms.signer.cli.options.ConfigurationOption;
-import io.raftkms.signer.config.YubiHsmSettings;
 import io.raftkms.signer.config.YubiHsmSettings.YubiHsmAccess;
-import io.raftkms.signer.devices.yubihsm.WrongPasswordException;
-import io.raftkms.signer.devices.yubihsm.YubiHsm;
 import io.raftkms.signer.devices.yubihsm.YubiHsmDescription;
-import io.raftkms.signer.devices.yubihsm.YubiHsmPassword;
 import io.raftkms.signer.operator.host.Environment;
+import io.raftkms.signer.operator.keys.YubiHsmKeys;
 import io.raftkms.signer.signing.keys.KeyFaultException;
-import io.raftkms.signer.signing.keys.KeyUnusableException;
-import io.raftkms.signer.signing.keys.SecretFile;
-import io.raftkms.signer.signing.keys.VerifiedKey;
 import java.net.URI;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Arrays;
-import java.util.List;
-import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
@@ -64,13 +50,8 @@ public final class YubiHsmCommand extends CommandGroup {
 
         @Override
         public Integer call() throws KeyFaultException {
-            URI connector = DeviceOptions.configured(environment, configuration).connector();
-            YubiHsmDescription info;
-            try {
-                info = YubiHsm.detect(connector, DeviceOptions.LIMIT);
-            } catch (KeyUnusableException e) {
-                throw DeviceOptions.failed(e);
-            }
+            URI connector = YubiHsmKeys.onlyDevice(configuration.yubiHsms()).connector();
+            YubiHsmDescription info = YubiHsmKeys.detect(connector);
             result.print(
                     new Result(connector.toString(), info.serial(), info.version(), info.largestMessage()),
                     text -> text.println("YubiHSM 2 at " + connector + ": serial number " + info.serial()
@@ -123,7 +104,7 @@ public final class YubiHsmCommand extends CommandGroup {
                 throw usage("--count must be from 1 to " + MOST);
             }
             int id = key == null ? configuredKey() : key;
-            long[] nanos = device.inSession(environment, session -> signed(session, id));
+            long[] nanos = device.keys(environment).signingNanos(id, count);
             Arrays.sort(nanos);
             Result times = new Result(id, count, nanos[count / 2] / NANOS, nanos[count - 1] / NANOS);
             result.print(
@@ -135,33 +116,15 @@ public final class YubiHsmCommand extends CommandGroup {
         }
 
         private int configuredKey() {
-            return device.settings(environment).keys().stream()
+            return device.settings().keys().stream()
                     .findFirst()
                     .orElseThrow(() -> usage("the configuration lists no key; specify a key id, for example: "
                             + Remedy.local("yubihsm test").with(1)));
-        }
-
-        private long[] signed(YubiHsm session, int id) throws KeyUnusableException {
-            Ed25519Verifier verifier = new Ed25519Verifier(session.publicKey(id));
-            long[] nanos = new long[count];
-            for (int i = 0; i < count; i++) {
-                session.setTimeLimit(DeviceOptions.LIMIT);
-                long begun = System.nanoTime();
-                ByteString signature = session.sign(id, VerifiedKey.SELF_TEST);
-                nanos[i] = System.nanoTime() - begun;
-                if (!verifier.verifies(VerifiedKey.SELF_TEST, signature)) {
-                    throw new KeyUnusableException(
-                            "key " + id + " of " + session + " produced an invalid signature; do not use this device");
-                }
-            }
-            return nanos;
         }
     }
 
     /** Which device a command works on, and who opens the session. */
     static final class DeviceOptions {
-        static final Duration LIMIT = Duration.ofSeconds(10);
-
         @Mixin
         private ConfigurationOption configuration;
 
@@ -179,60 +142,12 @@ public final class YubiHsmCommand extends CommandGroup {
                         "Read the authentication key's password from this file (default: the configured password).")
         private Path passwordFile;
 
-        /** Work in a session. */
-        @FunctionalInterface
-        interface Work<T> {
-            T in(YubiHsm session) throws KeyUnusableException, KeyFaultException;
+        YubiHsmAccess settings() {
+            return YubiHsmKeys.onlyDevice(configuration.yubiHsms());
         }
 
-        /** The one device that the configuration names. */
-        static YubiHsmAccess configured(Environment environment, ConfigurationOption configuration) {
-            List<YubiHsmAccess> found = configuration.yubiHsms();
-            if (found.isEmpty()) {
-                throw new CommandException(
-                        MessageCode.CONFIGURATION_MISSING_KEY,
-                        "the configuration has no [[providers.yubihsm]]",
-                        "Add the table with the settings `adapter` and `auth`. For an example, see" + " docs/keys.md.");
-            }
-            List<URI> devices =
-                    found.stream().map(YubiHsmAccess::connector).distinct().toList();
-            if (devices.size() > 1) {
-                throw new CommandException(
-                        MessageCode.CONFIGURATION_MISSING_KEY,
-                        "the configuration has several devices: " + devices,
-                        "Use -c to pass a configuration with exactly one device.");
-            }
-            return found.get(0);
-        }
-
-        YubiHsmAccess settings(Environment environment) {
-            return configured(environment, configuration);
-        }
-
-        /** Does the work in a session, and ends that. */
-        <T> T inSession(Environment environment, Work<T> work) throws KeyFaultException {
-            YubiHsmAccess settings = settings(environment);
-            YubiHsmSettings.Password source = passwordFile == null
-                    ? settings.password()
-                    : new YubiHsmSettings.Password(Optional.of(environment.path(passwordFile)), Optional.empty());
-            try (Passphrase password = YubiHsmPassword.read(source, SecretFile.ofThisProcess())) {
-                return inSession(settings.connector(), authKey == null ? settings.authKey() : authKey, password, work);
-            } catch (KeyUnusableException e) {
-                throw failed(e);
-            }
-        }
-
-        /** Does the work in a session that this authentication key opens. */
-        static <T> T inSession(URI connector, int authKey, Passphrase password, Work<T> work) throws KeyFaultException {
-            try (YubiHsm session = YubiHsm.open(connector, authKey, password, LIMIT)) {
-                return work.in(session);
-            } catch (KeyUnusableException | WrongPasswordException e) {
-                throw failed(e);
-            }
-        }
-
-        static KeyFaultException failed(Exception e) {
-            return new KeyFaultException(MessageCode.KEY_DEVICE_FAILED, e.getMessage());
+        YubiHsmKeys keys(Environment environment) {
+            return new YubiHsmKeys(this::settings, authKey, environment.path(passwordFile));
         }
     }
 

@@ -1,34 +1,23 @@
 package io.raftkms.signer.cli.keys;
 
 import com.google.protobuf.ByteString;
-import io.raftkms.consensus.message.MessageCode;
-import io.raftkms.consensus.message.Placeholder;
-import io.raftkms.consensus.message.Remedy;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.KeyType;
 import io.raftkms.protocol.files.ConsensusAddress;
-import io.raftkms.protocol.files.FileKind;
 import io.raftkms.protocol.files.PublicKeyText;
-import io.raftkms.protocol.files.SecretSeed;
 import io.raftkms.signer.cli.console.BaseCommand;
 import io.raftkms.signer.cli.console.CommandGroup;
 import io.raftkms.signer.cli.console.ResultOption;
 import io.raftkms.signer.cli.keys.YubiHsmCommand.DeviceOptions;
 import io.raftkms.signer.cli.keys.YubiHsmCommand.ObjectId;
 import io.raftkms.signer.devices.yubihsm.YubiHsm;
-import io.raftkms.signer.devices.yubihsm.YubiHsmObjectType;
 import io.raftkms.signer.operator.host.Environment;
+import io.raftkms.signer.operator.keys.YubiHsmKeys;
+import io.raftkms.signer.operator.keys.YubiHsmKeys.KeyLine;
 import io.raftkms.signer.signing.keys.KeyFaultException;
-import io.raftkms.signer.signing.keys.KeyUnusableException;
-import io.raftkms.signer.signing.keys.Passphrases;
-import io.raftkms.signer.signing.keys.SecretFile;
-import io.raftkms.signer.signing.keys.SoftsignKeyFile;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -73,7 +62,7 @@ final class YubiHsmKeysCommand extends CommandGroup {
         @Override
         public Integer call() throws KeyFaultException {
             Optional<String> bech32 = addressPrefix();
-            List<KeyLine> keys = device.inSession(environment, ListCommand::keys);
+            List<KeyLine> keys = device.keys(environment).list();
             result.print(keys, text -> {
                 for (KeyLine key : keys) {
                     text.println(key);
@@ -95,14 +84,6 @@ final class YubiHsmKeysCommand extends CommandGroup {
             } catch (IllegalArgumentException e) {
                 throw usage("--prefix: " + e.getMessage());
             }
-        }
-
-        private static List<KeyLine> keys(YubiHsm session) throws KeyUnusableException {
-            List<KeyLine> keys = new ArrayList<>();
-            for (int id : session.ids(YubiHsmObjectType.ASYMMETRIC_KEY)) {
-                keys.add(KeyLine.of(session, id));
-            }
-            return keys;
         }
     }
 
@@ -182,14 +163,7 @@ final class YubiHsmKeysCommand extends CommandGroup {
             requireUsableOptions();
             String text = label.text();
             Optional<Path> target = Optional.ofNullable(backup).map(environment::path);
-            if (target.isPresent() && Files.exists(target.get())) {
-                throw new KeyFaultException(
-                        MessageCode.FILE_EXISTS, target.get() + " already exists, and a backup is never overwritten");
-            }
-            KeyLine made = device.inSession(environment, session -> {
-                session.generate(key, text, !nonExportable);
-                return KeyLine.of(session, key);
-            });
+            KeyLine made = device.keys(environment).generate(key, text, !nonExportable, target);
             result.print(made, out -> {
                 out.println("created " + made);
                 if (prefix != null) {
@@ -197,7 +171,8 @@ final class YubiHsmKeysCommand extends CommandGroup {
                 }
             });
             if (target.isPresent()) {
-                store(target.get());
+                device.keys(environment).backUpNewKey(key, wrapKey, target.get());
+                say("wrote a backup to " + target.get() + ", for devices with the same wrap key " + wrapKey);
             }
             return 0;
         }
@@ -214,22 +189,6 @@ final class YubiHsmKeysCommand extends CommandGroup {
                     throw usage("--prefix: " + e.getMessage());
                 }
             }
-        }
-
-        private void store(Path target) throws KeyFaultException {
-            try {
-                byte[] encrypted = device.inSession(environment, session -> session.export(wrapKey, key));
-                Backup.write(SecretFile.ofThisProcess(), target, encrypted);
-            } catch (KeyFaultException e) {
-                throw new KeyFaultException(
-                        e.fault(),
-                        "the key was created, but the backup failed: " + e.getMessage(),
-                        "Fix the cause, then run: "
-                                + Remedy.local("yubihsm keys export").with("--id", key, Placeholder.FILE));
-            }
-            PrintWriter err = err();
-            err.println("wrote a backup to " + target + ", for devices with the same wrap key " + wrapKey);
-            err.flush();
         }
     }
 
@@ -308,8 +267,9 @@ final class YubiHsmKeysCommand extends CommandGroup {
                                 : "a backup contains its own id; omit --id");
             }
             Path source = environment.path(file);
-            SecretFile files = SecretFile.ofThisProcess();
-            KeyLine stored = backup ? restored(files, source) : stored(files, source);
+            YubiHsmKeys keys = device.keys(environment);
+            KeyLine stored =
+                    backup ? keys.restore(source, wrapKey) : keys.importKey(source, key, label.text(), !nonExportable);
             result.print(stored, out -> {
                 out.println("imported " + stored);
                 out.println(
@@ -323,22 +283,6 @@ final class YubiHsmKeysCommand extends CommandGroup {
         /** Without a type, as tmkms decides it; but whoever gives an id means a key file. */
         private boolean isBackup() {
             return form == null ? key == null && !file.endsWith("priv_validator_key.json") : form == Form.WRAP;
-        }
-
-        private KeyLine restored(SecretFile files, Path source) throws KeyFaultException {
-            byte[] backup = Backup.read(files, source);
-            return device.inSession(environment, session -> KeyLine.of(session, session.restore(wrapKey, backup)));
-        }
-
-        private KeyLine stored(SecretFile files, Path source) throws KeyFaultException {
-            String text = label.text();
-            try (SecretSeed seed =
-                    new SoftsignKeyFile(files, Passphrases.storedOrTyped(files)).readToImport(source, false)) {
-                return device.inSession(environment, session -> {
-                    session.put(key, text, !nonExportable, seed);
-                    return KeyLine.of(session, key);
-                });
-            }
         }
     }
 
@@ -374,48 +318,19 @@ final class YubiHsmKeysCommand extends CommandGroup {
         @Parameters(paramLabel = "FILE", description = "The file to create; it must not exist.")
         private Path file;
 
-        private record Exported(KeyLine key, byte[] backup) {}
-
         ExportCommand(Environment environment) {
             super(environment);
         }
 
         @Override
         public Integer call() throws KeyFaultException {
-            Exported exported = device.inSession(
-                    environment, session -> new Exported(KeyLine.of(session, key), session.export(wrapKey, key)));
             Path target = environment.path(file);
-            Backup.write(SecretFile.ofThisProcess(), target, exported.backup());
+            KeyLine exported = device.keys(environment).export(key, wrapKey, target);
             PrintWriter out = out();
             out.println("wrote a backup to " + target + ", for devices with the same wrap key " + wrapKey);
-            out.println(exported.key());
+            out.println(exported);
             out.flush();
             return 0;
-        }
-    }
-
-    /**
-     * A key in a device, as commands show it.
-     *
-     * @param publicKey in hexadecimal, as {@code public_key} of the configuration takes it; empty if it is no Ed25519 key
-     */
-    record KeyLine(int id, String label, String publicKey, String address, boolean exportable) {
-        static KeyLine of(YubiHsm session, int id) throws KeyUnusableException {
-            YubiHsm.KeyInfo info = session.describe(id);
-            if (!info.ed25519()) {
-                return new KeyLine(id, info.label(), "", "", info.exportable());
-            }
-            ConsensusPublicKey key = session.publicKey(id);
-            return new KeyLine(
-                    id, info.label(), key.hex(), ConsensusAddress.of(key).hex(), info.exportable());
-        }
-
-        @Override
-        public String toString() {
-            String use = publicKey.isEmpty()
-                    ? "not an Ed25519 key, cannot sign for a validator"
-                    : "address " + address + ", public_key = \"" + publicKey + "\"";
-            return "key " + id + " \"" + label + "\": " + use + (exportable ? "" : ", not exportable");
         }
     }
 
@@ -438,38 +353,6 @@ final class YubiHsmKeysCommand extends CommandGroup {
                         command.commandLine(), "--label must be at most " + YubiHsm.LABEL + " bytes");
             }
             return label;
-        }
-    }
-
-    /** A file with a key that the device has encrypted, in base64 as tmkms writes and reads it. */
-    static final class Backup {
-        /** More than a plain key, with its public key: that must not be sent. */
-        private static final int LEAST = 65;
-        /** More than any backup of an Ed25519 key. */
-        private static final int MOST = 1024;
-
-        private Backup() {}
-
-        static void write(SecretFile files, Path file, byte[] backup) throws KeyFaultException {
-            files.create(file, (Base64.getEncoder().encodeToString(backup) + "\n").getBytes(StandardCharsets.US_ASCII));
-        }
-
-        static byte[] read(SecretFile files, Path file) throws KeyFaultException {
-            String text = files.readUnchecked(
-                    file, FileKind.ENCRYPTED_KEY, content -> new String(content, StandardCharsets.US_ASCII));
-            try {
-                byte[] backup = Base64.getDecoder().decode(text.strip());
-                if (backup.length >= LEAST && backup.length <= MOST) {
-                    return backup;
-                }
-            } catch (IllegalArgumentException e) {
-                // Said below.
-            }
-            throw new KeyFaultException(
-                    MessageCode.KEY_DAMAGED,
-                    file + " is not a YubiHSM 2 backup",
-                    "Use a file written by `yubihsm keys export`. For other key files, omit `-t wrap`"
-                            + " and set an id with --id.");
         }
     }
 }

@@ -6,22 +6,18 @@ import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.config.ConfigurationFile;
 import io.raftkms.signer.config.ConfigurationLocation;
 import io.raftkms.signer.config.ConfigurationReading;
-import io.raftkms.signer.config.ConfigurationReading.Notice;
-import io.raftkms.signer.config.ConfigurationReading.Problem;
 import io.raftkms.signer.config.KeySettings;
 import io.raftkms.signer.config.YubiHsmSettings.YubiHsmAccess;
-import io.raftkms.signer.operator.connection.TmkmsStateFiles;
+import io.raftkms.signer.operator.config.ConfigurationCheck;
 import io.raftkms.signer.operator.host.Environment;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Stack;
-import java.util.stream.Stream;
 import picocli.CommandLine.IParameterPreprocessor;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
@@ -151,23 +147,6 @@ public final class ConfigurationOption {
     }
 
     public static ConfigurationReading.Valid valid(Path file, ConfigurationReading reading) {
-        if (reading instanceof ConfigurationReading.Valid valid) {
-            return valid;
-        }
-        ConfigurationReading.Invalid invalid = (ConfigurationReading.Invalid) reading;
-        throw new CommandException(Problem.failures(file, invalid.problems()));
-    }
-
-    /** Notices about a valid file, in the order of the file, including where tmkms left its state. */
-    public static List<Notice> notices(ConfigurationReading.Valid read, Environment environment) {
-        return Stream.concat(
-                        read.notices().stream(), new TmkmsStateFiles(read, environment.directory()).notices().stream())
-                .sorted(Comparator.comparing(Notice::spot))
-                .toList();
-    }
-
-    /** {@code FILE:LINE:COLUMN: note: text}. */
-    public static String text(Path file, Notice notice) {
-        return file + ":" + notice.spot() + ": note: " + notice.text();
+        return ConfigurationCheck.valid(file, reading);
     }
 }

@@ -31,7 +31,7 @@ import java.util.stream.Collectors;
  *
  * @param allowAbsent whether a host gives only a warning if its state is unknown, or if it has a relay certificate of the present CA
  */
-public record ChangeGuard(boolean allowAbsent, PrintWriter err) {
+public record ChangeGuard(boolean allowAbsent, Poller poller, PrintWriter err) {
     /** A relay that has just been given the CA reports that within a second. After a restart, its old report counts for five. */
     private static final Duration REPORTS = Duration.ofSeconds(6);
 
@@ -51,12 +51,12 @@ public record ChangeGuard(boolean allowAbsent, PrintWriter err) {
 
     /** @throws CommandException {@code CA_CHANGE_REFUSED} */
     void ofMember(Configuration configuration, String self, CertificateFacts next, CertificateFacts present) {
-        long deadline = System.nanoTime() + REPORTS.toNanos();
+        Poller.Wait wait = poller.start(REPORTS);
         // A relay that trusts the next CA stays connected, whichever CA has issued its own certificate.
         Predicate<AuthorityChange.Host> cutOff = host -> host.isKnown() && !host.trusts(next);
         List<AuthorityChange.Host> behind;
-        try (MemberConnection connection = new MemberConnection(configuration, Poller.SYSTEM, err)) {
-            while (true) {
+        try (MemberConnection connection = new MemberConnection(configuration, poller, err)) {
+            do {
                 AuthorityChange change = ask(connection);
                 if (AuthorityChange.replaces(present, next) && change.allMembersUse(present)) {
                     throw new CommandException(
@@ -68,12 +68,7 @@ public record ChangeGuard(boolean allowAbsent, PrintWriter err) {
                 behind = change.notReadyFor(next, present).stream()
                         .filter(host -> host.relay() || !host.name().equals(self))
                         .toList();
-                if (behind.stream().noneMatch(host -> cutOff.test(host) || !allowAbsent)
-                        || System.nanoTime() - deadline > 0) {
-                    break;
-                }
-                MemberConnection.pause();
-            }
+            } while (behind.stream().anyMatch(host -> cutOff.test(host) || !allowAbsent) && wait.again());
         } catch (CommandException failed) {
             if (failed.failures().get(0).code() != MessageCode.MEMBER_NOT_RUNNING) {
                 throw failed;

@@ -54,7 +54,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /** Checks the key files, certificates and identity that a start needs: each must exist, be private, whole and right. */
-public final class FileChecks {
+final class FileChecks {
     private static final String KEYS = "keys";
     private static final String CERTIFICATES = "certificates";
     private static final String IDENTITY = "identity";
@@ -64,12 +64,12 @@ public final class FileChecks {
     private final Configuration configuration;
     private final Clock clock;
 
-    public FileChecks(Configuration configuration, Clock clock) {
+    FileChecks(Configuration configuration, Clock clock) {
         this.configuration = configuration;
         this.clock = clock;
     }
 
-    public List<Finding> findings() {
+    List<Finding> findings() {
         List<Finding> findings = new ArrayList<>(probableMistakes());
         ConfiguredFiles configured = new ConfiguredFiles(configuration, clock);
         ConfiguredFiles.Findings files = configured.check();
@@ -171,14 +171,14 @@ public final class FileChecks {
      * Checks who owns and who may read a data directory. A command that was once run as root leaves files that the member
      * cannot write, and the member then ends in the middle of its work.
      */
-    public static final class DataDirectoryCheck {
+    static final class DataDirectoryCheck {
         private static final String CHECK = "data directory";
         private static final Set<PosixFilePermission> OWNERS = EnumSet.of(
                 PosixFilePermission.OWNER_READ, PosixFilePermission.OWNER_WRITE, PosixFilePermission.OWNER_EXECUTE);
 
         private DataDirectoryCheck() {}
 
-        public static Finding of(Path data) {
+        static Finding of(Path data) {
             try {
                 return finding(data, Files.getOwner(data));
             } catch (IOException | UnsupportedOperationException e) {
@@ -248,7 +248,7 @@ public final class FileChecks {
     }
 
     /** Checks the disk of a data directory: free space, kind of file system, and how long an fsync takes. */
-    public static final class DiskChecks {
+    static final class DiskChecks {
         private static final String SPACE = "disk space";
         private static final String FSYNC = "disk fsync";
         private static final long MEBIBYTE = 1024L * 1024;
@@ -265,7 +265,7 @@ public final class FileChecks {
 
         private DiskChecks() {}
 
-        public static List<Finding> of(Path data, DiskSettings limits) {
+        static List<Finding> of(Path data, DiskSettings limits) {
             return List.of(space(data.toFile().getUsableSpace(), limits), fsync(data));
         }
 
@@ -322,17 +322,17 @@ public final class FileChecks {
     }
 
     /** Compares the keys in the files of a configuration with those that the cluster has enrolled. */
-    public static final class EnrolmentChecks {
+    static final class EnrolmentChecks {
         private static final String CHECK = "enrolment";
 
         private final Configuration configuration;
 
-        public EnrolmentChecks(Configuration configuration) {
+        EnrolmentChecks(Configuration configuration) {
             this.configuration = configuration;
         }
 
         /** One finding for each key on each of its chains, and one on whether the cluster signs. */
-        public List<Finding> against(ClusterReport status) {
+        List<Finding> against(ClusterReport status) {
             List<Finding> findings = new ArrayList<>();
             findings.add(signing(status));
             String showStatus = Remedy.run("status").at(configuration.file()).toString();

@@ -21,11 +21,11 @@ public record Finding(
         @Nullable String fix,
         int exitCode) {
 
-    public static Finding pass(String check, String text) {
+    static Finding pass(String check, String text) {
         return new Finding(check, FindingLevel.PASS, text, null, ExitCode.OK.code());
     }
 
-    public static Finding warn(String check, String text, String fix) {
+    static Finding warn(String check, String text, String fix) {
         return new Finding(check, FindingLevel.WARN, text, fix, ExitCode.OK.code());
     }
 
@@ -34,7 +34,7 @@ public record Finding(
     }
 
     /** A failure with which a start or another command would end. */
-    public static Finding fail(String check, Failure failure) {
+    static Finding fail(String check, Failure failure) {
         return new Finding(
                 check,
                 FindingLevel.FAIL,

@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Checks what the system gives a member: open files, memory that stays memory, processor time, runtime. */
-public final class MachineChecks {
+final class MachineChecks {
     private static final String FILES = "open files";
     private static final String SWAP = "swap";
     private static final String PROCESSORS = "processors";
@@ -30,7 +30,7 @@ public final class MachineChecks {
     private MachineChecks() {}
 
     /** @param limits of the member's process, or of this one if none runs */
-    public static List<Finding> of(ProcessLimits limits) {
+    static List<Finding> of(ProcessLimits limits) {
         return List.of(
                 files(limits.openFiles()),
                 swap(limits.swap()),
@@ -77,7 +77,7 @@ public final class MachineChecks {
      * Asks the host's time service whether the clock is right: chrony, which also knows the offset, or systemd.
      * Certificates have dates, so a clock that is far off ends the connections between members.
      */
-    public static final class ClockCheck {
+    static final class ClockCheck {
         private static final String CHECK = "clock";
         private static final double MOST_SECONDS = 1;
         private static final String FIX = "synchronize the clock with NTP: apt-get install chrony";
@@ -90,11 +90,11 @@ public final class MachineChecks {
         private final Function<List<String>, Optional<String>> programs;
 
         /** @param programs runs a command and returns its output, as {@link SystemProgram#output} does */
-        public ClockCheck(Function<List<String>, Optional<String>> programs) {
+        ClockCheck(Function<List<String>, Optional<String>> programs) {
             this.programs = programs;
         }
 
-        public Finding finding() {
+        Finding finding() {
             return programs.apply(List.of("chronyc", "-c", "tracking"))
                     .flatMap(ClockCheck::ofChrony)
                     .or(() -> programs.apply(List.of("timedatectl", "show", "--property=NTPSynchronized", "--value"))
@@ -133,7 +133,7 @@ public final class MachineChecks {
      * What Linux allows a process, as {@code /proc} and the control groups (version 1 and 2) tell it. Anything that cannot
      * be read is empty: another system, or another user's process.
      */
-    public static final class ProcessLimits {
+    static final class ProcessLimits {
         private static final Pattern OPEN_FILES = Pattern.compile("Max open files +([0-9]+|unlimited) .*");
         private static final Pattern SWAP = Pattern.compile("SwapTotal: +([0-9]+) kB");
         private static final Pattern QUOTA = Pattern.compile("([0-9]+) ([0-9]+)");
@@ -142,7 +142,7 @@ public final class MachineChecks {
         private final Path root;
         private final Path process;
 
-        public ProcessLimits(Path root, String process) {
+        ProcessLimits(Path root, String process) {
             this.root = root;
             this.process = root.resolve("proc").resolve(process);
         }
@@ -223,13 +223,13 @@ public final class MachineChecks {
     }
 
     /** Asks a program of the operating system. */
-    public static final class SystemProgram {
+    static final class SystemProgram {
         private static final long LIMIT_SECONDS = 2;
 
         private SystemProgram() {}
 
         /** What the program prints; empty if there is no such program, or it fails or takes too long. */
-        public static Optional<String> output(List<String> command) {
+        static Optional<String> output(List<String> command) {
             try {
                 Process process = new ProcessBuilder(command)
                         .redirectError(ProcessBuilder.Redirect.DISCARD)

@@ -7,6 +7,6 @@ import org.jspecify.annotations.NullMarked;
 /** Looks up one name; may block. */
 @FunctionalInterface
 @NullMarked
-public interface NameResolver {
+interface NameResolver {
     InetAddress[] addresses(String host) throws UnknownHostException;
 }

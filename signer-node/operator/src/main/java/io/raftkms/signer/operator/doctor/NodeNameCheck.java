@@ -16,7 +16,7 @@ import java.util.TreeSet;
  * Looks up the host names of validator nodes and RPC nodes, each name once. It connects to no node. A name that does not
  * resolve is only a warning, because the name of a container may exist only while the container runs.
  */
-public final class NodeNameCheck {
+final class NodeNameCheck {
     private static final int MOST_NAMED = 3;
 
     private final NameResolver resolver;
@@ -32,7 +32,7 @@ public final class NodeNameCheck {
     }
 
     /** @param member its configuration, with the chains that the cluster defines */
-    public static List<Finding> ofMember(Configuration member, NameResolver resolver) {
+    static List<Finding> ofMember(Configuration member, NameResolver resolver) {
         NodeNameCheck check = new NodeNameCheck(resolver, member.validators());
         member.chains()
                 .forEach(chain -> chain.commits()

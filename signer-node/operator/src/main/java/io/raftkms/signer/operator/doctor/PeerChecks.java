@@ -37,7 +37,7 @@ import java.util.stream.Stream;
  * never connects to a port with the number of such a port, on any host: names and forwarded ports can hide that two
  * addresses are the same.
  */
-public final class PeerChecks {
+final class PeerChecks {
     private final Configuration configuration;
     private final ClusterSettings cluster;
     private final Clock clock;
@@ -45,14 +45,14 @@ public final class PeerChecks {
     private final List<Duration> voters = new ArrayList<>();
 
     /** @param cluster of the configuration */
-    public PeerChecks(Configuration configuration, ClusterSettings cluster, Clock clock) {
+    PeerChecks(Configuration configuration, ClusterSettings cluster, Clock clock) {
         this.configuration = configuration;
         this.cluster = cluster;
         this.clock = clock;
     }
 
     /** Connects to all of them, one after the other; returns one finding for each. */
-    public List<Finding> measure() {
+    List<Finding> measure() {
         Optional<MemberTls> tls = tls();
         return cluster.members().stream()
                 .filter(member -> !member.id().equals(cluster.self().id()))
@@ -61,7 +61,7 @@ public final class PeerChecks {
     }
 
     /** The longest round trip to another voter; empty if none answered. */
-    public Optional<Duration> farthest() {
+    Optional<Duration> farthest() {
         return voters.stream().max(Comparator.naturalOrder());
     }
 
@@ -69,7 +69,7 @@ public final class PeerChecks {
      * How long a vote waits for the majority if this member leads, and whether guessing saves that; empty within one site,
      * or if too few voters answered.
      */
-    public Optional<Finding> waiting() {
+    Optional<Finding> waiting() {
         long all =
                 cluster.members().stream().filter(member -> !member.listener()).count();
         int needed = (int) (all / 2);
@@ -237,7 +237,7 @@ public final class PeerChecks {
      * The values of {@code profile} in {@code [cluster]}, with the round trips that they are for. A member must hear its
      * leader several times within the shortest election timeout, even when a packet is sent twice.
      */
-    public enum Profile {
+    enum Profile {
         LAN(Duration.ofMillis(5), Timeouts.LAN),
         REGION(Duration.ofMillis(30), Timeouts.REGION),
         CONTINENT(Duration.ofDays(1), Timeouts.CONTINENT);
@@ -251,7 +251,7 @@ public final class PeerChecks {
         }
 
         /** The first profile that allows for this round trip to the farthest voter. */
-        public static Profile of(Duration farthest) {
+        static Profile of(Duration farthest) {
             for (Profile profile : values()) {
                 if (farthest.compareTo(profile.longestRoundTrip) <= 0) {
                     return profile;
@@ -261,7 +261,7 @@ public final class PeerChecks {
         }
 
         /** Compares the configured timeouts with those of this profile; longer ones are fine. */
-        public Finding judge(Duration farthest, Timeouts configured) {
+        Finding judge(Duration farthest, Timeouts configured) {
             String text = String.format(
                     Locale.ROOT,
                     "\"%s\" is recommended: the round trip to the farthest voting member takes %.1f ms."
@@ -286,13 +286,13 @@ public final class PeerChecks {
      * Notices a home that lies on the wrong host. The other members look for a member at its address, so there it can
      * neither vote nor sign, and a second one of its name may run where it belongs.
      */
-    public static final class WrongHostCheck {
+    static final class WrongHostCheck {
         private static final String CHECK = "host";
 
         private WrongHostCheck() {}
 
         /** Empty if this machine has the address of the home's member. */
-        public static Optional<Finding> finding(ClusterSettings cluster) {
+        static Optional<Finding> finding(ClusterSettings cluster) {
             return finding(cluster, WrongHostCheck::isHere);
         }
 

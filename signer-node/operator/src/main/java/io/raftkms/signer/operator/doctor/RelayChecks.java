@@ -27,7 +27,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Checks a relay: its files, a handshake with each member, and what the running process says about itself. */
-public final class RelayChecks {
+final class RelayChecks {
     private static final Duration HANDSHAKE = Duration.ofSeconds(3);
 
     private final RelayConfiguration relay;
@@ -37,7 +37,7 @@ public final class RelayChecks {
         this.relay = relay;
     }
 
-    public static List<Finding> of(RelayConfiguration relay, Clock clock) {
+    static List<Finding> of(RelayConfiguration relay, Clock clock) {
         RelayChecks checks = new RelayChecks(relay);
         RelayFiles files = RelayFiles.check(relay, clock);
         checks.files(files);

@@ -11,11 +11,11 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Recommends {@code stop_on_foreign_signature} for each chain that has RPC. It never fails. */
-public final class SecondSignerCheck {
+final class SecondSignerCheck {
     private SecondSignerCheck() {}
 
     /** @param defined the cluster's definitions by chain id */
-    public static List<Finding> findings(Configuration file, Map<String, ChainDefinition> defined) {
+    static List<Finding> findings(Configuration file, Map<String, ChainDefinition> defined) {
         if (file.isKeyless()) {
             return List.of();
         }

@@ -9,18 +9,17 @@ import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.protocol.files.Passphrase;
 import io.raftkms.protocol.files.PrivValidatorKeyFile;
 import io.raftkms.protocol.files.SecretSeed;
-import io.raftkms.signer.cli.keys.SoftsignCommand.EncryptCommand;
 import io.raftkms.signer.operator.host.Environment;
+import io.raftkms.signer.operator.keys.Softsign;
 import io.raftkms.signer.program.Program;
 import io.raftkms.signer.signing.keys.KeyFaultException;
-import io.raftkms.signer.signing.keys.ProcessGroups;
-import io.raftkms.signer.signing.keys.SecretFile;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.security.SecureRandom;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.Iterator;
@@ -297,14 +296,17 @@ class SoftsignCommandTest {
 
     private static int encrypt(List<String> answers, String in, Path out) {
         Iterator<String> typed = answers.iterator();
-        EncryptCommand command = new EncryptCommand(
-                Environment.ofProcess(),
-                new SecretFile(ProcessGroups.ofThisProcess()),
-                question -> Passphrase.ofTyped(typed.next().toCharArray()));
-        return new CommandLine(command)
-                .setOut(new PrintWriter(new StringWriter()))
-                .setExecutionExceptionHandler((e, line, parsed) -> 12)
-                .execute(in, out.toString());
+        try {
+            new Softsign(new SecureRandom(), IllegalArgumentException::new)
+                    .encrypt(
+                            Path.of(in),
+                            out,
+                            Optional.empty(),
+                            question -> Passphrase.ofTyped(typed.next().toCharArray()));
+            return 0;
+        } catch (KeyFaultException e) {
+            return e.fault().exitCode().code();
+        }
     }
 
     private Path passphraseFile(String text) throws Exception {

@@ -1,9 +1,7 @@
-package io.raftkms.signer.cli.doctor;
+package io.raftkms.signer.operator.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkms.signer.operator.doctor.Finding;
-import io.raftkms.signer.operator.doctor.FindingLevel;
 import io.raftkms.signer.operator.doctor.MachineChecks.ClockCheck;
 import java.util.Map;
 import java.util.Optional;
