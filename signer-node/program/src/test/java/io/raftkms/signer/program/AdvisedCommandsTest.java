@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.message.RemedyAction;
 import io.raftkms.signer.Project;
-import io.raftkms.signer.operator.host.Environment;
 import io.raftkms.signer.signing.reason.HolderKind;
 import io.raftkms.signer.signing.reason.ReasonCode;
 import io.raftkms.signer.signing.reason.RpcSituation;
@@ -53,7 +52,7 @@ class AdvisedCommandsTest {
     private static SourceCommands sources;
 
     private final CommandLine root =
-            Program.commandLine(new Environment(Clock.systemUTC(), new SecureRandom(), Map.of(), Project.root()));
+            Program.commandLine(TestEnvironment.of(Clock.systemUTC(), new SecureRandom(), Map.of(), Project.root()));
     private final List<String> faults = new ArrayList<>();
 
     @BeforeAll

@@ -27,7 +27,7 @@ public record CommandRun(int exitCode, String out, String err) {
     /** Runs the command line at another time. */
     public static CommandRun at(Instant now, Path directory, String... arguments) {
         Environment environment =
-                new Environment(Clock.fixed(now, ZoneOffset.UTC), new SecureRandom(), Map.of(), directory);
+                TestEnvironment.of(Clock.fixed(now, ZoneOffset.UTC), new SecureRandom(), Map.of(), directory);
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
         CommandLine commandLine = Program.commandLine(environment, arguments);

@@ -50,7 +50,7 @@ import picocli.CommandLine.Spec;
             ShareCommands.SplitCommand.class,
             ShareCommands.EmptyShareCommand.class,
             ShareCommands.CombineCommand.class,
-            SetThresholdCommand.class,
+            ShareCommands.SetThresholdCommand.class,
             TimingCommand.class
         })
 public final class SoftsignCommand extends CommandGroup {

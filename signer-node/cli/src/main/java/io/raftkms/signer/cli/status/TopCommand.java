@@ -11,8 +11,8 @@ import io.raftkms.signer.cli.console.TerminalScreen;
 import io.raftkms.signer.cli.options.ConfigurationOption;
 import io.raftkms.signer.operator.connection.MemberConnection;
 import io.raftkms.signer.operator.host.Environment;
+import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -41,7 +41,7 @@ public final class TopCommand extends BaseCommand {
     }
 
     @Override
-    public Integer call() throws InterruptedException {
+    public Integer call() {
         try (MemberConnection connection = new MemberConnection(config.configuration(), environment.poller(), err())) {
             List<String> page = page(connection);
             if (TerminalScreen.isPossible(environment.variables())) {
@@ -55,12 +55,12 @@ public final class TopCommand extends BaseCommand {
     }
 
     /** Goes on while the terminal takes output; a member that ends may be started again. */
-    private void watch(MemberConnection connection, List<String> first) throws InterruptedException {
+    private void watch(MemberConnection connection, List<String> first) {
         try (TerminalScreen screen = new TerminalScreen(out())) {
             List<String> page = first;
             while (!out().checkError()) {
                 screen.draw(page);
-                TimeUnit.SECONDS.sleep(1);
+                environment.poller().pause(Duration.ofSeconds(1));
                 try {
                     page = page(connection);
                 } catch (CommandException failed) {

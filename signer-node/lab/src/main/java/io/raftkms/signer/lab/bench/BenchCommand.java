@@ -345,13 +345,7 @@ public final class BenchCommand extends NodeCommand {
         LocalHomes homes = new LocalHomes(environment, Optional.ofNullable(threshold));
         Path base = homes.directory(null);
         try {
-            SitesRun run = new SitesRun(
-                    base,
-                    Duration.ofMillis(millis),
-                    homes::initCluster,
-                    environment.random(),
-                    environment.clock(),
-                    err());
+            SitesRun run = new SitesRun(base, Duration.ofMillis(millis), homes::initCluster, environment, err());
             SitesReport report = obstacle.isEmpty() ? run.runInNamespaces() : run.runWithProxies();
             report.print(out());
             if (json != null) {

@@ -89,14 +89,7 @@ public final class DemoCommand extends BaseCommand {
         LocalHomes homes = new LocalHomes(environment, Optional.ofNullable(threshold));
         Path base = homes.directory(keep);
         try {
-            DemoRun run = new DemoRun(
-                    base,
-                    heights,
-                    Optional.ofNullable(threshold),
-                    homes::run,
-                    environment.random(),
-                    environment.clock(),
-                    err);
+            DemoRun run = new DemoRun(base, heights, Optional.ofNullable(threshold), homes::run, environment, err);
             DemoReport report = run.run(new Progress(1, heights, Optional::empty, err));
             result.print(report, out -> print(report, base, out));
             if (keep == null && report.held()) {

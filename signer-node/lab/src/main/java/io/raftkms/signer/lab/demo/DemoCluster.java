@@ -7,6 +7,7 @@ import io.raftkms.protocol.files.SecretSeed;
 import io.raftkms.signer.admin.api.EnrolRequest;
 import io.raftkms.signer.admin.calls.AdminClient;
 import io.raftkms.signer.admin.calls.AdminRoute;
+import io.raftkms.signer.admin.calls.Poller;
 import io.raftkms.signer.admin.report.ClusterReport;
 import io.raftkms.signer.config.ConfigurationFile;
 import io.raftkms.signer.config.ConfigurationReading;
@@ -22,81 +23,46 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /** The three members of a demo: child processes, each with a log file next to its home. */
 public final class DemoCluster implements AutoCloseable {
     static final List<String> NAMES = List.of("a", "b", "c");
-    private static final long READY_SECONDS = 120;
-    private static final long CHECK_MILLIS = 200;
-    private static final Set<MessageCode> LEADERSHIP_MOVED =
-            Set.of(MessageCode.NOT_THE_LEADER, MessageCode.NO_LEADER, MessageCode.OUTCOME_UNKNOWN);
+    private static final Duration READY = Duration.ofSeconds(120);
+    private static final Duration CHECK_INTERVAL = Duration.ofMillis(200);
 
+    private final Poller poller;
     private final Path directory;
     private final Map<String, MemberProcess> members = new LinkedHashMap<>();
 
-    private DemoCluster(Path directory) {
+    private DemoCluster(Path directory, Poller poller) {
         this.directory = directory;
+        this.poller = poller;
     }
 
     /**
-     * Makes homes with direct links, a throw-away key, and the chain in their files; starts nothing.
+     * Makes the homes, and starts nothing.
      *
      * @param base an empty directory
      * @param clusterInit runs a raftkms command with these arguments
      * @param members as {@code --member} takes them
-     * @param validatorPort port of the validator node on loopback
+     * @param options for {@code cluster init}; without any, the cluster has no chain
      */
     static DemoCluster create(
-            Path base,
-            Consumer<List<String>> clusterInit,
-            SecureRandom random,
-            String chainId,
-            List<String> members,
-            int validatorPort)
-            throws IOException {
-        return create(base, clusterInit, random, chainId, members, "127.0.0.1:" + validatorPort);
-    }
-
-    /** Likewise, for a validator node at {@code HOST:PORT}. */
-    static DemoCluster create(
-            Path base,
-            Consumer<List<String>> clusterInit,
-            SecureRandom random,
-            String chainId,
-            List<String> members,
-            String validator)
-            throws IOException {
-        return create(
-                base,
-                clusterInit,
-                members,
-                List.of(
-                        "--chain-id",
-                        chainId,
-                        "--validator",
-                        "tcp://" + validator,
-                        "--key",
-                        newKey(base, random).toString()));
-    }
-
-    /** @param options for {@code cluster init}; without any, the cluster has no chain */
-    static DemoCluster create(
-            Path base, Consumer<List<String>> clusterInit, List<String> members, List<String> options) {
+            Path base, Consumer<List<String>> clusterInit, List<String> members, List<String> options, Poller poller) {
         Path directory = base.resolve("cluster");
         List<String> arguments = new ArrayList<>(List.of("cluster", "init", "--out", directory.toString()));
         members.forEach(member -> arguments.addAll(List.of("--member", member)));
         arguments.addAll(options);
         clusterInit.accept(arguments);
-        return new DemoCluster(directory);
+        return new DemoCluster(directory, poller);
     }
 
     /** Writes a throw-away key into this directory, and returns its file. */
@@ -154,8 +120,8 @@ public final class DemoCluster implements AutoCloseable {
      * @return the leader's name
      * @throws CommandException if no member leads in time
      */
-    public String enrol(String chainId) throws InterruptedException {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(READY_SECONDS);
+    public String enrol(String chainId) {
+        Poller.Wait wait = poller.start(READY);
         while (true) {
             String leader = awaitLeader();
             try (AdminClient client = client(leader)) {
@@ -164,7 +130,7 @@ public final class DemoCluster implements AutoCloseable {
             } catch (CommandException failed) {
                 // Three members that start on one busy machine may hold more than one election. Repeating an equal
                 // enrolment is harmless.
-                if (!LEADERSHIP_MOVED.contains(failed.failures().get(0).code()) || System.nanoTime() - deadline > 0) {
+                if (!Poller.isLeaderChange(failed) || wait.isOver()) {
                     throw failed;
                 }
             }
@@ -172,7 +138,7 @@ public final class DemoCluster implements AutoCloseable {
     }
 
     /** Waits for a leader and returns its name; asks all members that run. */
-    public String awaitLeader() throws InterruptedException {
+    public String awaitLeader() {
         return await("no leader was elected", report -> true);
     }
 
@@ -181,9 +147,9 @@ public final class DemoCluster implements AutoCloseable {
      *
      * @param otherwise what went wrong if the time runs out
      */
-    String await(String otherwise, Predicate<ClusterReport> condition) throws InterruptedException {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(READY_SECONDS);
-        while (System.nanoTime() - deadline < 0) {
+    String await(String otherwise, Predicate<ClusterReport> condition) {
+        Poller.Wait wait = poller.start(READY, CHECK_INTERVAL);
+        do {
             for (String name : members.keySet()) {
                 requireAlive(name);
                 if (report(name)
@@ -192,10 +158,9 @@ public final class DemoCluster implements AutoCloseable {
                     return name;
                 }
             }
-            TimeUnit.MILLISECONDS.sleep(CHECK_MILLIS);
-        }
+        } while (wait.again());
         throw new CommandException(
-                MessageCode.NO_LEADER, otherwise + " within " + READY_SECONDS + " s; see " + directory + "/*.log");
+                MessageCode.NO_LEADER, otherwise + " within " + READY.toSeconds() + " s; see " + directory + "/*.log");
     }
 
     private void requireAlive(String name) {

@@ -1,6 +1,7 @@
 package io.raftkms.signer.lab.demo;
 
 import io.raftkms.consensus.cluster.FreePorts;
+import io.raftkms.signer.operator.host.Environment;
 import io.raftkms.signer.operator.host.FsyncProbe;
 import io.raftkms.signer.operator.host.MemberProcess;
 import io.raftkms.signer.simulator.BenchReport;
@@ -18,8 +19,6 @@ import java.io.PrintWriter;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
-import java.security.SecureRandom;
-import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,8 +41,7 @@ public final class DemoRun {
     private final long heights;
     private final Optional<Integer> threshold;
     private final Function<List<String>, String> raftkms;
-    private final SecureRandom random;
-    private final Clock clock;
+    private final Environment environment;
     private final PrintWriter say;
 
     /**
@@ -56,15 +54,13 @@ public final class DemoRun {
             long heights,
             Optional<Integer> threshold,
             Function<List<String>, String> raftkms,
-            SecureRandom random,
-            Clock clock,
+            Environment environment,
             PrintWriter say) {
         this.base = base;
         this.heights = heights;
         this.threshold = threshold;
         this.raftkms = raftkms;
-        this.random = random;
-        this.clock = clock;
+        this.environment = environment;
         this.say = say;
     }
 
@@ -81,7 +77,8 @@ public final class DemoRun {
         try (ObservationFile file = new ObservationFile(observations)) {
             FailoverClock failover = new FailoverClock(file, System::nanoTime);
             FirstSignature first = new FirstSignature(failover);
-            try (SimulatedValidator validator = new SimulatedValidator(node, first, random, clock);
+            try (SimulatedValidator validator =
+                            new SimulatedValidator(node, first, environment.random(), environment.clock());
                     DemoCluster cluster = cluster()) {
                 tell("starting three members");
                 cluster.start();
@@ -89,12 +86,13 @@ public final class DemoRun {
                 try (MemberProcess relay = setup.startRelay()) {
                     tell("the relay is admitted, and runs as process " + relay.pid());
                     int port = ((InetSocketAddress) validator.listen(Duration.ZERO)).getPort();
-                    String leader = setup.addChain(CHAIN, port, DemoCluster.newKey(base, random), threshold);
+                    String leader =
+                            setup.addChain(CHAIN, port, DemoCluster.newKey(base, environment.random()), threshold);
                     tell("member " + leader + " is the leader; the cluster has taken over chain " + CHAIN);
                     validator.refreshPublicKey();
                     CompletableFuture<String> killed = new CompletableFuture<>();
                     BenchReport.Asked asked = new BenchReport.Asked(CHAIN, 1, heights, SIGNATURES_PER_SECOND, 0);
-                    BenchReport load = new OneNodeLoad(validator, first, asked, clock).run(height -> {
+                    BenchReport load = new OneNodeLoad(validator, first, asked, environment.clock()).run(height -> {
                         progress.accept(height);
                         if (height == heights / 2) {
                             // On a thread of its own, while requests go on.
@@ -129,7 +127,8 @@ public final class DemoRun {
                     String unused = raftkms.apply(arguments);
                 },
                 members,
-                List.of());
+                List.of(),
+                environment.poller());
     }
 
     private void killLeader(DemoCluster cluster, FailoverClock failover, CompletableFuture<String> killed) {

@@ -34,7 +34,7 @@ final class DemoSetup {
     }
 
     /** Creates, admits and starts the relay. The caller stops it. */
-    MemberProcess startRelay() throws IOException, InterruptedException {
+    MemberProcess startRelay() throws IOException {
         JsonNode invitation = onLeader(List.of("cluster", "relay", "invite", RELAY));
         Path home = base.resolve("relay");
         List<String> init = new ArrayList<>(List.of("relay", "init", RELAY, "--out", home.toString(), "--json"));
@@ -61,7 +61,7 @@ final class DemoSetup {
      * @param threshold empty for a whole key
      * @return the leader's name
      */
-    String addChain(String id, int port, Path key, Optional<Integer> threshold) throws InterruptedException {
+    String addChain(String id, int port, Path key, Optional<Integer> threshold) {
         List<String> add = new ArrayList<>(List.of(
                 "chain", "add", id, "--relay", RELAY + ":" + port, "--no-relay-rpc", "--key", key.toString(), "--yes"));
         threshold.ifPresent(needed -> add.add("--threshold=" + needed));
@@ -74,7 +74,7 @@ final class DemoSetup {
                         .isPresent());
     }
 
-    private JsonNode onLeader(List<String> command) throws InterruptedException {
+    private JsonNode onLeader(List<String> command) {
         for (int attempt = 1; ; attempt++) {
             String leader = cluster.await(
                     "not all members became ready",

@@ -19,6 +19,7 @@ import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.signer.admin.report.ClusterReport;
 import io.raftkms.signer.home.OwnProgram;
+import io.raftkms.signer.operator.host.Environment;
 import io.raftkms.signer.signing.link.LinkState;
 import io.raftkms.signer.simulator.BenchReport;
 import io.raftkms.signer.simulator.FirstSignature;
@@ -31,8 +32,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
-import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,8 +58,7 @@ public final class SitesRun {
     private final Path base;
     private final Duration roundTrip;
     private final Consumer<List<String>> clusterInit;
-    private final SecureRandom random;
-    private final Clock clock;
+    private final Environment environment;
     private final PrintWriter say;
 
     /**
@@ -71,14 +69,12 @@ public final class SitesRun {
             Path base,
             Duration roundTrip,
             Consumer<List<String>> clusterInit,
-            SecureRandom random,
-            Clock clock,
+            Environment environment,
             PrintWriter say) {
         this.base = base;
         this.roundTrip = roundTrip;
         this.clusterInit = clusterInit;
-        this.random = random;
-        this.clock = clock;
+        this.environment = environment;
         this.say = say;
     }
 
@@ -94,10 +90,10 @@ public final class SitesRun {
                 .map(name -> name + "=" + SiteNetwork.address(DemoCluster.NAMES.indexOf(name)))
                 .toList();
         try (SiteNetwork network = SiteNetwork.open(members.size(), (from, to) -> Optional.of(roundTrip));
-                SimulatedValidator validator = new SimulatedValidator(node, first, random, clock)) {
+                SimulatedValidator validator =
+                        new SimulatedValidator(node, first, environment.random(), environment.clock())) {
             int port = ((InetSocketAddress) validator.listen(Duration.ZERO)).getPort();
-            try (DemoCluster cluster =
-                    DemoCluster.create(base, clusterInit, random, CHAIN, members, host + ":" + port)) {
+            try (DemoCluster cluster = cluster(members, host + ":" + port)) {
                 return measure(
                         cluster,
                         validator,
@@ -118,7 +114,8 @@ public final class SitesRun {
         FirstSignature first = new FirstSignature(observation -> {});
         NodeSettings node = NodeSettings.defaults("sites", loopback(0), CHAIN);
         try (DelayingProxies proxies = new DelayingProxies(roundTrip);
-                SimulatedValidator validator = new SimulatedValidator(node, first, random, clock)) {
+                SimulatedValidator validator =
+                        new SimulatedValidator(node, first, environment.random(), environment.clock())) {
             InetSocketAddress beside = (InetSocketAddress) validator.listen(Duration.ZERO);
             int ports = PORTS * DemoCluster.NAMES.size();
             List<Integer> free = FreePorts.take(ports + 1);
@@ -170,7 +167,7 @@ public final class SitesRun {
     private BenchReport load(SimulatedValidator validator, FirstSignature first, long from, long heights)
             throws InterruptedException {
         BenchReport.Asked asked = new BenchReport.Asked(CHAIN, from, heights, SIGNATURES_PER_SECOND, 0);
-        return new OneNodeLoad(validator, first, asked, clock).run(height -> {});
+        return new OneNodeLoad(validator, first, asked, environment.clock()).run(height -> {});
     }
 
     private static SitesReport.Stage stage(String when, DemoCluster cluster, BenchReport load)
@@ -200,7 +197,14 @@ public final class SitesRun {
             proxies.open(loopback(raft), new InetSocketAddress(bound, raft));
             proxies.open(loopback(peer), new InetSocketAddress(bound, peer));
         }
-        return DemoCluster.create(base, clusterInit, random, CHAIN, members, validatorPort);
+        return cluster(members, "127.0.0.1:" + validatorPort);
+    }
+
+    /** Makes homes with a throw-away key, and direct links to a validator node at {@code HOST:PORT}. */
+    private DemoCluster cluster(List<String> members, String validator) throws IOException {
+        String key = DemoCluster.newKey(base, environment.random()).toString();
+        List<String> chain = List.of("--chain-id", CHAIN, "--validator", "tcp://" + validator, "--key", key);
+        return DemoCluster.create(base, clusterInit, members, chain, environment.poller());
     }
 
     private static void replace(Path file, String text, String by) throws IOException {

@@ -41,7 +41,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -154,6 +153,7 @@ public final class DrillCommand extends CommandGroup {
             return new FailoverDrill(
                     members,
                     new FailoverDrill.Settings(kind, Duration.ofSeconds(recoverSeconds), Duration.ofMillis(lateMillis)),
+                    environment.poller(),
                     err());
         }
 
@@ -283,7 +283,7 @@ public final class DrillCommand extends CommandGroup {
                         "After each round, the drill waits up to " + recoverSeconds
                                 + " s for all members to be ready. The report is written to " + file + ".");
                 begin(load, members, drill);
-                DrillReport report = run(drill, before, kind, now, load);
+                DrillReport report = drill.run(before, rounds, now, load);
                 write(file, report);
                 result.print(report, out -> {
                     report.print(out);
@@ -291,40 +291,6 @@ public final class DrillCommand extends CommandGroup {
                 });
                 return exitCode(report);
             }
-        }
-
-        private DrillReport run(
-                FailoverDrill drill, ClusterReport before, FailoverKind kind, Instant now, DrillLoad load)
-                throws InterruptedException {
-            List<DrillReport.Round> done = new ArrayList<>();
-            String toDo = null;
-            for (int number = 1; number <= rounds && toDo == null; number++) {
-                try {
-                    DrillReport.Round round = drill.round(number);
-                    done.add(round);
-                    toDo = round.recoveredMs() == null ? drill.advice() : null;
-                } catch (CommandException failed) {
-                    if (done.isEmpty()) {
-                        throw failed;
-                    }
-                    toDo = failed.failures().get(0).detail();
-                }
-            }
-            DrillReport.Load seen = load == null ? null : load.stop();
-            boolean good = done.stream().allMatch(DrillReport.Round::passed)
-                    && (seen == null || seen.lost() == 0 && seen.longestMs() <= lateMillis);
-            return new DrillReport(
-                    "raftkms-drill/1",
-                    now.toString(),
-                    before.clusterId(),
-                    before.members().stream().map(ClusterReport.Member::name).toList(),
-                    kind.toString(),
-                    rounds,
-                    lateMillis,
-                    done,
-                    seen,
-                    toDo != null ? DrillReport.NOT_RECOVERED : good ? DrillReport.HELD : DrillReport.LATE,
-                    toDo);
         }
 
         private int exitCode(DrillReport report) {
@@ -392,7 +358,7 @@ public final class DrillCommand extends CommandGroup {
                 ClusterReport before = members.status()
                         .orElseThrow(() ->
                                 new CommandException(MessageCode.DRILL_REFUSED, "no member is reachable anymore"));
-                SiteDrill drill = new SiteDrill(members, before, site, this::say);
+                SiteDrill drill = new SiteDrill(members, before, site, environment.poller(), this::say);
                 FailoverDrill checks = drill(members, FailoverKind.TRANSFER);
                 checks.requireEveryMemberReady();
                 requireVotes(load, checks);

@@ -9,12 +9,15 @@ import io.raftkms.signer.admin.api.ProcessReport;
 import io.raftkms.signer.admin.api.TransferRequest;
 import io.raftkms.signer.admin.calls.AdminClient;
 import io.raftkms.signer.admin.calls.AdminRoute;
+import io.raftkms.signer.admin.calls.Poller;
 import io.raftkms.signer.admin.report.ClusterReport;
 import io.raftkms.signer.admin.report.Tolerance;
 import io.raftkms.signer.home.OwnProgram;
+import io.raftkms.signer.lab.drill.DrillCommand.DrillLoad;
 import io.raftkms.signer.lab.drill.DrillCommand.DrillReport;
 import java.io.PrintWriter;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -40,6 +43,7 @@ final class FailoverDrill {
 
     private final LocalMembers members;
     private final Settings settings;
+    private final Poller poller;
     private final PrintWriter err;
     private final AnswerLog log = new AnswerLog();
 
@@ -49,7 +53,8 @@ final class FailoverDrill {
      */
     record Settings(FailoverKind kind, Duration recover, Duration late) {}
 
-    FailoverDrill(LocalMembers members, Settings settings, PrintWriter err) {
+    FailoverDrill(LocalMembers members, Settings settings, Poller poller, PrintWriter err) {
+        this.poller = poller;
         this.members = members;
         this.settings = settings;
         this.err = err;
@@ -102,38 +107,74 @@ final class FailoverDrill {
     /** How many votes and proposals were signed in the last minute. */
     long signedLastMinute() {
         check();
-        return log.signedSince(System.nanoTime() - USUAL.toNanos());
+        return log.signedSince(now() - USUAL.toNanos());
     }
 
     /** Waits until this many votes have been signed from now on. */
-    boolean awaitSigned(long count, Duration limit) throws InterruptedException {
-        long began = System.nanoTime();
-        while (log.signedSince(began) < count) {
-            if (System.nanoTime() - began > limit.toNanos()) {
-                return false;
-            }
-            pause();
+    boolean awaitSigned(long count, Duration limit) {
+        return awaitSigned(now(), count, limit);
+    }
+
+    private boolean awaitSigned(long since, long count, Duration limit) {
+        Poller.Wait wait = poller.start(limit, CHECK_INTERVAL);
+        while (log.signedSince(since) < count && wait.again()) {
             check();
         }
-        return true;
+        return log.signedSince(since) >= count;
     }
 
     /** Waits for the members between rounds, when one may be busy for a moment. */
-    private ClusterReport awaitReady() throws InterruptedException {
-        long until = System.nanoTime() + settings.recover().toNanos();
-        while (members.notReady().isPresent() && System.nanoTime() - until < 0) {
-            pause();
-        }
+    private ClusterReport awaitReady() {
+        poller.start(settings.recover(), CHECK_INTERVAL)
+                .until(() -> members.notReady().isEmpty());
         return requireReady();
     }
 
-    DrillReport.Round round(int number) throws InterruptedException {
+    /**
+     * Stops after a round from which the cluster does not recover.
+     *
+     * @param load null if the cluster has a validator node
+     */
+    DrillReport run(ClusterReport before, int rounds, Instant now, DrillLoad load) throws InterruptedException {
+        long lateMillis = settings.late().toMillis();
+        List<DrillReport.Round> done = new ArrayList<>();
+        String toDo = null;
+        for (int number = 1; number <= rounds && toDo == null; number++) {
+            try {
+                DrillReport.Round round = round(number);
+                done.add(round);
+                toDo = round.recoveredMs() == null ? advice() : null;
+            } catch (CommandException failed) {
+                if (done.isEmpty()) {
+                    throw failed;
+                }
+                toDo = failed.failures().get(0).detail();
+            }
+        }
+        DrillReport.Load seen = load == null ? null : load.stop();
+        boolean good = done.stream().allMatch(DrillReport.Round::passed)
+                && (seen == null || seen.lost() == 0 && seen.longestMs() <= lateMillis);
+        return new DrillReport(
+                "raftkms-drill/1",
+                now.toString(),
+                before.clusterId(),
+                before.members().stream().map(ClusterReport.Member::name).toList(),
+                settings.kind().toString(),
+                rounds,
+                lateMillis,
+                done,
+                seen,
+                toDo != null ? DrillReport.NOT_RECOVERED : good ? DrillReport.HELD : DrillReport.LATE,
+                toDo);
+    }
+
+    DrillReport.Round round(int number) {
         ClusterReport before = number == 1 ? requireReady() : awaitReady();
         check();
-        long now = System.nanoTime();
+        long now = now();
         Duration usual = log.longestGap(now - USUAL.toNanos(), now);
         say("round " + number + ": " + settings.kind() + " of " + before.leader());
-        long began = System.nanoTime();
+        long began = now();
         boolean byHand = !trigger(before);
         return watch(number, before, byHand ? awaitByHand(before) : began, usual, byHand);
     }
@@ -190,14 +231,14 @@ final class FailoverDrill {
     }
 
     /** Waits until a person has taken leadership away; returns when the leader was last seen leading. */
-    private long awaitByHand(ClusterReport before) throws InterruptedException {
+    private long awaitByHand(ClusterReport before) {
         say(before.leader() + " is the leader and runs on another host. Run this command on that host within "
                 + BY_HAND.toMinutes() + " minutes:");
         say("  " + settings.kind().commandFor("raftkms.toml"));
-        long until = System.nanoTime() + BY_HAND.toNanos();
-        long seen = System.nanoTime();
-        while (System.nanoTime() - until < 0) {
-            long asked = System.nanoTime();
+        Poller.Wait wait = poller.start(BY_HAND, CHECK_INTERVAL);
+        long seen = now();
+        do {
+            long asked = now();
             check();
             Optional<ClusterReport> report = members.status();
             if (report.isEmpty()
@@ -206,49 +247,39 @@ final class FailoverDrill {
                 return seen;
             }
             seen = asked;
-            pause();
-        }
+        } while (wait.again());
         throw new CommandException(
                 MessageCode.DRILL_NOT_DONE,
                 before.leader() + " is still the leader after " + BY_HAND.toMinutes() + " minutes");
     }
 
-    private DrillReport.Round watch(int number, ClusterReport before, long began, Duration usual, boolean byHand)
-            throws InterruptedException {
+    private DrillReport.Round watch(int number, ClusterReport before, long began, Duration usual, boolean byHand) {
         Long leaderAfter = null;
         Long recovered = null;
         String leader = null;
         long ledSince = began;
-        while (recovered == null
-                && System.nanoTime() - began < settings.recover().toNanos()) {
+        Poller.Wait wait = new Poller.Wait(poller, began, settings.recover(), CHECK_INTERVAL);
+        while (recovered == null && !wait.isOver()) {
             check();
             Optional<ClusterReport> report =
                     members.status().filter(seen -> seen.leader() != null && seen.term() != before.term());
             if (leaderAfter == null && report.isPresent()) {
                 leader = report.get().leader();
-                ledSince = System.nanoTime();
-                leaderAfter = millisSince(began);
+                ledSince = now();
+                leaderAfter = wait.elapsed().toMillis();
                 say(leader + " became the leader after " + leaderAfter + " ms");
             }
             if (leaderAfter != null
                     && log.signedSince(ledSince) > 0
                     && members.notReady().isEmpty()) {
-                recovered = millisSince(began);
+                recovered = wait.elapsed().toMillis();
                 leader = report.map(ClusterReport::leader).orElse(leader);
             } else {
-                pause();
+                poller.pause(CHECK_INTERVAL);
             }
         }
-        settle(ledSince);
+        awaitSigned(ledSince, SETTLED, SETTLING);
         return result(number, before.leader(), leader, byHand, leaderAfter, recovered, usual, began);
-    }
-
-    private void settle(long ledSince) throws InterruptedException {
-        long until = System.nanoTime() + SETTLING.toNanos();
-        while (log.signedSince(ledSince) < SETTLED && System.nanoTime() - until < 0) {
-            pause();
-            check();
-        }
     }
 
     private DrillReport.Round result(
@@ -267,7 +298,7 @@ final class FailoverDrill {
                 to,
                 byHand,
                 leaderAfter,
-                log.longestGap(began, System.nanoTime()).toMillis(),
+                log.longestGap(began, now()).toMillis(),
                 usual.toMillis(),
                 since.stream()
                         .filter(AnswerLog.Seen::signed)
@@ -294,15 +325,11 @@ final class FailoverDrill {
     }
 
     private void check() {
-        members.answers().ifPresent(report -> log.add(report, System.nanoTime()));
+        members.answers().ifPresent(report -> log.add(report, now()));
     }
 
-    private static long millisSince(long began) {
-        return Duration.ofNanos(System.nanoTime() - began).toMillis();
-    }
-
-    private static void pause() throws InterruptedException {
-        TimeUnit.NANOSECONDS.sleep(CHECK_INTERVAL.toNanos());
+    private long now() {
+        return poller.nanoTime().getAsLong();
     }
 
     private void say(String line) {

@@ -6,6 +6,7 @@ import io.raftkms.signer.admin.api.AnswersReport;
 import io.raftkms.signer.admin.api.SiteRequest;
 import io.raftkms.signer.admin.calls.AdminClient;
 import io.raftkms.signer.admin.calls.AdminRoute;
+import io.raftkms.signer.admin.calls.Poller;
 import io.raftkms.signer.admin.report.ClusterReport;
 import io.raftkms.signer.admin.report.SiteLoss;
 import io.raftkms.signer.lab.drill.DrillCommand.DrillReport;
@@ -17,7 +18,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
@@ -38,6 +38,7 @@ final class SiteDrill {
     private final String site;
     private final List<String> away;
     private final AdminClient asked;
+    private final Poller poller;
     private final Consumer<String> say;
     private final AnswerLog log = new AnswerLog();
     private final Set<String> told = new HashSet<>();
@@ -156,7 +157,8 @@ final class SiteDrill {
      * @param say tells the operator what happens
      * @throws CommandException {@code DRILL_REFUSED}
      */
-    SiteDrill(LocalMembers members, ClusterReport before, String site, Consumer<String> say) {
+    SiteDrill(LocalMembers members, ClusterReport before, String site, Poller poller, Consumer<String> say) {
+        this.poller = poller;
         this.members = members;
         this.site = site;
         this.say = say;
@@ -189,17 +191,18 @@ final class SiteDrill {
      * @param late answers that take longer count as late
      * @throws CommandException {@code DRILL_REFUSED} if a member does not take part
      */
-    Outage run(Duration length, Duration recover, Duration late) throws InterruptedException {
+    Outage run(Duration length, Duration recover, Duration late) {
         collect();
-        long now = System.nanoTime();
+        long now = now();
         Duration usual = log.longestGap(now - USUAL.toNanos(), now);
         String from = leader().orElse(null);
 
-        long asking = System.nanoTime();
+        long asking = now();
         asked.call(AdminRoute.DRILL_SITE, new SiteRequest(site, length.toSeconds()));
-        long began = System.nanoTime() + SiteLoss.LEAD.toNanos();
+        long began = now() + SiteLoss.LEAD.toNanos();
         // The members began at some moment during the call: until here they are certainly silent.
-        long ends = asking + SiteLoss.LEAD.toNanos() + length.toNanos();
+        Poller.Wait silence = new Poller.Wait(poller, asking, SiteLoss.LEAD.plus(length), CHECK_INTERVAL);
+        long ends = asking + silence.limit().toNanos();
         say.accept("site " + site + " is disconnected for " + length.toSeconds()
                 + " s, and reconnects even if this command exits. To reconnect a member earlier, restart that"
                 + " member");
@@ -214,17 +217,17 @@ final class SiteDrill {
                 say.accept(leader.get() + " became the leader after " + leaderAfter + " ms");
             }
             to = leader.orElse(to);
-            if (to == null && System.nanoTime() - began < ELECTION.toNanos()) {
-                pause(CHECK_INTERVAL);
+            if (to == null && now() - began < ELECTION.toNanos()) {
+                poller.pause(CHECK_INTERVAL);
             } else {
-                pause(to == null ? CHECK_INTERVAL : COLLECT_INTERVAL);
+                poller.pause(to == null ? CHECK_INTERVAL : COLLECT_INTERVAL);
                 List<String> silent = collect();
-                if (System.nanoTime() - ends < 0) {
+                if (!silence.isOver()) {
                     tellChanges(silent, seenSilent);
                 }
                 seenSilent.addAll(silent);
             }
-        } while (System.nanoTime() - ends < 0);
+        } while (!silence.isOver());
         seenSilent.addAll(collect());
         List<String> answered =
                 away.stream().filter(name -> !seenSilent.contains(name)).toList();
@@ -248,7 +251,7 @@ final class SiteDrill {
                 from,
                 to,
                 leaderAfter,
-                log.longestGap(asking, System.nanoTime()).toMillis(),
+                log.longestGap(asking, now()).toMillis(),
                 usual.toMillis(),
                 signed.stream().mapToLong(Duration::toMillis).max().orElse(0),
                 signedWhileAway,
@@ -274,7 +277,8 @@ final class SiteDrill {
     }
 
     /** Milliseconds from the end of the silence until the cluster was whole; null if it was not within the limit. */
-    private Long awaitRecovery(long ended, Duration limit) throws InterruptedException {
+    private Long awaitRecovery(long ended, Duration limit) {
+        Poller.Wait wait = new Poller.Wait(poller, ended, limit, CHECK_INTERVAL);
         do {
             collect();
             if (log.signedSince(ended) > 0 && members.notReady().isEmpty()) {
@@ -282,8 +286,7 @@ final class SiteDrill {
                 collect();
                 return took;
             }
-            pause(CHECK_INTERVAL);
-        } while (System.nanoTime() - ended < limit.toNanos());
+        } while (wait.again());
         return null;
     }
 
@@ -294,18 +297,18 @@ final class SiteDrill {
     /** Adds the latest answers to the log; returns the members that did not report. */
     private List<String> collect() {
         AnswersReport report = asked.get(AdminRoute.ANSWERS);
-        log.add(report, System.nanoTime());
+        log.add(report, now());
         return report.members().stream()
                 .filter(one -> one.start() == null)
                 .map(AnswersReport.Member::name)
                 .toList();
     }
 
-    private static long millisSince(long began) {
-        return Duration.ofNanos(System.nanoTime() - began).toMillis();
+    private long millisSince(long began) {
+        return Duration.ofNanos(now() - began).toMillis();
     }
 
-    private static void pause(Duration time) throws InterruptedException {
-        TimeUnit.NANOSECONDS.sleep(time.toNanos());
+    private long now() {
+        return poller.nanoTime().getAsLong();
     }
 }

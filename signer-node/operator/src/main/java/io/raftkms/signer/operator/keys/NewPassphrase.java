@@ -8,12 +8,12 @@ import org.jspecify.annotations.NullMarked;
 
 /** Asks for the passphrase of a new key file. */
 @NullMarked
-public final class NewPassphrase {
+final class NewPassphrase {
 
     private NewPassphrase() {}
 
     /** A mistyped passphrase would lock the key for ever. */
-    public static Passphrase typedTwice(PassphrasePrompt prompt, Object locked) throws KeyFaultException {
+    static Passphrase typedTwice(PassphrasePrompt prompt, Object locked) throws KeyFaultException {
         Passphrase first = typed(prompt, "New passphrase for " + locked);
         boolean same = false;
         try (Passphrase second = typed(prompt, "Repeat the passphrase")) {

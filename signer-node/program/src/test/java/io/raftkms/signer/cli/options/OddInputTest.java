@@ -10,6 +10,7 @@ import io.raftkms.signer.program.Home;
 import io.raftkms.signer.program.PipedInput;
 import io.raftkms.signer.program.Program;
 import io.raftkms.signer.program.RelayCommand;
+import io.raftkms.signer.program.TestEnvironment;
 import io.raftkms.signer.signing.link.ValidatorAddress;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -185,7 +186,7 @@ class OddInputTest {
 
     @Test
     void variableThatHoldsNoPathIsNamed() {
-        Environment environment = new Environment(
+        Environment environment = TestEnvironment.of(
                 Clock.systemUTC(), new SecureRandom(), Map.of("RAFTKMS_CONFIG_FILE", "a\u0000b"), directory);
 
         assertThatThrownBy(() -> new ConfigurationOption(environment).load())

@@ -3,8 +3,8 @@ package io.raftkms.signer.daemon.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkms.signer.FakeMember;
-import io.raftkms.signer.operator.host.Environment;
 import io.raftkms.signer.program.Program;
+import io.raftkms.signer.program.TestEnvironment;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
@@ -53,7 +53,7 @@ class WrongMemberTest {
 
     private int run(String line) {
         CommandLine program =
-                Program.commandLine(new Environment(Clock.systemUTC(), new SecureRandom(), Map.of(), directory));
+                Program.commandLine(TestEnvironment.of(Clock.systemUTC(), new SecureRandom(), Map.of(), directory));
         program.setOut(new PrintWriter(new StringWriter()));
         program.setErr(new PrintWriter(err));
         return program.execute(line.split(" "));

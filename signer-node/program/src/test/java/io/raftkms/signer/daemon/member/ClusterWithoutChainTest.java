@@ -7,6 +7,7 @@ import io.raftkms.signer.cli.options.ConfigurationOption;
 import io.raftkms.signer.operator.host.Environment;
 import io.raftkms.signer.program.CommandRun;
 import io.raftkms.signer.program.Program;
+import io.raftkms.signer.program.TestEnvironment;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
@@ -61,7 +62,7 @@ class ClusterWithoutChainTest {
     }
 
     private Environment environment() {
-        return new Environment(
+        return TestEnvironment.of(
                 Clock.systemUTC(), new SecureRandom(), Map.of(), directory, Optional.of(directory.resolve("m/a")));
     }
 

@@ -25,8 +25,8 @@ import io.raftkms.signer.config.ConfigurationFile;
 import io.raftkms.signer.config.ConfigurationReading;
 import io.raftkms.signer.daemon.relay.RelayProcess;
 import io.raftkms.signer.marks.rpc.FakeNode;
-import io.raftkms.signer.operator.host.Environment;
 import io.raftkms.signer.program.Program;
+import io.raftkms.signer.program.TestEnvironment;
 import io.raftkms.signer.simulator.NodeSettings;
 import io.raftkms.signer.simulator.ObservationCheck;
 import io.raftkms.signer.simulator.ObservationFile;
@@ -390,7 +390,7 @@ final class StatusScene implements AutoCloseable {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
         CommandLine commandLine =
-                Program.commandLine(new Environment(Clock.systemUTC(), random, Map.of(), current), arguments);
+                Program.commandLine(TestEnvironment.of(Clock.systemUTC(), random, Map.of(), current), arguments);
         commandLine.setOut(new PrintWriter(out));
         commandLine.setErr(new PrintWriter(err));
         int exitCode = commandLine.execute(arguments);

@@ -6,8 +6,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.raftkms.consensus.cluster.FreePorts;
 import io.raftkms.consensus.message.ExitCode;
-import io.raftkms.signer.operator.host.Environment;
 import io.raftkms.signer.program.Program;
+import io.raftkms.signer.program.TestEnvironment;
 import io.raftkms.signer.signing.leader.Requests;
 import io.raftkms.signer.signing.link.Dialer.Transport;
 import io.raftkms.signer.signing.link.LinkFixture;
@@ -148,7 +148,7 @@ class ConformanceCommandTest {
         addresses.forEach(address -> words.addAll(List.of("--listen", address)));
         words.addAll(List.of(options));
         CommandLine program =
-                Program.commandLine(new Environment(Clock.systemUTC(), new SecureRandom(), Map.of(), directory));
+                Program.commandLine(TestEnvironment.of(Clock.systemUTC(), new SecureRandom(), Map.of(), directory));
         program.setOut(new PrintWriter(out));
         program.setErr(new PrintWriter(err));
         return program.execute(words.toArray(String[]::new));
