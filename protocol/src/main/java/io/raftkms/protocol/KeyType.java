@@ -5,23 +5,21 @@ import java.util.Optional;
 
 /** The signature schemes that raftkms supports for consensus keys. The ledger can store only keys of these types. */
 public enum KeyType {
-    ED25519("ed25519", 32, true),
-    SECP256K1("secp256k1", 33, true),
-    BLS12_381("bls12_381", 96, true),
-    ML_DSA_65("ml_dsa_65", 1952, true),
+    ED25519("ed25519", 32),
+    SECP256K1("secp256k1", 33),
+    BLS12_381("bls12_381", 96),
+    ML_DSA_65("ml_dsa_65", 1952),
     /** Signs as Ethereum does. Its public keys look like those of {@link #SECP256K1}. */
-    SECP256K1_ETH("secp256k1eth", 33, true),
+    SECP256K1_ETH("secp256k1eth", 33),
     /** Has the signatures and addresses of {@link #SECP256K1_ETH}, and an uncompressed public key. */
-    SECP256K1_ETH_UNCOMPRESSED("secp256k1eth_uncompressed", 65, true);
+    SECP256K1_ETH_UNCOMPRESSED("secp256k1eth_uncompressed", 65);
 
     private final String wireName;
     private final int publicKeyBytes;
-    private final boolean deterministic;
 
-    KeyType(String wireName, int publicKeyBytes, boolean deterministic) {
+    KeyType(String wireName, int publicKeyBytes) {
         this.wireName = wireName;
         this.publicKeyBytes = publicKeyBytes;
-        this.deterministic = deterministic;
     }
 
     /** The type with this {@link #wireName}. */
@@ -43,11 +41,6 @@ public enum KeyType {
 
     public int publicKeyBytes() {
         return publicKeyBytes;
-    }
-
-    /** True if signing the same bytes again gives the same signature. */
-    public boolean deterministic() {
-        return deterministic;
     }
 
     @Override

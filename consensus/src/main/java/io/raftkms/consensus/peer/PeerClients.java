@@ -286,8 +286,6 @@ public final class PeerClients implements AutoCloseable {
      * minutes; this class uses {@link ReconnectPace} instead (decision 0060).
      */
     public static final class PeerChannel implements AutoCloseable {
-        private static final Logger LOG = LoggerFactory.getLogger(PeerChannel.class);
-
         private static final int CONNECT_MILLIS = 1000;
 
         /**

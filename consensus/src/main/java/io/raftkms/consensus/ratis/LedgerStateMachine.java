@@ -14,7 +14,6 @@ import io.raftkms.consensus.ledger.UnknownEntryException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.ratis.LedgerSnapshots.SnapshotFiles;
 import io.raftkms.consensus.ratis.LedgerSnapshots.SnapshotWriter;
-import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.storage.DiskFault;
 import io.raftkms.consensus.storage.DurableFiles;
 import io.raftkms.consensus.storage.KnownLog;
@@ -258,11 +257,6 @@ public final class LedgerStateMachine extends BaseStateMachine {
         return guard.hasReplayed();
     }
 
-    /** The records that this member keeps in addition to Raft's files. */
-    public MarkGuard guard() {
-        return guard;
-    }
-
     @Override
     public TransactionContext preAppendTransaction(TransactionContext transaction) {
         if (transaction.getClientRequest() != null
@@ -439,11 +433,6 @@ public final class LedgerStateMachine extends BaseStateMachine {
 
         /** The highest index that this member had applied before its start; -1 for none. */
         long lastIndexBeforeStart();
-
-        /** True if the records contain this key, so the member has applied its enrollment at some time. Thread-safe. */
-        boolean hasRecorded(KeyId key);
-
-        int recordedKeyCount();
 
         /**
          * Checks an entry against the records, then updates them. Called before the new state becomes visible.

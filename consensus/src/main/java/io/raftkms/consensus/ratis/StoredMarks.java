@@ -41,12 +41,11 @@ public final class StoredMarks implements LedgerStateMachine.MarkGuard {
         return store.known().lastIndex();
     }
 
-    @Override
+    /** True if the watermark has this key, so the member has applied its enrollment at some time. Thread-safe. */
     public boolean hasRecorded(KeyId key) {
         return store.watermark().has(key);
     }
 
-    @Override
     public int recordedKeyCount() {
         return store.watermark().keys();
     }

@@ -15,7 +15,6 @@ import io.raftkms.consensus.ledger.Transition;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.ratis.LedgerStateMachine.MarkGuard;
 import io.raftkms.consensus.rule.Enrolment;
-import io.raftkms.consensus.rule.KeyId;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 import org.apache.ratis.statemachine.TransactionContext;
@@ -81,16 +80,6 @@ class FailedApplyTest {
         @Override
         public long lastIndexBeforeStart() {
             return -1;
-        }
-
-        @Override
-        public boolean hasRecorded(KeyId key) {
-            return false;
-        }
-
-        @Override
-        public int recordedKeyCount() {
-            return 0;
         }
 
         @Override

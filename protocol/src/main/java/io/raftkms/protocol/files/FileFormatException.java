@@ -12,7 +12,6 @@ import java.util.Optional;
 public final class FileFormatException extends Exception {
     private static final long serialVersionUID = 1L;
 
-    private final FileKind kind;
     private final FileProblem problem;
     private final String field;
     private final String takenBy;
@@ -24,7 +23,6 @@ public final class FileFormatException extends Exception {
     FileFormatException(
             FileKind kind, FileProblem problem, String field, String found, String expected, String takenBy) {
         super(sentence(kind, field, found, expected));
-        this.kind = kind;
         this.problem = problem;
         this.field = field;
         this.takenBy = takenBy;
@@ -33,10 +31,6 @@ public final class FileFormatException extends Exception {
     private static String sentence(FileKind kind, String field, String found, String expected) {
         String where = field.isEmpty() ? kind.toString() : kind + ", field \"" + field + "\"";
         return String.format(Locale.ROOT, "%s: found %s, expected %s", where, found, expected);
-    }
-
-    public FileKind kind() {
-        return kind;
     }
 
     public FileProblem problem() {

@@ -55,22 +55,6 @@ public final class ReplyCodec {
         return envelope.build().toByteArray();
     }
 
-    /**
-     * Encodes the minimal vote reply that upstream nodes accept. Used by simulated signers.
-     *
-     * @param timestamp the time in the signed bytes, not the one in the request
-     * @param extensionSignature present only for a precommit for a block, and only if its extension was signed
-     */
-    public static byte[] vote(ByteString signature, Instant timestamp, Optional<ByteString> extensionSignature) {
-        PrivvalWire.Vote.Builder vote = PrivvalWire.Vote.newBuilder()
-                .setTimestamp(GoTime.toWire(timestamp))
-                .setSignature(signature);
-        extensionSignature.ifPresent(vote::setExtensionSignature);
-        PrivvalWire.Message.Builder envelope = PrivvalWire.Message.newBuilder();
-        envelope.getSignedVoteResponseBuilder().setVote(vote);
-        return envelope.build().toByteArray();
-    }
-
     /** Encodes the reply for a signed vote, echoing the vote's type, position, block and voter. */
     public static byte[] vote(Vote asked, Voter voter, PrivvalReply.SignedVote signed) {
         PrivvalWire.Vote.Builder vote = echo(asked, voter)
@@ -128,16 +112,6 @@ public final class ReplyCodec {
                 .setProposal(RequestCodec.toWire(asked).toBuilder()
                         .setTimestamp(GoTime.toWire(timestamp))
                         .setSignature(signature));
-        return envelope.build().toByteArray();
-    }
-
-    /** Encodes the minimal proposal reply that upstream nodes accept. Used by simulated signers. */
-    public static byte[] proposal(ByteString signature, Instant timestamp) {
-        PrivvalWire.Message.Builder envelope = PrivvalWire.Message.newBuilder();
-        envelope.getSignedProposalResponseBuilder()
-                .getProposalBuilder()
-                .setTimestamp(GoTime.toWire(timestamp))
-                .setSignature(signature);
         return envelope.build().toByteArray();
     }
 

@@ -21,8 +21,6 @@ final class Scalars {
     static final BigInteger ORDER =
             BigInteger.TWO.pow(252).add(new BigInteger("27742317777372353535851937790883648493"));
 
-    private static final Scalar MINUS_ONE = of(BigInteger.ONE.negate());
-
     private Scalars() {}
 
     /**
@@ -70,10 +68,6 @@ final class Scalars {
 
     static Scalar add(Scalar a, Scalar b) {
         return a.multiplyAndAdd(Scalar.ONE, b);
-    }
-
-    static Scalar subtract(Scalar a, Scalar b) {
-        return b.multiplyAndAdd(MINUS_ONE, a);
     }
 
     /** The Lagrange coefficient of one of the indices, for the value of the polynomial at {@code x}; the key is at 0. */

@@ -95,9 +95,9 @@ class CodecPropertiesTest {
             throws Exception {
         Optional<ByteString> extension = Optional.of(extensionSignature).filter(any -> extended);
 
-        assertThat(ReplyCodec.decode(ReplyCodec.vote(signature, time, extension)))
+        assertThat(ReplyCodec.decode(BareReplies.vote(signature, time, extension)))
                 .isEqualTo(new PrivvalReply.SignedVote(signature, time, extension));
-        assertThat(ReplyCodec.decode(ReplyCodec.proposal(signature, time)))
+        assertThat(ReplyCodec.decode(BareReplies.proposal(signature, time)))
                 .isEqualTo(new PrivvalReply.SignedProposal(signature, time));
         assertThat(ReplyCodec.decode(ReplyCodec.rawBytes(signature))).isEqualTo(new PrivvalReply.RawBytes(signature));
     }

@@ -87,10 +87,10 @@ class ReplyVectorsTest {
             return ReplyCodec.pubKey(key.readBy(dialect).orElseThrow());
         }
         if (reply instanceof PrivvalReply.SignedVote vote) {
-            return ReplyCodec.vote(vote.signature(), vote.timestamp(), vote.extensionSignature());
+            return BareReplies.vote(vote.signature(), vote.timestamp(), vote.extensionSignature());
         }
         if (reply instanceof PrivvalReply.SignedProposal proposal) {
-            return ReplyCodec.proposal(proposal.signature(), proposal.timestamp());
+            return BareReplies.proposal(proposal.signature(), proposal.timestamp());
         }
         if (reply instanceof PrivvalReply.RawBytes raw) {
             return ReplyCodec.rawBytes(raw.signature());

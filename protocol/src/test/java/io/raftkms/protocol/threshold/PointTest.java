@@ -57,7 +57,8 @@ class PointTest {
         assertThat(ours(a).plus(Point.baseTimes(b)).encode())
                 .isEqualTo(encoded(theirs(a).add(theirs(b))));
         assertThat(ours(a).plus(ours(a)).encode()).isEqualTo(encoded(theirs(a).dbl()));
-        assertThat(ours(a).plus(ours(Scalars.subtract(Scalar.ZERO, a))).encode())
+        assertThat(ours(a).plus(ours(a.multiply(Scalars.of(BigInteger.ONE.negate()))))
+                        .encode())
                 .isEqualTo(encoded(EdwardsPoint.IDENTITY));
     }
 

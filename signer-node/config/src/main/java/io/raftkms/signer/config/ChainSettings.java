@@ -288,16 +288,6 @@ public record ChainSettings(
         public CommitSettings {
             addresses = List.copyOf(addresses);
         }
-
-        /** With only the CAs of the host. */
-        public CommitSettings(List<URI> addresses, boolean stopOnForeignSignature) {
-            this(addresses, ExtraAuthorities.NONE, stopOnForeignSignature);
-        }
-
-        /** With one address. */
-        public CommitSettings(URI address, boolean stopOnForeignSignature) {
-            this(List.of(address), stopOnForeignSignature);
-        }
     }
 
     /** The keys of {@code key_format}. */

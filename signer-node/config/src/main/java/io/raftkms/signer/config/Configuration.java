@@ -117,15 +117,6 @@ public record Configuration(
                 .toList();
     }
 
-    /** The key that signs for a validator node. It has exactly one, unless the cluster defines its chain. */
-    public KeySettings keyOf(ValidatorSettings validator) {
-        return keysOf(validator.chainId()).stream()
-                .filter(key ->
-                        validator.key().isEmpty() || validator.key().get().equals(key.name()))
-                .findFirst()
-                .orElseThrow();
-    }
-
     /** Identity keys of connections over TCP; connections over a unix socket have none. */
     public Set<Path> identityFiles() {
         return validators.stream()

@@ -284,12 +284,6 @@ public sealed interface KeySettings {
             chainIds = List.copyOf(chainIds);
         }
 
-        /** A key without a name of its own, and with any public key. */
-        public SoftsignSettings(
-                List<String> chainIds, SoftsignFormat format, Path path, Optional<Path> passphraseFile) {
-            this(path.toString(), chainIds, format, path, passphraseFile, Optional.empty());
-        }
-
         /** Empty for an account key, too. */
         static Optional<KeySettings> read(Section section) {
             Optional<KeySettings> key = section.ifSound(() -> new SoftsignSettings(

@@ -1,25 +1,15 @@
 package io.raftkms.signer.config;
 
-import io.raftkms.signer.config.ChainSettings.KeyFormatTable;
-import io.raftkms.signer.config.KeySettings.Providers;
-import io.raftkms.signer.config.Section.Key;
-import io.raftkms.signer.config.Section.Table;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.function.Function;
 
 /**
- * Says which settings a running member can take over from a changed file, and which need a restart. Both the
- * documentation and the reload use these rules.
+ * Says which settings a running member can take over from a changed file, and which need a restart. The
+ * reference of the configuration lists the same in its column "Applied by".
  */
 public final class ReloadRules {
-    private static final Set<Table> WHOLE_TABLES =
-            Set.of(ChainSettings.TABLE, KeyFormatTable.TABLE, ValidatorSettings.TABLE, PushedKeySettings.TABLE);
-    private static final Set<Key<?>> SINGLE_KEYS =
-            Set.of(ClusterSettings.LINKS, ClusterSettings.ClusterMemberTable.SITE, LogSettings.LEVEL);
-
     /** A setting that only a start reads. */
     private record Fixed(String name, Function<Configuration, Object> value) {}
 
@@ -54,16 +44,5 @@ public final class ReloadRules {
             }
         }
         return names;
-    }
-
-    /** How the documentation says when a change of the key takes effect. */
-    static String text(Table table, Key<?> key) {
-        if (key.presence() == Key.Presence.UNUSED || key.presence() == Key.Presence.UNSUPPORTED) {
-            return "";
-        }
-        if (WHOLE_TABLES.contains(table) || Providers.ALL.contains(table) || SINGLE_KEYS.contains(key)) {
-            return "reload";
-        }
-        return table.equals(TlsSettings.TABLE) ? "restart (new path), reload (new contents)" : "restart";
     }
 }

@@ -42,8 +42,8 @@ class ConfigurationFileTest {
         ValidatorSettings validator = configuration.validators().get(0);
         assertThat(validator.address()).isEqualTo(new ValidatorAddress.Tcp(Optional.empty(), "127.0.0.1", 26659));
         assertThat(validator.secretKey()).isEqualTo(file.resolveSibling("connection.key"));
-        assertThat(configuration.keyOf(validator))
-                .isEqualTo(new SoftsignSettings(
+        assertThat(ValidatorKeys.of(configuration, validator))
+                .isEqualTo(softsign(
                         List.of("tmkms-987"),
                         SoftsignFormat.BASE64,
                         file.resolveSibling("consensus.key"),
@@ -203,7 +203,8 @@ class ConfigurationFileTest {
 
         assertThat(configuration.validators())
                 .extracting(validator -> validator.address() + " "
-                        + Path.of(configuration.keyOf(validator).name()).getFileName())
+                        + Path.of(ValidatorKeys.of(configuration, validator).name())
+                                .getFileName())
                 .containsExactly(
                         "tcp://[::1]:26658 one",
                         "tcp://10.0.0.2:26658 two",
@@ -278,5 +279,10 @@ class ConfigurationFileTest {
 
     private static Path resource(String name) throws URISyntaxException {
         return Path.of(ConfigurationFileTest.class.getResource("/tmkms/" + name).toURI());
+    }
+
+    private static SoftsignSettings softsign(
+            List<String> chainIds, SoftsignFormat format, Path path, Optional<Path> passphraseFile) {
+        return new SoftsignSettings(path.toString(), chainIds, format, path, passphraseFile, Optional.empty());
     }
 }

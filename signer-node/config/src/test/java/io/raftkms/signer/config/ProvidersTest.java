@@ -32,8 +32,8 @@ class ProvidersTest {
     void takesTheYubiHsmTableOfTmkmsAsItIs() {
         Configuration configuration = read(CHAIN + VALIDATOR + YUBIHSM);
 
-        YubiHsmSettings key =
-                (YubiHsmSettings) configuration.keyOf(configuration.validators().get(0));
+        YubiHsmSettings key = (YubiHsmSettings)
+                ValidatorKeys.of(configuration, configuration.validators().get(0));
         assertThat(key.name()).isEqualTo("yubihsm:7");
         assertThat(key.connector()).isEqualTo(URI.create("http://127.0.0.1:12345"));
         assertThat(key.serial()).contains("0123456789");
@@ -193,8 +193,9 @@ class ProvidersTest {
         Configuration configuration = read(toml);
         ValidatorSettings validator = configuration.validators().get(0);
         assertThat(validator.key())
-                .isEqualTo(Optional.of(configuration.keyOf(validator).name()));
-        return configuration.keyOf(validator).name();
+                .isEqualTo(
+                        Optional.of(ValidatorKeys.of(configuration, validator).name()));
+        return ValidatorKeys.of(configuration, validator).name();
     }
 
     private static Configuration read(String toml) {

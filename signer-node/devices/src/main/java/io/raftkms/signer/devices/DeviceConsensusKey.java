@@ -67,12 +67,6 @@ public final class DeviceConsensusKey implements ConsensusKey {
         this.open = open;
     }
 
-    /** As {@link #open(String, KeyDevice, Optional, DeviceNotes)}, without notes. */
-    public static DeviceConsensusKey open(String name, KeyDevice device, Optional<ConsensusPublicKey> expected)
-            throws KeyFaultException {
-        return open(name, device, expected, DeviceNotes.NONE);
-    }
-
     /**
      * Opens the device. If it does not answer now and the public key is known, it is tried again later, because a
      * member without its key still helps the others to commit.

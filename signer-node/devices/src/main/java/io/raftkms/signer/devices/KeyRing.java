@@ -166,13 +166,6 @@ public final class KeyRing implements AutoCloseable {
         return placesOf(chainId).stream().map(Place::key).toList();
     }
 
-    /** The key of a chain with this public key. */
-    public Optional<VerifiedKey> find(String chainId, ConsensusPublicKey publicKey) {
-        return keysOf(chainId).stream()
-                .filter(key -> key.publicKey().equals(publicKey))
-                .findFirst();
-    }
-
     /**
      * Returns the only key of a chain.
      *

@@ -60,8 +60,10 @@ class KeyRingTest {
             assertThat(ring.only("chain-2")).isSameAs(ring.only("chain-1"));
             assertThat(ring.only("chain-3").publicKey()).isEqualTo(second.ed25519PublicKey());
             assertThat(ring.keys()).hasSize(2);
-            assertThat(ring.find("chain-1", first.ed25519PublicKey())).isPresent();
-            assertThat(ring.find("chain-1", second.ed25519PublicKey())).isEmpty();
+            assertThat(ring.keysOf("chain-1"))
+                    .extracting(key -> key.publicKey())
+                    .contains(first.ed25519PublicKey())
+                    .doesNotContain(second.ed25519PublicKey());
         }
     }
 
@@ -214,14 +216,19 @@ class KeyRingTest {
     }
 
     private static SoftsignSettings entry(Path file, String... chainIds) {
-        return new SoftsignSettings(List.of(chainIds), SoftsignFormat.BASE64, file, Optional.empty());
+        return softsign(List.of(chainIds), SoftsignFormat.BASE64, file, Optional.empty());
     }
 
     private static SoftsignSettings jsonEntry(Path file, String... chainIds) {
-        return new SoftsignSettings(List.of(chainIds), SoftsignFormat.JSON, file, Optional.empty());
+        return softsign(List.of(chainIds), SoftsignFormat.JSON, file, Optional.empty());
     }
 
     private static KeyFaultException refused(ThrowingCallable call) {
         return catchThrowableOfType(KeyFaultException.class, call);
+    }
+
+    private static SoftsignSettings softsign(
+            List<String> chainIds, SoftsignFormat format, Path path, Optional<Path> passphraseFile) {
+        return new SoftsignSettings(path.toString(), chainIds, format, path, passphraseFile, Optional.empty());
     }
 }

@@ -5,7 +5,6 @@ import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.protocol.network.Network;
 import io.raftkms.protocol.privval.Delimited;
-import io.raftkms.protocol.privval.Dialect;
 import io.raftkms.protocol.privval.PrivvalReply;
 import io.raftkms.protocol.privval.PrivvalRequest;
 import io.raftkms.protocol.privval.UndecodableMessageException;
@@ -132,11 +131,6 @@ public final class SimulatedValidator implements AutoCloseable {
 
     public String chainId() {
         return settings.chainId();
-    }
-
-    /** Which fields it reads from replies. */
-    public Dialect dialect() {
-        return settings.dialect();
     }
 
     public Network network() {

@@ -139,40 +139,6 @@ public record ChainDefinition(
                 "an address prefix must be " + AddressPrefix.FORM);
     }
 
-    /** Without {@code network}, {@code addressPrefix} and {@code rpcCa}. */
-    public ChainDefinition(
-            String id,
-            String publicKey,
-            Integer threshold,
-            List<String> validators,
-            List<RelayNode> relays,
-            List<String> rpc,
-            Long maxHeight,
-            boolean sharedKey,
-            boolean rawBytes,
-            boolean guessVotes,
-            boolean stopOnForeignSignature,
-            boolean removed,
-            NextKey next) {
-        this(
-                id,
-                publicKey,
-                threshold,
-                validators,
-                relays,
-                rpc,
-                maxHeight,
-                sharedKey,
-                rawBytes,
-                guessVotes,
-                stopOnForeignSignature,
-                removed,
-                next,
-                null,
-                null,
-                null);
-    }
-
     /** The setting {@code network}; empty if the chain has none. */
     public Optional<Network> namedNetwork() {
         return networkOf(network, rawBytes);

@@ -8,4 +8,9 @@ package io.raftkms.signer.admin.api;
  *     position
  */
 public record EnrolRequest(
-        String chainId, String publicKey, Long initialHeight, Long height, Integer round, String step) {}
+        String chainId, String publicKey, Long initialHeight, Long height, Integer round, String step) {
+    /** For a key that has never signed. */
+    public static EnrolRequest newChain(String chainId, String publicKey, Long initialHeight) {
+        return new EnrolRequest(chainId, publicKey, initialHeight, null, null, null);
+    }
+}

@@ -7,9 +7,4 @@ package io.raftkms.signer.admin.api;
  * @param last whether to seal the key first, so that another signer may continue from the file
  * @param acceptUnconfirmed whether the operator vouches for a mark that the chain has not confirmed
  */
-public record ExportRequest(String chainId, String publicKey, String format, boolean last, boolean acceptUnconfirmed) {
-    /** For a confirmed mark. */
-    public ExportRequest(String chainId, String publicKey, String format, boolean last) {
-        this(chainId, publicKey, format, last, false);
-    }
-}
+public record ExportRequest(String chainId, String publicKey, String format, boolean last, boolean acceptUnconfirmed) {}

@@ -13,11 +13,7 @@ public record FailureReport(List<One> failures) {
      * @param toDo null if the general advice of the code applies
      * @param remedies null from an older release
      */
-    public record One(String code, String detail, String toDo, List<RemedyReport> remedies) {
-        public One(String code, String detail, String toDo) {
-            this(code, detail, toDo, List.of());
-        }
-    }
+    public record One(String code, String detail, String toDo, List<RemedyReport> remedies) {}
 
     public static FailureReport of(CommandException failed) {
         return new FailureReport(failed.failures().stream()

@@ -19,11 +19,6 @@ public record GroupReport(
         long milliseconds,
         boolean already,
         List<String> witnesses) {
-    /** For a membership without witnesses. */
-    public GroupReport(long entry, List<String> voters, List<String> listeners, long milliseconds, boolean already) {
-        this(entry, voters, listeners, milliseconds, already, List.of());
-    }
-
     public static GroupReport of(GroupConfiguration group, long milliseconds, boolean already) {
         return new GroupReport(
                 group.index(),

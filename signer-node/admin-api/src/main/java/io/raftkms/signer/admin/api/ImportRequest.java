@@ -37,9 +37,4 @@ public record ImportRequest(
     public static ImportRequest withoutFile(String chainId, String publicKey, long chainHeight, boolean dryRun) {
         return new ImportRequest(chainId, publicKey, null, dryRun, false, false, null, chainHeight);
     }
-    /** With a file that was not handed over by {@code cluster grow}. */
-    public ImportRequest(
-            String chainId, String publicKey, byte[] file, boolean dryRun, boolean raise, boolean neverUsedElsewhere) {
-        this(chainId, publicKey, file, dryRun, raise, neverUsedElsewhere, null);
-    }
 }

@@ -23,21 +23,5 @@ public record RecoverRequest(String clusterId, List<Key> keys) {
             long floorHeight,
             boolean sealed,
             String floorWithin,
-            boolean withoutStateFile) {
-        /** For a key whose mark any evidence may confirm. */
-        public Key(
-                String chainId,
-                String keyType,
-                String publicKey,
-                long floorHeight,
-                boolean sealed,
-                String floorWithin) {
-            this(chainId, keyType, publicKey, floorHeight, sealed, floorWithin, false);
-        }
-
-        /** With a floor at the end of its height. */
-        public Key(String chainId, String keyType, String publicKey, long floorHeight, boolean sealed) {
-            this(chainId, keyType, publicKey, floorHeight, sealed, null);
-        }
-    }
+            boolean withoutStateFile) {}
 }

@@ -50,35 +50,6 @@ public record RecoveryRecord(
         relays = relays == null || relays.isEmpty() ? null : List.copyOf(relays);
     }
 
-    /** For a cluster that defined no chains. */
-    public RecoveryRecord(
-            String warning,
-            String oldClusterId,
-            String newClusterId,
-            String at,
-            String operator,
-            long margin,
-            boolean acceptedDamage,
-            List<SourceUsed> sources,
-            List<Fenced> oldMembers,
-            List<KeyFloor> keys,
-            List<LostMark> unnamedMarks) {
-        this(
-                warning,
-                oldClusterId,
-                newClusterId,
-                at,
-                operator,
-                margin,
-                acceptedDamage,
-                sources,
-                oldMembers,
-                keys,
-                unnamedMarks,
-                null,
-                null);
-    }
-
     /** @throws CommandException {@code RECOVERY_OTHER_CLUSTER} unless the record was made for this cluster */
     public void requireFor(String clusterId) {
         if (!newClusterId.equals(clusterId)) {

@@ -37,18 +37,6 @@ public record DefinedChain(
         relays = relays == null ? List.of() : relays;
     }
 
-    /** As an older release reports it. */
-    public DefinedChain(
-            String chainId,
-            boolean removed,
-            String fault,
-            String noiseIdentity,
-            String address,
-            String nextAddress,
-            Integer threshold) {
-        this(chainId, removed, fault, noiseIdentity, address, nextAddress, threshold, null);
-    }
-
     public static DefinedChain of(ChainDefinition chain, String fault, String noiseIdentity) {
         return new DefinedChain(
                 chain.id(),

@@ -42,11 +42,6 @@ public record FromRelay(
         this(version, links, warnings, instance, process, NetworkSetting.names(), null);
     }
 
-    /** As an older release reports. */
-    public FromRelay(String version, List<LinkFacts> links, List<String> warnings) {
-        this(version, links, warnings, null, null, null, null);
-    }
-
     public FromRelay with(AuthorityFacts used) {
         return new FromRelay(version, links, warnings, instance, process, networks, used);
     }

@@ -46,46 +46,6 @@ public record LinkFacts(
         }
     }
 
-    /** As the holder of the link reports it. */
-    public LinkFacts(
-            String chainId,
-            String validator,
-            String state,
-            long sinceSeconds,
-            long requests,
-            String lastAsked,
-            String lastError,
-            Double roundTripMs,
-            Answers answers,
-            LinkReasons reasons) {
-        this(
-                chainId,
-                validator,
-                state,
-                sinceSeconds,
-                requests,
-                lastAsked,
-                lastError,
-                roundTripMs,
-                answers,
-                reasons,
-                null);
-    }
-
-    /** As an older release reports it. */
-    public LinkFacts(
-            String chainId,
-            String validator,
-            String state,
-            long sinceSeconds,
-            long requests,
-            String lastAsked,
-            String lastError,
-            Double roundTripMs,
-            Answers answers) {
-        this(chainId, validator, state, sinceSeconds, requests, lastAsked, lastError, roundTripMs, answers, null);
-    }
-
     public static List<LinkFacts> of(List<LinkStatus> links, Instant now) {
         return links.stream().map(link -> of(link, now)).toList();
     }

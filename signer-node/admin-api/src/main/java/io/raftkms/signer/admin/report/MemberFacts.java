@@ -166,12 +166,7 @@ public record MemberFacts(
         this(version, links, keys, null, null, null);
     }
 
-    /** The same facts, with the leader that the member hears and what is left of its links' failures. */
-    public MemberFacts with(UnaryOperator<List<LinkFacts>> left, String leader) {
-        return with(left, leader, Optional.ofNullable(arrival));
-    }
-
-    /** The same, also with the member's arrival. */
+    /** The same facts, with what is left of its links' failures, the leader that the member hears, and its arrival. */
     public MemberFacts with(UnaryOperator<List<LinkFacts>> left, String leader, Optional<Arrival> arrived) {
         List<RelayReport> heard = relays.stream()
                 .map(relay -> relay.with(left.apply(relay.links())))

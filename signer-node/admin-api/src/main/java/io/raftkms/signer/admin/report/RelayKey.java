@@ -18,11 +18,6 @@ import java.util.Optional;
  */
 public record RelayKey(
         String chainId, String publicKey, boolean enrolled, String stopped, String stoppedCode, String network) {
-    /** As an older release reports it. */
-    public RelayKey(String chainId, String publicKey, boolean enrolled, String stopped, String stoppedCode) {
-        this(chainId, publicKey, enrolled, stopped, stoppedCode, null);
-    }
-
     /** @param state empty if the key is not enrolled */
     public static RelayKey of(KeyId key, Optional<KeyState> state, Network network) {
         Optional<Reason> stopped = whyStopped(state).map(code -> code.because(key.chainId()));

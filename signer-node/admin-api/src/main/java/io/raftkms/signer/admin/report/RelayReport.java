@@ -57,18 +57,6 @@ public record RelayReport(
         tooOldFor = Objects.requireNonNullElse(tooOldFor, List.of());
     }
 
-    /** As an older member reports it. */
-    public RelayReport(
-            String name,
-            String address,
-            String version,
-            long heardMs,
-            String certificateUntil,
-            List<LinkFacts> links,
-            List<String> warnings) {
-        this(name, address, version, heardMs, certificateUntil, links, warnings, null, null, null, null, null, null);
-    }
-
     /** Whether it was heard in the last seconds; in the JSON too. */
     @JsonProperty("reachable")
     public boolean reachable() {

@@ -7,6 +7,7 @@ import io.raftkms.signer.admin.api.KeyReport;
 import io.raftkms.signer.admin.api.KeyReportBuilder;
 import io.raftkms.signer.admin.api.LedgerReport;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -415,7 +416,7 @@ class SigningVerdictTest {
         MemberFacts facts = new MemberFactsBuilder("1")
                 .keys(List.of(new MemberFacts.Key(link.chainId(), "aa", true)))
                 .build()
-                .with(none -> List.of(link), follows);
+                .with(none -> List.of(link), follows, Optional.empty());
         return new ClusterReport.Member(name, "0" + name, name + ":26670", "follower", true, null, null, facts, false);
     }
 

@@ -30,7 +30,6 @@ import io.raftkms.signer.admin.calls.AdminRoute;
 import io.raftkms.signer.admin.report.DefinedChain;
 import io.raftkms.signer.daemon.admin.UpgradeCommands.LedgerUpgrade;
 import io.raftkms.signer.daemon.status.ClusterView;
-import io.raftkms.signer.marks.origin.FirstMarks;
 import io.raftkms.signer.marks.plan.Claim;
 import io.raftkms.signer.marks.plan.Intent;
 import io.raftkms.signer.marks.plan.Plan;
@@ -57,10 +56,6 @@ public final class LedgerCommands implements RouteGroup {
     private final Supplier<List<KeyId>> configuredKeys;
     private final LedgerUpgrade upgrade;
     private final Planning planning;
-
-    public LedgerCommands(ClusterMember member, ClusterView view, Supplier<List<KeyId>> configuredKeys) {
-        this(member, view, configuredKeys, Planning.withoutRpc(member, () -> FirstMarks.ANY));
-    }
 
     public LedgerCommands(
             ClusterMember member, ClusterView view, Supplier<List<KeyId>> configuredKeys, Planning planning) {

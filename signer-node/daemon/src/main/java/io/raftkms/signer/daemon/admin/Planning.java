@@ -22,7 +22,6 @@ import io.raftkms.signer.marks.plan.Planned;
 import io.raftkms.signer.marks.plan.Planner;
 import java.time.Clock;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -57,11 +56,6 @@ public final class Planning {
         this.readers = readers;
         this.blocking = blocking;
         this.clock = clock;
-    }
-
-    /** For a member that reads no chain. */
-    public static Planning withoutRpc(ClusterMember member, Supplier<FirstMarks> home) {
-        return new Planning(member, home, ChainReaders.of(List::of), Runnable::run, Clock.systemUTC());
     }
 
     boolean mayHaveMovedOut(KeyId key) {

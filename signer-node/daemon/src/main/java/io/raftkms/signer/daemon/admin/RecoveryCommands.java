@@ -66,12 +66,6 @@ public final class RecoveryCommands implements RouteGroup {
 
     record RequestedKey(KeyId key, Enrolment.Floor floor, boolean sealed, boolean withoutFile) {}
 
-    /** For a cluster without rotations. */
-    public RecoveryCommands(
-            ClusterMember member, LedgerCommands ledger, String clusterId, Supplier<List<KeyId>> configured) {
-        this(member, ledger, clusterId, configured, key -> CompletableFuture.completedFuture(Optional.empty()));
-    }
-
     /** @param successors see {@link ReturningChains#successor} */
     public RecoveryCommands(
             ClusterMember member,

@@ -39,26 +39,6 @@ public final class ChainReaders {
         this.relayed = relayed;
     }
 
-    /** For chains that the cluster does not define. */
-    public static ChainReaders of(Supplier<List<ChainSettings>> configured) {
-        return new ChainReaders(configured, id -> Optional.empty(), RelayedRpc.NONE);
-    }
-
-    /** Whether the chain has an address, or a relay whose RPC is not turned off. Only a read shows whether it works. */
-    public boolean hasRpc(String chainId) {
-        return !sources(chainId).isEmpty();
-    }
-
-    /**
-     * A new reader; empty if the chain has no RPC.
-     *
-     * @param limit for one call of one node
-     * @throws IllegalArgumentException if an address is not an HTTP address
-     */
-    public Optional<ChainRpc> reader(String chainId, Duration limit) {
-        return present(chainId).map(sources -> reader(sources, limit));
-    }
-
     /**
      * As {@link #reader(String, Duration)}, for reads that must agree with the validator's own node. It asks the nodes
      * behind the relays first, even if the chain has addresses.

@@ -93,7 +93,8 @@ final class LocalFacts {
                                 grown,
                                 parts.keys().current().definitions().values(),
                                 parts.chains().prepared().answered())),
-                parts.keys().inventory().facts());
+                parts.keys().inventory().facts(),
+                null);
     }
 
     /** The command that enrols a key, ready to be pasted. */

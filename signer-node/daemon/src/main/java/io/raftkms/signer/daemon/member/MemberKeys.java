@@ -176,7 +176,7 @@ public final class MemberKeys implements OwnKeys, ChainOptions, AutoCloseable {
         return current().definitions();
     }
 
-    /** The chain as this member uses it now; see {@link ResolvedChain#isKnown}. */
+    /** The chain as this member uses it now. Neither the file nor the cluster needs to have it. */
     public ResolvedChain resolve(String chainId) {
         LoadedChains now = current();
         return ResolvedChain.in(

@@ -1,7 +1,6 @@
 package io.raftkms.signer.daemon.metrics;
 
 import java.util.List;
-import java.util.Locale;
 
 /**
  * Every family of metrics that a member or a relay shows. Nothing can be registered that is missing here, and docs/reference/metrics.md is
@@ -310,10 +309,6 @@ public enum MetricFamily {
         GAUGE,
         HISTOGRAM,
         SUMMARY;
-
-        public String text() {
-            return name().toLowerCase(Locale.ROOT);
-        }
     }
 
     private final MetricType type;
@@ -343,11 +338,6 @@ public enum MetricFamily {
 
     public List<String> labels() {
         return labels;
-    }
-
-    /** Whether relays show this family. Members show all others. */
-    public boolean isOfRelay() {
-        return metricName.startsWith("raftkms_relay_");
     }
 
     public Series series(String... values) {

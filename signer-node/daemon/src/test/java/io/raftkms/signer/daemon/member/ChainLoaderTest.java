@@ -9,7 +9,6 @@ import io.raftkms.protocol.KeyType;
 import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.protocol.files.SecretSeed;
 import io.raftkms.signer.admin.api.ChainDefinition;
-import io.raftkms.signer.admin.api.ChainDefinitionBuilder;
 import io.raftkms.signer.admin.api.ChainDraft;
 import io.raftkms.signer.config.ChainSettings;
 import io.raftkms.signer.config.Configuration;
@@ -189,7 +188,7 @@ class ChainLoaderTest {
 
     private KeyId define(String id, ConsensusPublicKey key, List<String> nodes) {
         ChainDefinition chain =
-                new ChainDefinitionBuilder(id, key.hex()).validators(nodes).build();
+                new ChainDraft(id, key.hex(), null).validators(nodes).definition();
         defined.put(id, chain);
         return chain.key();
     }

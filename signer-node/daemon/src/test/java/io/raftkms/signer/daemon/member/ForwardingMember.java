@@ -18,9 +18,9 @@ import io.raftkms.signer.signing.leader.Contradictions;
 import io.raftkms.signer.signing.leader.DecisionListener;
 import io.raftkms.signer.signing.leader.DeclaredNodes;
 import io.raftkms.signer.signing.leader.ForwardedReplies;
-import io.raftkms.signer.signing.leader.GuessRecord;
 import io.raftkms.signer.signing.leader.Guesses;
 import io.raftkms.signer.signing.leader.LeaderSigning;
+import io.raftkms.signer.signing.leader.NoGuessRecord;
 import io.raftkms.signer.signing.leader.Release;
 import io.raftkms.signer.signing.leader.RequestOrigins;
 import io.raftkms.signer.signing.leader.RequestTurns;
@@ -90,7 +90,7 @@ final class ForwardingMember implements PeerHandler, AutoCloseable {
                         conditions,
                         0,
                         (chain, result) -> {},
-                        GuessRecord.NONE,
+                        new NoGuessRecord(),
                         release,
                         Clock.systemUTC(),
                         System::nanoTime),

@@ -63,12 +63,12 @@ final class MetricsPage {
             String heading = SECTIONS.get(family.metricName());
             if (heading != null) {
                 page.append("\n## ").append(heading).append("\n\n");
-                if (family.isOfRelay()) {
+                if (family.metricName().startsWith("raftkms_relay_")) {
                     page.append(ABOUT_RELAYS);
                 }
                 page.append("| Metric | Type | Labels | Description |\n|---|---|---|---|\n");
             }
-            String type = family.type().text();
+            String type = family.type().name().toLowerCase(Locale.ROOT);
             row(page, quoted(List.of(family.metricName())), type, quoted(family.labels()), family.help());
         }
         page.append("""

@@ -16,6 +16,7 @@ import io.raftkms.signer.admin.report.MemberFactsBuilder;
 import io.raftkms.signer.daemon.TestParts;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
@@ -62,8 +63,8 @@ class ClusterViewTest {
     void memberWithoutALeaderLearnsFromTheOthersThatOneLeads() {
         member.loseLeader(3);
         member.heardLeader(Duration.ofMinutes(1));
-        member.answerStatus(FakeMember.B, AdminJson.bytes(FACTS.with(none -> List.of(), "b")));
-        member.answerStatus(FakeMember.C, AdminJson.bytes(FACTS.with(none -> List.of(), "b")));
+        member.answerStatus(FakeMember.B, AdminJson.bytes(FACTS.with(none -> List.of(), "b", Optional.empty())));
+        member.answerStatus(FakeMember.C, AdminJson.bytes(FACTS.with(none -> List.of(), "b", Optional.empty())));
 
         ClusterReport report = view().report().join();
 

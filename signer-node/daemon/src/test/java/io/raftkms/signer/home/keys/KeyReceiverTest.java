@@ -13,7 +13,7 @@ import io.raftkms.protocol.threshold.KeyShare;
 import io.raftkms.protocol.threshold.Shares;
 import io.raftkms.signer.FakeMember;
 import io.raftkms.signer.admin.api.ChainDefinition;
-import io.raftkms.signer.admin.api.ChainDefinitionBuilder;
+import io.raftkms.signer.admin.api.ChainDraft;
 import io.raftkms.signer.admin.api.KeyGift;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.config.ConfigurationFile;
@@ -233,8 +233,6 @@ class KeyReceiverTest {
     }
 
     private static ChainDefinition chain(SecretSeed key, Integer threshold) {
-        return new ChainDefinitionBuilder("c", key.publicKey().hex())
-                .threshold(threshold)
-                .build();
+        return new ChainDraft("c", key.publicKey().hex(), threshold).definition();
     }
 }

@@ -147,10 +147,6 @@ final class Pkcs11Module {
             return tokens.stream().map(Token::toString).collect(Collectors.joining(", "));
         }
 
-        Token token() {
-            return token;
-        }
-
         /** Logs in as {@link Logins#login} does. */
         void login(Path library, Path pinFile, SecretFile secrets, DeviceNotes notes)
                 throws KeyUnusableException, CryptokiException {

@@ -60,11 +60,6 @@ public record ResolvedChain(
                                 .toList()));
     }
 
-    /** Whether the file or the cluster has the chain, even as a removed chain. */
-    public boolean isKnown() {
-        return definition.isPresent() || settings.isPresent();
-    }
-
     public boolean isRemoved() {
         return definition.filter(ChainDefinition::removed).isPresent();
     }

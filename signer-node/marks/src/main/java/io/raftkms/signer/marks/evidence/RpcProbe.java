@@ -286,7 +286,7 @@ public final class RpcProbe implements ChainProbe {
     private List<Node> newestFirst() {
         return trusted()
                 .filter(node -> node.status().found().isPresent())
-                .sorted(Comparator.comparing(node -> node.status().found().orElseThrow(), ChainRpc.NEWEST_FIRST))
+                .sorted(Comparator.comparing(node -> node.status().found().orElseThrow(), NodeStatus.NEWEST_FIRST))
                 .toList();
     }
 

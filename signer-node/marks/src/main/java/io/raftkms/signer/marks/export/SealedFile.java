@@ -36,15 +36,6 @@ public final class SealedFile {
         return state.signBytes();
     }
 
-    /**
-     * The file in CometBFT's format. If it does not contain the bytes, a node signs nothing at that position.
-     *
-     * @param signature signature of {@link #signBytes}; must be present exactly if they are
-     */
-    public byte[] filePv(Optional<ByteString> signature) {
-        return nodeFile(ExportFormat.FILEPV, signature);
-    }
-
     /** As {@link #filePv}, in one of the formats of {@link ExportFormat#isNodeFile}. */
     public byte[] nodeFile(ExportFormat format, Optional<ByteString> signature) {
         if (signature.isPresent() != signBytes().isPresent()) {

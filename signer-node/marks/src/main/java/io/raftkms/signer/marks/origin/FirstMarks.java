@@ -38,13 +38,6 @@ public final class FirstMarks {
     public static final FirstMarks ANY =
             new FirstMarks(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
 
-    /** How to choose a first mark without a state file. A margin above the newest block could keep a chain halted. */
-    public static final String ABOVE =
-            "where H is the chain's latest height, at least three blocks after the last signer was stopped";
-
-    /** Advice for a key that has signed before, when no file says up to which height. */
-    public static final String WITHOUT_STATE_FILE = Remedy.named("state init --height H") + ", " + ABOVE;
-
     private final Optional<Path> home;
     private final Optional<HomeOrigin> origin;
     private final Optional<SignedHeights> signed;

@@ -104,7 +104,7 @@ public final class PlanMessages {
             return new Call(null, ImportRequest.withoutFile(id, publicKey, at.height(), false), null);
         }
         EnrolRequest request = enrolment instanceof Enrolment.NewChain chain
-                ? new EnrolRequest(id, publicKey, chain.initialHeight(), null, null, null)
+                ? EnrolRequest.newChain(id, publicKey, chain.initialHeight())
                 : new EnrolRequest(
                         id, publicKey, null, at.height(), at.round(), at.step().toString());
         return new Call(request, null, null);

@@ -1,10 +1,7 @@
 package io.raftkms.signer.marks.rpc;
 
 import java.io.IOException;
-import java.net.URI;
-import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,36 +19,10 @@ import java.util.stream.Collectors;
  * work, so keep it for repeated reads: an address that hangs then costs its time limit only once.
  */
 public final class ChainRpc {
-    /** A node that is catching up comes after all others. */
-    public static final Comparator<NodeStatus> NEWEST_FIRST = Comparator.comparing(NodeStatus::catchingUp)
-            .thenComparing(Comparator.comparingLong(NodeStatus::height).reversed());
-
     private final String chainId;
     private final List<Address> addresses;
     /** The address that gave the last answer that was used. */
     private volatile Address preferred;
-
-    /**
-     * A reader with a time limit of ten seconds for each call.
-     *
-     * @throws IllegalArgumentException if there is no address, or one that is not an HTTP address
-     */
-    public ChainRpc(String chainId, List<URI> addresses) {
-        this(chainId, addresses, NodeRpc.CALL);
-    }
-
-    /**
-     * @param limit time limit for one call of one address
-     * @throws IllegalArgumentException if there is no address, or one that is not an HTTP address
-     */
-    public ChainRpc(String chainId, List<URI> addresses, Duration limit) {
-        this(
-                addresses.stream()
-                        .distinct()
-                        .map(address -> new NodeRpc(address, limit))
-                        .toList(),
-                chainId);
-    }
 
     /**
      * A reader of these nodes, which prefers them in this order at first.
@@ -102,7 +73,7 @@ public final class ChainRpc {
             }
         }
         Map.Entry<Address, NodeStatus> best = answers.entrySet().stream()
-                .min(Map.Entry.comparingByValue(NEWEST_FIRST))
+                .min(Map.Entry.comparingByValue(NodeStatus.NEWEST_FIRST))
                 .orElseThrow(() -> new IOException(String.join("; ", reasons)));
         preferred = best.getKey();
         return best.getValue();

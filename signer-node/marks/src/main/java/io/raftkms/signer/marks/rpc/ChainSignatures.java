@@ -107,12 +107,6 @@ public final class ChainSignatures {
         }
     }
 
-    /** The same for one address. */
-    public Search search(NodeRpc node, HeightRoundStep mark, Duration limit, LongSupplier nanoTime)
-            throws InterruptedException {
-        return search(node.of(key.chainId()), mark, limit, nanoTime);
-    }
-
     /**
      * One search. A signer that is in use has signed the newest blocks. One that was used until yesterday has signed
      * right above an older mark, and further down from the top, where the search looks at distances that double. Then

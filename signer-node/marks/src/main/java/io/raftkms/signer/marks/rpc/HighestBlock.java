@@ -1,7 +1,6 @@
 package io.raftkms.signer.marks.rpc;
 
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
 
@@ -25,8 +24,6 @@ final class HighestBlock {
     private static final int LOWER_UNTIL_BELIEVED = 3;
     private static final int SAME_UNTIL_DOUBTED = 4;
     private static final long UNKNOWN = -1;
-    private static final Comparator<NodeStatus> OLDEST_FIRST =
-            Comparator.comparing((NodeStatus status) -> !status.catchingUp()).thenComparingLong(NodeStatus::height);
 
     private long height = UNKNOWN;
     private int lowerInARow;
@@ -43,7 +40,7 @@ final class HighestBlock {
         boolean believesLower = lowerInARow >= LOWER_UNTIL_BELIEVED;
         boolean doubtsSame = (sameInARow + 1) % SAME_UNTIL_DOUBTED == 0;
         return answers -> {
-            NodeStatus best = Collections.max(answers, OLDEST_FIRST);
+            NodeStatus best = Collections.min(answers, NodeStatus.NEWEST_FIRST);
             if (known != UNKNOWN && isBelow(best, known)) {
                 return believesLower;
             }
@@ -54,7 +51,7 @@ final class HighestBlock {
 
     /** Takes note of the answers of one read, and returns the newest. */
     synchronized NodeStatus newestOf(List<NodeStatus> answers) {
-        NodeStatus best = Collections.max(answers, OLDEST_FIRST);
+        NodeStatus best = Collections.min(answers, NodeStatus.NEWEST_FIRST);
         sameInARow = best.height() == height ? sameInARow + 1 : 0;
         lowerInARow = isBelow(best, height) ? lowerInARow + 1 : 0;
         if (lowerInARow == 0 || lowerInARow >= LOWER_UNTIL_BELIEVED || height == UNKNOWN) {

@@ -70,11 +70,6 @@ record NodeAnswer(JsonNode result) {
         });
     }
 
-    /** A whole response that is known to be small. */
-    static NodeAnswer parse(int status, byte[] body) throws IOException {
-        return read("the node", new RpcReply(status, body), answer -> answer);
-    }
-
     /** CometBFT sends errors with a reason in the body, with status 500; older versions use status 200. */
     private static NodeAnswer unwrap(int status, byte[] body) throws IOException {
         JsonNode answer;

@@ -71,21 +71,10 @@ public final class NodeRpc {
 
     /**
      * @param base as {@code http://127.0.0.1:26657}
-     * @throws IllegalArgumentException if it is not an HTTP address
-     */
-    public NodeRpc(URI base) {
-        this(base, CALL);
-    }
-
-    /**
+     * @param authorities further CAs that the certificate of the node may be from
      * @param limit time limit for a call, including the whole answer
      * @throws IllegalArgumentException if it is not an HTTP address
      */
-    public NodeRpc(URI base, Duration limit) {
-        this(base, ExtraAuthorities.NONE, limit);
-    }
-
-    /** As {@link #NodeRpc(URI, Duration)}, for a node whose certificate may be from one of these CAs. */
     public NodeRpc(URI base, ExtraAuthorities authorities, Duration limit) {
         this.name = HttpHost.of(base)
                 .orElseThrow(() -> new IllegalArgumentException(
@@ -101,11 +90,6 @@ public final class NodeRpc {
         this.name = node.toString();
         this.limit = limit;
         this.way = (question, spelling, left) -> relays.ask(node, chainId, question, left);
-    }
-
-    /** A reader of a chain with this address alone. */
-    ChainRpc of(String chainId) {
-        return ChainRpc.of(chainId, List.of(this));
     }
 
     /**

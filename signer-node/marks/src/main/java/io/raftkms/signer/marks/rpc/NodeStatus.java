@@ -1,6 +1,7 @@
 package io.raftkms.signer.marks.rpc;
 
 import java.time.Instant;
+import java.util.Comparator;
 
 /**
  * A node's answer to {@code /status}.
@@ -12,4 +13,8 @@ import java.time.Instant;
  * @param catchingUp whether the node is in block sync or state sync, so that its newest block is old
  * @param validator the address of the key that the node uses, upper-case hex; empty if the node does not show it
  */
-public record NodeStatus(long height, Instant time, long earliest, boolean catchingUp, String validator) {}
+public record NodeStatus(long height, Instant time, long earliest, boolean catchingUp, String validator) {
+    /** A node that is catching up comes after all others. */
+    public static final Comparator<NodeStatus> NEWEST_FIRST = Comparator.comparing(NodeStatus::catchingUp)
+            .thenComparing(Comparator.comparingLong(NodeStatus::height).reversed());
+}

@@ -43,10 +43,10 @@ class SealedFileTest {
         SealedFile file = SealedFile.of(signed().closed());
         ByteString signature = KEY.sign(bytes(), Duration.ofSeconds(1)).join();
 
-        StateFile read = StateFile.parse(file.filePv(Optional.of(signature)));
+        StateFile read = StateFile.parse(file.nodeFile(ExportFormat.FILEPV, Optional.of(signature)));
 
         assertThat(ImportedState.of(read, CHAIN, KEY.publicKey())).isEqualTo(new ImportedState.Reusable(AT, bytes()));
-        assertThatIllegalArgumentException().isThrownBy(() -> file.filePv(Optional.empty()));
+        assertThatIllegalArgumentException().isThrownBy(() -> file.nodeFile(ExportFormat.FILEPV, Optional.empty()));
     }
 
     @Test
@@ -67,7 +67,7 @@ class SealedFileTest {
 
     @Test
     void unknownBytesAreABarePositionForFilePv() {
-        assertThat(new String(floor(AT).filePv(Optional.empty()), StandardCharsets.US_ASCII))
+        assertThat(new String(floor(AT).nodeFile(ExportFormat.FILEPV, Optional.empty()), StandardCharsets.US_ASCII))
                 .isEqualTo("{\n  \"height\": \"12\",\n  \"round\": 3,\n  \"step\": 2\n}");
     }
 
@@ -76,7 +76,9 @@ class SealedFileTest {
         SealedFile file =
                 SealedFile.of(KeyState.enrolled(ID, new Enrolment.NewChain(1)).closed());
 
-        assertThat(StateFile.parse(file.filePv(Optional.empty())).at()).isEqualTo(HeightRoundStep.ZERO);
+        assertThat(StateFile.parse(file.nodeFile(ExportFormat.FILEPV, Optional.empty()))
+                        .at())
+                .isEqualTo(HeightRoundStep.ZERO);
         assertThat(StateFile.parse(file.tmkms()).at()).isEqualTo(HeightRoundStep.ZERO);
     }
 

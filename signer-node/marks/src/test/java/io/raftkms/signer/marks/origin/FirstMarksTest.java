@@ -16,6 +16,7 @@ import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.signer.FakeMember;
 import io.raftkms.signer.RecordedKey;
 import io.raftkms.signer.admin.api.ChainKey;
+import io.raftkms.signer.marks.export.ExportFormat;
 import io.raftkms.signer.marks.export.SealedFile;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -41,7 +42,7 @@ class FirstMarksTest {
 
         marks.requireFile(KEY, AT, Optional.empty());
         marks.requireInit(KEY, new Enrolment.NewChain(1));
-        assertThat(marks.command(KEY)).endsWith("raftkms chain take-over chain-1 -c FILE");
+        assertThat(marks.advice(KEY).sentence()).endsWith("raftkms chain take-over chain-1 -c FILE");
         assertThat(marks.acceptsStateFilesOf("chain-1")).isTrue();
     }
 
@@ -54,7 +55,7 @@ class FirstMarksTest {
                 () -> marks.requireFile(KEY, AT, Optional.of("new-1")), "earlier cluster", "raftkms state recover");
         assertRefused(() -> marks.requireInit(KEY, new Enrolment.NewChain(1)), "raftkms state recover");
         assertRefused(() -> marks.requireInit(KEY, floor(1_000_000)), "raftkms state recover");
-        assertThat(marks.command(KEY)).contains("state recover").doesNotContain("state import", "state init");
+        assertThat(marks.advice(KEY).sentence()).contains("state recover").doesNotContain("state import", "state init");
         marks.requireInit(NEW_CHAIN, new Enrolment.NewChain(1));
     }
 
@@ -102,7 +103,7 @@ class FirstMarksTest {
         SealedFile sealed = SealedFile.of(member.ledger().key(KEY).orElseThrow());
         FirstMarks marks = FirstMarks.of(home);
 
-        for (byte[] export : List.of(sealed.filePv(Optional.empty()), sealed.tmkms())) {
+        for (byte[] export : List.of(sealed.nodeFile(ExportFormat.FILEPV, Optional.empty()), sealed.tmkms())) {
             HeightRoundStep at = StateFile.parse(export).at();
             assertRefused(() -> marks.requireFile(KEY, at, Optional.empty()), "was handed to another signer");
         }
@@ -134,7 +135,7 @@ class FirstMarksTest {
             Files.writeString(home.resolve(file), "{\"format\": 1, \"ke");
 
             assertRefused(() -> FirstMarks.of(home).requireInit(KEY, floor(99)), file + " cannot be read");
-            assertThat(FirstMarks.of(home).command(KEY)).contains(file);
+            assertThat(FirstMarks.of(home).advice(KEY).sentence()).contains(file);
         }
     }
 

@@ -118,7 +118,7 @@ class AnswerFilterTest {
     }
 
     private static NodeAnswer parse(String answer) throws IOException {
-        return NodeAnswer.parse(200, answer.getBytes(UTF_8));
+        return TestRpc.answer(200, answer.getBytes(UTF_8));
     }
 
     private static String filter(String answer, int piece) throws IOException {

@@ -12,6 +12,7 @@ import io.raftkms.signer.RecordedKey;
 import io.raftkms.signer.signing.leader.Requests;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -78,7 +79,7 @@ class ChainSignaturesTest {
                 .isEqualTo(new ChainSignatures.Search(Optional.empty(), false, NEWEST, Optional.empty()));
         HeightRoundStep justBefore = new HeightRoundStep(912_345, 0, Step.PREVOTE);
         assertThat(signatures
-                        .search(TestRpc.node(node.uri()), justBefore, LIMIT, nanos::get)
+                        .search(TestRpc.chain(CHAIN, List.of(node.uri())), justBefore, LIMIT, nanos::get)
                         .highest())
                 .isEqualTo(at(912_345));
         assertThat(search(NEWEST + 5).highest()).isEmpty();
@@ -158,7 +159,8 @@ class ChainSignaturesTest {
     }
 
     private ChainSignatures.Search search(long mark) throws InterruptedException {
-        return signatures.search(TestRpc.node(node.uri()), HeightRoundStep.endOf(mark), LIMIT, nanos::get);
+        return signatures.search(
+                TestRpc.chain(CHAIN, List.of(node.uri())), HeightRoundStep.endOf(mark), LIMIT, nanos::get);
     }
 
     private void signs(LongPredicate blocks) {

@@ -81,7 +81,7 @@ class ForkAnswersTest {
         "sei, error, 999999"
     })
     void errorHasTheNodesReason(String fork, String call, String reason) {
-        assertThatThrownBy(() -> NodeAnswer.parse(200, bytes(fork, call)))
+        assertThatThrownBy(() -> TestRpc.answer(200, bytes(fork, call)))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining(reason);
     }
@@ -151,7 +151,7 @@ class ForkAnswersTest {
                             chainId(fork), node.uri().getPort(), new RpcQuestion(RpcMethod.COMMIT, 2, 0))
                     .get();
 
-            assertThat(NodeAnswer.parse(reply.status(), reply.body()).commit(chainId(fork), 2))
+            assertThat(TestRpc.answer(reply.status(), reply.body()).commit(chainId(fork), 2))
                     .isEqualTo(unfiltered(fork, "commit").commit(chainId(fork), 2));
         }
     }
@@ -189,7 +189,7 @@ class ForkAnswersTest {
         String id = chainId(fork);
         RelayedRpc answers = (node, chainId, question, limit) -> CompletableFuture.completedFuture(
                 new RpcReply(200, bytes(fork, question.method().name().toLowerCase(Locale.ROOT))));
-        return new NodeRpc(new RelayPort("host", 26_657), id, answers, NodeRpc.CALL).of(id);
+        return ChainRpc.of(id, List.of(new NodeRpc(new RelayPort("host", 26_657), id, answers, NodeRpc.CALL)));
     }
 
     private static ChainSignatures signatures(String fork, KeyType type) throws IOException {
@@ -205,7 +205,7 @@ class ForkAnswersTest {
     }
 
     private static NodeAnswer parse(JsonNode answer) throws IOException {
-        return NodeAnswer.parse(200, JSON.writeValueAsBytes(answer));
+        return TestRpc.answer(200, JSON.writeValueAsBytes(answer));
     }
 
     private static JsonNode tree(String fork, String call) throws IOException {

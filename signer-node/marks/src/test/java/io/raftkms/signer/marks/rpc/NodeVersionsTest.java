@@ -26,7 +26,7 @@ class NodeVersionsTest {
                 .readTree(body)
                 .at("/result/node_info/network")
                 .asText();
-        NodeStatus status = NodeAnswer.parse(200, body).status(chain);
+        NodeStatus status = TestRpc.answer(200, body).status(chain);
         assertThat(status.earliest()).isEqualTo(1);
         assertThat(status.height()).isGreaterThan(3);
         assertThat(status.catchingUp()).isFalse();
@@ -37,7 +37,7 @@ class NodeVersionsTest {
         ConsensusPublicKey validator = new ConsensusPublicKey(
                 KeyType.ED25519, ByteString.copyFrom(Base64.getDecoder().decode(key)));
 
-        Commit commit = NodeAnswer.parse(200, answer(version, "commit")).commit(chain, 3);
+        Commit commit = TestRpc.answer(200, answer(version, "commit")).commit(chain, 3);
 
         assertThat(commit.isFinal()).isTrue();
         assertThat(commit.time()).isBefore(status.time());
@@ -49,7 +49,7 @@ class NodeVersionsTest {
     @Test
     void realConsensusStateOfAHaltedChainShowsWhoHasVoted() throws IOException {
         ConsensusState state =
-                NodeAnswer.parse(200, answer("v0.38", "consensus_state")).consensusState();
+                TestRpc.answer(200, answer("v0.38", "consensus_state")).consensusState();
 
         assertThat(state.isIdle()).isFalse();
         assertThat(state.votesOf("038C0A1F4F7210C6C4454F465054C0FBCE621552"))

@@ -1,6 +1,7 @@
 package io.raftkms.signer.marks.rpc;
 
 import io.raftkms.signer.io.ExtraAuthorities;
+import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -28,5 +29,9 @@ public final class TestRpc {
                         .distinct()
                         .map(address -> node(address, limit))
                         .toList());
+    }
+
+    static NodeAnswer answer(int status, byte[] body) throws IOException {
+        return NodeAnswer.read("the node", new RpcReply(status, body), answer -> answer);
     }
 }

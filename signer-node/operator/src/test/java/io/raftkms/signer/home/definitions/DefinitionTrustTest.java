@@ -6,7 +6,7 @@ import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.ledger.Definition;
 import io.raftkms.signer.RecordedKey;
 import io.raftkms.signer.admin.api.ChainDefinition;
-import io.raftkms.signer.admin.api.ChainDefinitionBuilder;
+import io.raftkms.signer.admin.api.ChainDraft;
 import io.raftkms.signer.marks.export.StatementSigner;
 import io.raftkms.signer.operator.homes.CertificateAuthority;
 import io.raftkms.signer.operator.homes.Credential;
@@ -27,7 +27,7 @@ class DefinitionTrustTest {
     private static final MemberId WITNESS =
             new MemberId("w", MemberId.WITNESS_PREFIX + "0123456789abcdef".substring(MemberId.WITNESS_PREFIX.length()));
     private static final ChainDefinition IN_USE =
-            new ChainDefinitionBuilder("c-1", new RecordedKey(1).publicKey().hex()).build();
+            new ChainDraft("c-1", new RecordedKey(1).publicKey().hex(), null).definition();
     private static final ChainDefinition GONE = IN_USE.withRemoved(true);
 
     private final SecureRandom random = new SecureRandom();

@@ -8,7 +8,7 @@ import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.storage.DataDirectory;
 import io.raftkms.signer.admin.api.ChainDefinition;
 import io.raftkms.signer.admin.api.ChainDefinition.RelayNode;
-import io.raftkms.signer.admin.api.ChainDefinitionBuilder;
+import io.raftkms.signer.admin.api.ChainDraft;
 import io.raftkms.signer.admin.api.RelayState;
 import io.raftkms.signer.admin.calls.AdminClient;
 import io.raftkms.signer.admin.calls.RelayRoute;
@@ -255,9 +255,9 @@ class AdmittedRelayTest {
     private ChainDefinition definition(String name) {
         String key = scene.report("a").members().get(0).facts().keys().get(0).publicKey();
         int port = ((InetSocketAddress) nodes.nodes().get(0).address()).getPort();
-        return new ChainDefinitionBuilder(DEFINED, key)
+        return new ChainDraft(DEFINED, key, null)
                 .relays(List.of(new RelayNode(name, port, RelayNode.NO_RPC)))
-                .build();
+                .definition();
     }
 
     private void enrol(String chainId) {

@@ -23,7 +23,6 @@ import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.signer.RecordedKey;
 import io.raftkms.signer.admin.api.ChainDefinition;
-import io.raftkms.signer.admin.api.ChainDefinitionBuilder;
 import io.raftkms.signer.admin.api.ChainDraft;
 import io.raftkms.signer.admin.api.DefineChainRequest;
 import io.raftkms.signer.admin.api.DefinitionsReport;
@@ -453,10 +452,9 @@ class ChainMovesTest {
     }
 
     private static ChainDefinition chain(String id, String publicKey, Integer threshold, int port) {
-        return new ChainDefinitionBuilder(id, publicKey)
-                .threshold(threshold)
+        return new ChainDraft(id, publicKey, threshold)
                 .validators(List.of("tcp://127.0.0.1:" + port))
-                .build();
+                .definition();
     }
 
     /** Returns when every member has the definition. */

@@ -22,7 +22,7 @@ import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.protocol.signbytes.BlockId;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.protocol.signbytes.Step;
-import io.raftkms.signer.admin.api.ChainDefinitionBuilder;
+import io.raftkms.signer.admin.api.ChainDraft;
 import io.raftkms.signer.admin.report.ChainState;
 import io.raftkms.signer.admin.report.ChainStatus;
 import io.raftkms.signer.admin.report.Verdict;
@@ -139,7 +139,7 @@ class ChainStatesTest {
         scene.commit(new Command.FinalizeUpgrade(KnownVersions.newest()));
         String key = scene.key().key().publicKey().hex();
 
-        scene.define(new ChainDefinitionBuilder("chain-2", key).build());
+        scene.define(new ChainDraft("chain-2", key, null).definition());
 
         assertThat(scene.line("chain-2", ChainState.PREPARED, chain -> true).next())
                 .startsWith("raftkms chain take-over chain-2 -c ");

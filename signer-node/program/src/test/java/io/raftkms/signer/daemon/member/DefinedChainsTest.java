@@ -17,7 +17,7 @@ import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.protocol.threshold.KeyShare;
 import io.raftkms.protocol.threshold.Shares;
 import io.raftkms.signer.admin.api.ChainDefinition;
-import io.raftkms.signer.admin.api.ChainDefinitionBuilder;
+import io.raftkms.signer.admin.api.ChainDraft;
 import io.raftkms.signer.admin.calls.AdminClient;
 import io.raftkms.signer.admin.report.ChainState;
 import io.raftkms.signer.admin.report.ChainStatus;
@@ -486,11 +486,10 @@ class DefinedChainsTest {
     }
 
     private static ChainDefinition definition(KeyId id, Integer threshold, List<String> validators, Long maxHeight) {
-        return new ChainDefinitionBuilder(id.chainId(), id.publicKey().hex())
-                .threshold(threshold)
+        return new ChainDraft(id.chainId(), id.publicKey().hex(), threshold)
                 .validators(validators)
                 .maxHeight(maxHeight)
-                .build();
+                .definition();
     }
 
     private void define(ChainDefinition chain) {

@@ -15,7 +15,7 @@ import io.raftkms.protocol.files.EncryptedKeyFile;
 import io.raftkms.protocol.files.SecretSeed;
 import io.raftkms.protocol.threshold.KeyShare;
 import io.raftkms.protocol.threshold.Shares;
-import io.raftkms.signer.admin.api.ChainDefinitionBuilder;
+import io.raftkms.signer.admin.api.ChainDraft;
 import io.raftkms.signer.admin.api.KeyGift;
 import io.raftkms.signer.admin.api.KeyHoldersReport;
 import io.raftkms.signer.admin.api.KeyHoldersReport.Holder;
@@ -318,12 +318,7 @@ class KeyPushTest {
     }
 
     private void define(String id, ConsensusPublicKey key, Integer threshold) {
-        new ChainClient(a, false)
-                .define(
-                        null,
-                        new ChainDefinitionBuilder(id, key.hex())
-                                .threshold(threshold)
-                                .build());
+        new ChainClient(a, false).define(null, new ChainDraft(id, key.hex(), threshold).definition());
     }
 
     private void awaitUsable(String chain, List<String> names) {

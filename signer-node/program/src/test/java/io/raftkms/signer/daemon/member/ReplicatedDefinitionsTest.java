@@ -14,7 +14,6 @@ import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.ledger.Definition;
 import io.raftkms.protocol.files.SecretSeed;
 import io.raftkms.signer.admin.api.ChainDefinition;
-import io.raftkms.signer.admin.api.ChainDefinitionBuilder;
 import io.raftkms.signer.admin.api.ChainDraft;
 import io.raftkms.signer.daemon.definitions.Definitions;
 import io.raftkms.signer.home.definitions.DefinitionStatement;
@@ -65,7 +64,7 @@ class ReplicatedDefinitionsTest {
             followers.remove(members.leader());
             Definitions asked = members.member(followers.get(0)).definitions();
             ChainDefinition first =
-                    new ChainDefinitionBuilder("c-2", members.key().publicKey().hex()).build();
+                    new ChainDraft("c-2", members.key().publicKey().hex(), null).definition();
             ChainDefinition second = first.withRemoved(true);
 
             assertThat(asked.changeChain("c-2", none -> first)).isTrue();

@@ -9,7 +9,7 @@ import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.protocol.files.SecretSeed;
 import io.raftkms.signer.admin.api.ChainDefinition;
 import io.raftkms.signer.admin.api.ChainDefinition.NextKey;
-import io.raftkms.signer.admin.api.ChainDefinitionBuilder;
+import io.raftkms.signer.admin.api.ChainDraft;
 import io.raftkms.signer.admin.api.KeyDeletionRequest;
 import io.raftkms.signer.admin.calls.AdminRoute;
 import io.raftkms.signer.admin.calls.Poller;
@@ -180,10 +180,7 @@ class StoredKeyCommandsTest {
     }
 
     private static ChainDefinition chain(String id, String key, Integer threshold, NextKey next) {
-        return new ChainDefinitionBuilder(id, key)
-                .threshold(threshold)
-                .next(next)
-                .build();
+        return new ChainDraft(id, key, threshold).next(next).definition();
     }
 
     private void awaitUsable(String chain) {

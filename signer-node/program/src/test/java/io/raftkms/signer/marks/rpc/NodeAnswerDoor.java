@@ -9,11 +9,11 @@ public final class NodeAnswerDoor {
     private NodeAnswerDoor() {}
 
     public static void answer(byte[] body) throws Exception {
-        Refusal.orResult(IOException.class, () -> NodeAnswer.parse(200, body).status("chain-1"));
-        Refusal.orResult(IOException.class, () -> NodeAnswer.parse(200, body).commit("chain-1", 1));
-        Refusal.orResult(IOException.class, () -> NodeAnswer.parse(200, body).consensusState());
-        Refusal.orResult(IOException.class, () -> NodeAnswer.parse(200, body).validators(new HashMap<>()));
-        Refusal.orResult(IOException.class, () -> NodeAnswer.parse(500, body));
+        Refusal.orResult(IOException.class, () -> TestRpc.answer(200, body).status("chain-1"));
+        Refusal.orResult(IOException.class, () -> TestRpc.answer(200, body).commit("chain-1", 1));
+        Refusal.orResult(IOException.class, () -> TestRpc.answer(200, body).consensusState());
+        Refusal.orResult(IOException.class, () -> TestRpc.answer(200, body).validators(new HashMap<>()));
+        Refusal.orResult(IOException.class, () -> TestRpc.answer(500, body));
         Refusal.orResult(IOException.class, () -> ProposalEvents.proposed(ProposalEvents.answer(body)));
     }
 }

@@ -6,22 +6,6 @@ import java.util.concurrent.CompletableFuture;
 
 /** Durably records which guesses this run of the member may have signed. */
 public interface GuessRecord {
-    /** Records nothing. */
-    GuessRecord NONE = new GuessRecord() {
-        @Override
-        public void making(KeyId key, Guess guess) {}
-
-        @Override
-        public CompletableFuture<Void> signing(KeyId key, Guess guess) {
-            return CompletableFuture.completedFuture(null);
-        }
-
-        @Override
-        public boolean provesUnused(KeyId key, Guess guess) {
-            return false;
-        }
-    };
-
     /** Called just before this run submits a guess. Returns immediately. */
     void making(KeyId key, Guess guess);
 

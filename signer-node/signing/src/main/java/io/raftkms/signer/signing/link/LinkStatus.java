@@ -35,22 +35,6 @@ public record LinkStatus(
         Optional<Reason> error,
         LastAnswers answers,
         Optional<Instant> unsignedBefore) {
-    /** For a link whose network has not changed. */
-    public LinkStatus(
-            LinkId id,
-            ValidatorAddress address,
-            LinkMode mode,
-            LinkState state,
-            Instant since,
-            Optional<NodeId> peer,
-            long requests,
-            Optional<HeightRoundStep> lastAsked,
-            Optional<Duration> roundTrip,
-            Optional<Reason> error,
-            LastAnswers answers) {
-        this(id, address, mode, state, since, peer, requests, lastAsked, roundTrip, error, answers, Optional.empty());
-    }
-
     /** The sentence of {@link #error}. */
     public Optional<String> lastError() {
         return error.map(Reason::sentence);

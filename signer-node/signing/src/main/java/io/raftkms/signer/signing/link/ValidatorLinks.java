@@ -56,11 +56,6 @@ public final class ValidatorLinks implements AutoCloseable {
     }
 
     ValidatorLinks(
-            List<LinkSettings> validators, LinkCollaborators collaborators, SecureRandom random, Transport transport) {
-        this(validators, collaborators, random, transport, new Silence());
-    }
-
-    private ValidatorLinks(
             List<LinkSettings> validators,
             LinkCollaborators collaborators,
             SecureRandom random,

@@ -74,11 +74,6 @@ public record Situation(
         return new Situation(chainId, configuration, holder, rpc, haltedAt, request, true, network);
     }
 
-    /** Returns a copy for a node that was detected as belonging to the named network. */
-    public Situation ofNetwork(String name) {
-        return new Situation(chainId, configuration, holder, rpc, haltedAt, request, defined, Optional.of(name));
-    }
-
     /** The command that changes the definition of the chain. */
     Remedy chainSet() {
         return Remedy.run("chain set").with(chainId);

@@ -235,7 +235,7 @@ class NetworkSigningTest {
                     conditions,
                     7,
                     (chain, result) -> guessed.add(result),
-                    GuessRecord.NONE,
+                    new NoGuessRecord(),
                     release,
                     Clock.fixed(Instant.EPOCH, ZoneOffset.UTC),
                     () -> 0);

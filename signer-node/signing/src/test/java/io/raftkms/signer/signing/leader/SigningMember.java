@@ -61,7 +61,7 @@ final class SigningMember {
             conditions,
             7,
             (chain, result) -> guessed.add(result),
-            GuessRecord.NONE,
+            new NoGuessRecord(),
             release,
             Clock.systemUTC(),
             nanos::get);

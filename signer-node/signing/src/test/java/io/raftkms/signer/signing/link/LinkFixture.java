@@ -1,5 +1,6 @@
 package io.raftkms.signer.signing.link;
 
+import io.raftkms.consensus.Silence;
 import io.raftkms.consensus.names.HostNames;
 import io.raftkms.protocol.network.Network;
 import io.raftkms.protocol.privval.PrivvalRequest;
@@ -140,7 +141,7 @@ public final class LinkFixture implements AutoCloseable {
     public ValidatorLinks member(Transport transport, InMemorySignatures service, List<LinkSettings> links) {
         LinkCollaborators collaborators = new LinkCollaborators(
                 timings, service, leader, List.of(events), Clock.systemUTC(), hosts, chain -> true, OF_OTHERS::equals);
-        ValidatorLinks member = new ValidatorLinks(links, collaborators, random, transport);
+        ValidatorLinks member = new ValidatorLinks(links, collaborators, random, transport, new Silence());
         members.add(member);
         member.start();
         return member;

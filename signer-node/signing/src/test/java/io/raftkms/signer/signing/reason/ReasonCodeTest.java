@@ -113,7 +113,8 @@ class ReasonCodeTest {
     @ParameterizedTest
     @EnumSource(names = {"WRONG_NETWORK", "RAW_BYTES_OFF"})
     void adviceNamesTheNetworkThatTheNodeHasShown(ReasonCode code) {
-        Situation shown = new Situation("one", FILE, MEMBER, RpcSituation.NONE, RUNS).ofNetwork("greenfield");
+        Situation shown = new Situation(
+                "one", FILE, MEMBER, RpcSituation.NONE, RUNS, Situation.Request.NONE, false, Optional.of("greenfield"));
 
         assertThat(sentence(code, shown)).contains("network = \"greenfield\"").endsWith("raftkms reload -c " + FILE);
         assertThat(sentence(code, shown.ofDefinedChain()))

@@ -6,6 +6,7 @@ import io.raftkms.signer.config.KeySettings.Providers;
 import io.raftkms.signer.config.Section.Key;
 import io.raftkms.signer.config.Section.Table;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** Generates the text of docs/reference/configuration.md from the declarations that the parser uses. */
@@ -29,6 +30,10 @@ public final class ConfigurationDocument {
                             RelayConfiguration.TABLE))
             .flatMap(List::stream)
             .toList();
+    private static final Set<Table> WHOLE_TABLES =
+            Set.of(ChainSettings.TABLE, KeyFormatTable.TABLE, ValidatorSettings.TABLE, PushedKeySettings.TABLE);
+    private static final Set<Key<?>> SINGLE_KEYS =
+            Set.of(ClusterSettings.LINKS, ClusterSettings.ClusterMemberTable.SITE, LogSettings.LEVEL);
 
     private ConfigurationDocument() {}
 
@@ -121,7 +126,7 @@ public final class ConfigurationDocument {
                     .append(" | ")
                     .append(byDefault(key))
                     .append(" | ")
-                    .append(ReloadRules.text(table, key))
+                    .append(appliedBy(table, key))
                     .append(" |\n");
         }
     }
@@ -136,5 +141,16 @@ public final class ConfigurationDocument {
                 yield key.byDefault().isPresent() && !text.startsWith("`") ? "`" + text + "`" : text;
             }
         };
+    }
+
+    /** How the documentation says when a change of the key takes effect. */
+    private static String appliedBy(Table table, Key<?> key) {
+        if (key.presence() == Key.Presence.UNUSED || key.presence() == Key.Presence.UNSUPPORTED) {
+            return "";
+        }
+        if (WHOLE_TABLES.contains(table) || Providers.ALL.contains(table) || SINGLE_KEYS.contains(key)) {
+            return "reload";
+        }
+        return table.equals(TlsSettings.TABLE) ? "restart (new path), reload (new contents)" : "restart";
     }
 }
