@@ -1,54 +1,22 @@
 package io.raftkms.signer.cli.chain;
 
-import io.raftkms.consensus.message.Advice;
-import io.raftkms.consensus.message.CommandException;
-import io.raftkms.consensus.message.MessageCode;
-import io.raftkms.consensus.message.Placeholder;
-import io.raftkms.consensus.message.Remedy;
-import io.raftkms.consensus.names.SocketAddressText;
-import io.raftkms.protocol.ConsensusPublicKey;
-import io.raftkms.protocol.files.ConsensusAddress;
-import io.raftkms.signer.admin.api.ChainDefinition;
-import io.raftkms.signer.admin.api.ChainDefinition.RelayNode;
-import io.raftkms.signer.admin.api.ChainDraft;
-import io.raftkms.signer.admin.api.DefineChainsRequest.Change;
-import io.raftkms.signer.admin.api.KeyReport;
-import io.raftkms.signer.admin.report.ClusterReport;
 import io.raftkms.signer.cli.console.ExitHelp;
 import io.raftkms.signer.cli.options.ChangingCommand;
 import io.raftkms.signer.config.Configuration;
-import io.raftkms.signer.home.definitions.ChainChanges;
+import io.raftkms.signer.operator.chain.ChainAddition;
 import io.raftkms.signer.operator.chain.ChainClient;
 import io.raftkms.signer.operator.chain.ChainText;
-import io.raftkms.signer.operator.chain.GivenKey;
-import io.raftkms.signer.operator.chain.IncomingChain;
-import io.raftkms.signer.operator.chain.InheritedMark;
-import io.raftkms.signer.operator.chain.KeyPush;
-import io.raftkms.signer.operator.chain.KnownChains;
-import io.raftkms.signer.operator.chain.NodeSteps;
-import io.raftkms.signer.operator.chain.OldSigner;
-import io.raftkms.signer.operator.chain.RefusedChain;
-import io.raftkms.signer.operator.chain.TmkmsChains;
-import io.raftkms.signer.operator.homes.NetworkChoice;
+import io.raftkms.signer.operator.chain.RefusedChains;
 import io.raftkms.signer.operator.host.Environment;
-import io.raftkms.signer.operator.text.Text;
-import io.raftkms.signer.signing.link.ValidatorAddress;
 import java.io.PrintWriter;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/**
- * {@code raftkms chain add}. It checks the definitions, pushes the keys, and defines the chains, in this order: no key leaves
- * this host for a chain that is refused. Each step can be repeated.
- */
+/** {@code raftkms chain add}. */
 @Command(
         name = "add",
         description = {
@@ -69,7 +37,7 @@ import picocli.CommandLine.Parameters;
                     + " key could not be sent",
             ExitHelp.NO_LEADER_IN_TIME
         })
-public final class ChainAddCommand extends ChangingCommand<ChainAddCommand.Result> {
+final class ChainAddCommand extends ChangingCommand<ChainAddition.Result> {
     @Parameters(
             paramLabel = "ID",
             arity = "0..*",
@@ -89,30 +57,7 @@ public final class ChainAddCommand extends ChangingCommand<ChainAddCommand.Resul
     @Mixin
     private ChainOptions settings;
 
-    private final RefusedChain.Collector refused = new RefusedChain.Collector();
-
-    /**
-     * What {@code --json} prints.
-     *
-     * @param keys null if no chain was prepared
-     */
-    public record Result(boolean dryRun, List<Added> chains, KeyPush.Result keys, List<RefusedChain> refused) {}
-
-    /**
-     * @param already whether the chain had this definition before the command
-     * @param next the command that enrolls the chain's key; null if the key is enrolled
-     * @param recovering whether the key needs the mark of an earlier cluster instead of a takeover
-     */
-    public record Added(
-            ChainDefinition chain,
-            boolean already,
-            List<NodeSteps.NodeLine> nodes,
-            List<String> notes,
-            String next,
-            boolean recovering) {}
-
-    /** @param before null if the cluster has never defined the chain */
-    private record Step(ChainDefinition before, ChainDefinition wanted, Added added, GivenKey key) {}
+    private final RefusedChains refused = new RefusedChains();
 
     ChainAddCommand(Environment environment) {
         super(environment);
@@ -128,38 +73,16 @@ public final class ChainAddCommand extends ChangingCommand<ChainAddCommand.Resul
     }
 
     @Override
-    protected Result run(ChainClient cluster) {
-        Optional<OldSigner> old = Optional.ofNullable(from)
-                .map(path -> OldSigner.at(environment.path(path), environment.directory(), key.threshold()));
-        List<String> chosen = old.map(this::chosen).orElse(ids);
-        KnownChains known = new KnownChains(cluster, chosen);
-        List<GivenKey> opened = new ArrayList<>();
-        try {
-            List<Step> steps = new ArrayList<>();
-            for (String id : chosen) {
-                try {
-                    IncomingChain chain = old.isPresent() ? old.get().chain(id) : IncomingChain.named(id);
-                    steps.add(plan(chain, known, opened));
-                } catch (CommandException e) {
-                    if (from == null) {
-                        throw e;
-                    }
-                    refused.add(id, e, known.file());
-                }
-            }
-            KeyPush.Result keys = steps.isEmpty() ? null : carryOut(steps, cluster);
-            return new Result(dryRun(), steps.stream().map(Step::added).toList(), keys, refused.chains());
-        } finally {
-            opened.forEach(GivenKey::close);
-        }
+    protected ChainAddition.Result run(ChainClient cluster) {
+        return new ChainAddition(with(cluster), ids, from, key, settings, this::commandLine).prepare(refused);
     }
 
     @Override
-    protected void print(Result result, PrintWriter out) {
+    protected void print(ChainAddition.Result result, PrintWriter out) {
         if (result.keys() != null) {
             result.keys().print(out);
         }
-        for (Added one : result.chains()) {
+        for (ChainAddition.Added one : result.chains()) {
             String state = one.already() ? " is already defined" : dryRun() ? " would be added" : " was added";
             String until = one.recovering() ? "you enroll its key." : "you take it over.";
             out.println(one.chain().id()
@@ -184,263 +107,7 @@ public final class ChainAddCommand extends ChangingCommand<ChainAddCommand.Resul
     }
 
     @Override
-    protected void finish(Result result) {
+    protected void finish(ChainAddition.Result result) {
         refused.requireNone();
-    }
-
-    private List<String> chosen(OldSigner old) {
-        List<String> found = old.chainIds();
-        ids.forEach(id -> require(found.contains(id), from + " has no chain " + id + Text.meant(id, found)));
-        List<String> chosen = found.stream()
-                .filter(id -> ids.isEmpty() ? old.isUsed(id) : ids.contains(id))
-                .toList();
-        require(!chosen.isEmpty(), from + " has no chain with a key or a node");
-        found.stream()
-                .filter(id -> ids.isEmpty() && !chosen.contains(id))
-                .forEach(id -> say("note: " + id + " has neither a key nor a node, and is left out"));
-        require(
-                chosen.size() == 1 || !settings.namesAddress(),
-                "--validator, --rpc and the port of --relay apply to a single chain: give its id");
-        return chosen;
-    }
-
-    private GivenKey keyOf(IncomingChain chain) {
-        if (key.isGiven()) {
-            return key.read(environment);
-        }
-        if (chain.key() instanceof IncomingChain.InFile file) {
-            return file.read().get();
-        }
-        Remedy alone = Remedy.run("chain add").with(chain.id(), "--from", environment.path(from), settings.words());
-        if (!(chain.key() instanceof IncomingChain.InDevice in)) {
-            throw new CommandException(
-                    MessageCode.DEFINITION_REFUSED,
-                    from + " has no consensus key for it",
-                    Advice.of(
-                            "Give its key: ",
-                            alone.with("--key", Placeholder.KEY_FILE)
-                                    .withIf(key.threshold() != null, "--threshold", key.threshold())));
-        }
-        Optional<ConsensusPublicKey> known = in.device().publicKey();
-        if (known.isPresent() && key.threshold() == null) {
-            return GivenKey.named(known.get(), null);
-        }
-        throw new CommandException(
-                MessageCode.DEFINITION_REFUSED,
-                "its key is in a device, and "
-                        + (key.threshold() == null ? "the file lacks its public key" : "cannot be split"),
-                Advice.of(
-                        TmkmsChains.deviceSetup(in.device()),
-                        known.isPresent()
-                                ? " Then run: "
-                                : " Then run this with the value of validator_info.pub_key from the node's /status: ",
-                        alone.withIf(known.isEmpty(), "--public-key", Placeholder.PUBLIC_KEY)));
-    }
-
-    /** Without --threshold, an expanded key is split only if the chain then survives the loss of a member. */
-    private static int majority(KnownChains known) {
-        List<ClusterReport.Member> holders = known.holders();
-        if (holders.size() < 3) {
-            throw GivenKey.needsShares(
-                    "Use a cluster that has three members with keys. With two, you can add this chain with --threshold 2,"
-                            + " but it then signs only while both are running.");
-        }
-        if (holders.stream().anyMatch(member -> member.facts() == null)) {
-            throw GivenKey.needsShares("Start all members, and repeat the command.");
-        }
-        return holders.size() / 2 + 1;
-    }
-
-    /** @param opened gets the chain's key, which the caller closes */
-    private Step plan(IncomingChain chain, KnownChains known, List<GivenKey> opened) {
-        known.requireNotInFiles(chain.id());
-        ChainDefinition before = known.definition(chain.id()).orElse(null);
-        boolean exists = before != null && !before.removed();
-        require(
-                exists || from != null || settings.namesNodes(),
-                "give the chain's node: --relay NAME, or --validator ADDRESS");
-        chain.settings().obstacle().ifPresent(why -> {
-            throw new CommandException(MessageCode.DEFINITION_REFUSED, why, "Add this chain without --from.");
-        });
-        GivenKey given = keyOf(chain);
-        opened.add(given);
-        if (exists
-                && before.next() != null
-                && before.next().publicKey().equals(given.publicKey().hex())) {
-            try {
-                return ofNextKey(chain, before, given, known);
-            } catch (IllegalArgumentException e) {
-                throw usage(e.getMessage());
-            }
-        }
-        if (given.isExpanded() && given.threshold() == null) {
-            given = given.inShares(
-                    exists && before.threshold() != null
-                            ? known.shares().applyTo(before).threshold()
-                            : majority(known));
-        }
-        ChainDefinition wanted;
-        NetworkChoice network = NetworkChoice.NONE;
-        try {
-            if (exists) {
-                wanted = repeated(before, given, known);
-            } else {
-                wanted = settings.applyTo(start(chain, given), known.defaultPorts(chain.id()));
-                network = settings.chooseNetwork(wanted);
-                wanted = new ChainDraft(wanted)
-                        .network(network.network())
-                        .stopOnForeignSignature(wanted.stopOnForeignSignature()
-                                || (!settings.choosesStop()
-                                        && !known.resolve(wanted).rpc().isEmpty()))
-                        .definition();
-            }
-        } catch (IllegalArgumentException e) {
-            if (from == null) {
-                throw usage(e.getMessage());
-            }
-            throw new CommandException(MessageCode.DEFINITION_REFUSED, e.getMessage(), e);
-        }
-        known.plan(wanted);
-        ChainDefinition shown = new ChainDraft(wanted)
-                .key(wanted.publicKey(), given.threshold())
-                .definition();
-        List<String> notes = new ArrayList<>(chain.notes());
-        notes.addAll(network.notes());
-        if (given.isExpanded()) {
-            notes.add("The file is an expanded key, so the members get shares with threshold " + given.threshold()
-                    + ". Check that " + ConsensusAddress.of(given.publicKey()) + " is your validator's address.");
-        }
-        if (!exists && wanted.stopOnForeignSignature() && !settings.choosesStop()) {
-            notes.add("The key is paused if a block shows a second signer (stop_on_foreign_signature = true).");
-        }
-        return new Step(before, wanted, added(chain, shown, notes, exists, known), given);
-    }
-
-    /**
-     * Sends the new key of a pending rotation, in the form that the rotation has given it. After a recovery, that may be
-     * the only key that is left.
-     */
-    private Step ofNextKey(IncomingChain chain, ChainDefinition present, GivenKey given, KnownChains known) {
-        ChainDefinition shown = known.shares().applyTo(present);
-        GivenKey next = given.inForm(shown.next().threshold());
-        repeated(present.rotated().orElseThrow(), next, known);
-        List<String> notes = new ArrayList<>(List.of("This is the new key of the chain's pending rotation."));
-        return new Step(present, present, added(chain, shown, notes, true, known), next);
-    }
-
-    /** Only the key and the given options must agree, so the first command can be repeated after a {@code chain set}. */
-    private ChainDefinition repeated(ChainDefinition present, GivenKey given, KnownChains known) {
-        // The push compares the threshold with the members' share files.
-        boolean shared = present.threshold() != null && given.threshold() != null;
-        ChainDefinition shown = known.shares().applyTo(present);
-        ChainChanges.requireAllowed(
-                List.of(shown),
-                new ChainDraft(present.id(), given.publicKey().hex(), shared ? shown.threshold() : given.threshold())
-                        .definition());
-        ChainDefinition wanted = settings.applyTo(present, known.defaultPorts(present.id()));
-        if (!wanted.equals(present)) {
-            throw new CommandException(
-                    MessageCode.DEFINITION_REFUSED,
-                    present.id() + " already exists with different settings",
-                    Advice.of(
-                            "To change them, run: ",
-                            Remedy.run("chain set").with(present.id(), settings.between(present, wanted))));
-        }
-        return present;
-    }
-
-    /** The chain as the old signer has it. Nodes in the options replace its nodes. */
-    private ChainDefinition start(IncomingChain chain, GivenKey given) {
-        ChainDefinition old = chain.settings().definition(given.publicKey().hex(), given.threshold());
-        if (!settings.namesNodes()) {
-            if (chain.otherNode().isPresent()) {
-                throw new CommandException(
-                        MessageCode.DEFINITION_REFUSED,
-                        "its node listens on " + chain.otherNode().get()
-                                + ", but a chain definition needs a TCP address and cannot contain a Unix socket",
-                        "Run this command again with --relay or --validator.");
-            }
-            List<String> nodes =
-                    chain.tcpNodes().stream().map(ValidatorAddress::toString).toList();
-            return new ChainDraft(old)
-                    .validators(nodes)
-                    .sharedKey(old.sharedKey() || nodes.size() > 1)
-                    .definition();
-        }
-        ChainDraft draft = new ChainDraft(old).sharedKey(false);
-        // A relay takes the place of a signer on the node's host, so the node can keep its port.
-        List<ValidatorAddress.Tcp> local = onLoopback(chain.nodes());
-        if (local.size() == 1 && settings.firstRelay().isPresent()) {
-            draft.relays(List.of(
-                    new RelayNode(settings.firstRelay().get(), local.get(0).port())));
-        }
-        return draft.definition();
-    }
-
-    private Added added(
-            IncomingChain chain, ChainDefinition wanted, List<String> notes, boolean already, KnownChains known) {
-        notes.addAll(known.warnings(wanted));
-        if (wanted.validators().isEmpty() && wanted.relays().isEmpty()) {
-            notes.add("The chain has no node yet. To add a node, run this command with --validator or" + " --relay: "
-                    + commandLine(Remedy.run("chain set").with(wanted.id())));
-        }
-        if (!onLoopback(wanted.validators()).isEmpty() && !known.isOnOneHost()) {
-            notes.add("Each member dials a loopback address on its own host. If the node runs elsewhere, use a relay.");
-        }
-        Optional<KeyReport> enrolled = known.enrolled(wanted);
-        Optional<Remedy> inherited =
-                enrolled.isEmpty() ? InheritedMark.command(known.home(), wanted) : Optional.empty();
-        if (inherited.isPresent()) {
-            return new Added(wanted, already, known.nodeLines(wanted), notes, commandLine(inherited.get()), true);
-        }
-        boolean sealed =
-                enrolled.filter(one -> one.state().equals(KeyReport.SEALED)).isPresent();
-        if (sealed) {
-            notes.add("Its key stays sealed. Run the takeover on the leader.");
-        }
-        String next = null;
-        if (enrolled.isEmpty() || sealed) {
-            sharedPort(chain, wanted, known).ifPresent(notes::add);
-            // The old signer's home is often a copy, whose state files are outdated. With RPC they are not needed.
-            boolean needsState =
-                    !chain.stateFiles().isEmpty() && known.resolve(wanted).rpc().isEmpty();
-            next = commandLine(
-                    Remedy.run("chain take-over").with(wanted.id()).withIf(needsState, "--state", chain.stateFiles()));
-        }
-        return new Added(wanted, already, known.nodeLines(wanted), notes, next, false);
-    }
-
-    private static Optional<String> sharedPort(IncomingChain chain, ChainDefinition wanted, KnownChains known) {
-        Set<Integer> oldPorts =
-                chain.tcpNodes().stream().map(ValidatorAddress.Tcp::port).collect(Collectors.toSet());
-        return new NodeSteps(known.resolve(wanted))
-                .sharedPort(oldPorts, known::proposePort)
-                .map(advice -> advice.at(known.file()).sentence());
-    }
-
-    private KeyPush.Result carryOut(List<Step> steps, ChainClient cluster) {
-        cluster.upgradeIfDue();
-        cluster.check(steps.get(0).before(), steps.get(0).wanted());
-        KeyPush push = new KeyPush(cluster.connection(), err(), key.yes(), key.to(), environment.random());
-        List<String> undefined = steps.stream()
-                .filter(step -> !step.added().already())
-                .map(step -> step.added().chain().id())
-                .toList();
-        KeyPush.Result pushed = KeyPush.orElse(
-                () -> push.give(steps.stream().map(Step::key).toList(), dryRun()),
-                undefined.isEmpty()
-                        ? "No definition was changed."
-                        : "The cluster does not define " + String.join(", ", undefined) + " yet.");
-        cluster.defineAll(steps.stream()
-                .map(step -> new Change(step.before(), step.wanted()))
-                .toList());
-        return pushed;
-    }
-
-    private static List<ValidatorAddress.Tcp> onLoopback(List<String> addresses) {
-        return addresses.stream()
-                .flatMap(address -> IncomingChain.tcp(address).stream())
-                .filter(node -> SocketAddressText.isLoopback(node.host()))
-                .toList();
     }
 }

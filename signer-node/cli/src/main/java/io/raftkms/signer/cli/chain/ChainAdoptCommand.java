@@ -2,46 +2,24 @@ package io.raftkms.signer.cli.chain;
 
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
-import io.raftkms.signer.admin.api.ChainDefinition;
-import io.raftkms.signer.admin.api.ChainDraft;
-import io.raftkms.signer.admin.api.DefineChainsRequest.Change;
-import io.raftkms.signer.admin.api.FileChain;
-import io.raftkms.signer.admin.api.FileChainsReport;
-import io.raftkms.signer.admin.calls.AdminRoute;
-import io.raftkms.signer.admin.report.ClusterReport;
-import io.raftkms.signer.admin.report.MemberFacts;
-import io.raftkms.signer.admin.report.RelayReport;
 import io.raftkms.signer.cli.console.ExitHelp;
 import io.raftkms.signer.cli.options.ChangingCommand;
 import io.raftkms.signer.config.ChainSettings;
 import io.raftkms.signer.config.Configuration;
-import io.raftkms.signer.config.KeyFormat;
-import io.raftkms.signer.config.ValidatorSettings;
+import io.raftkms.signer.operator.chain.ChainAdoption;
 import io.raftkms.signer.operator.chain.ChainClient;
 import io.raftkms.signer.operator.chain.ChainText;
-import io.raftkms.signer.operator.chain.KnownChains;
-import io.raftkms.signer.operator.chain.RefusedChain;
+import io.raftkms.signer.operator.chain.RefusedChains;
 import io.raftkms.signer.operator.host.Environment;
 import io.raftkms.signer.operator.host.TerminalQuestion;
 import io.raftkms.signer.operator.text.Text;
-import io.raftkms.signer.signing.link.ValidatorAddress;
-import io.raftkms.signer.signing.threshold.ShareStatus.ShareFacts;
 import java.io.PrintWriter;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/**
- * {@code raftkms chain adopt}. A definition replaces the settings in every member's file, so a chain moves only if all
- * members have the same settings and the same key for it. Keys stay where they are.
- */
+/** {@code raftkms chain adopt}. */
 @Command(
         name = "adopt",
         description = {
@@ -58,7 +36,7 @@ import picocli.CommandLine.Parameters;
             ExitHelp.REFUSED + "a chain cannot be moved; the other chains were moved",
             ExitHelp.NO_LEADER_IN_TIME
         })
-public final class ChainAdoptCommand extends ChangingCommand<ChainAdoptCommand.Result> {
+final class ChainAdoptCommand extends ChangingCommand<ChainAdoption.Result> {
     @Parameters(
             paramLabel = "ID",
             arity = "0..*",
@@ -70,17 +48,7 @@ public final class ChainAdoptCommand extends ChangingCommand<ChainAdoptCommand.R
             description = "Continue without asking, even if the command cannot check another member's raftkms.toml.")
     private boolean yes;
 
-    private final RefusedChain.Collector refused = new RefusedChain.Collector();
-
-    /** What {@code --json} prints. */
-    public record Result(boolean dryRun, List<Adopted> chains, List<RefusedChain> refused) {}
-
-    /**
-     * @param already whether the cluster defined the chain before this command
-     * @param keep what has to stay in the files of members and relays, one sentence each
-     * @param tablesCanGo whether {@code [[chain]]} and {@code [[validator]]} can be deleted from this member's file
-     */
-    public record Adopted(ChainDefinition chain, boolean already, boolean tablesCanGo, List<String> keep) {}
+    private final RefusedChains refused = new RefusedChains();
 
     ChainAdoptCommand(Environment environment) {
         super(environment);
@@ -99,48 +67,22 @@ public final class ChainAdoptCommand extends ChangingCommand<ChainAdoptCommand.R
     }
 
     @Override
-    protected Result run(ChainClient cluster) {
-        Configuration file = cluster.connection().configuration();
-        KnownChains known = new KnownChains(cluster, cluster.connection().status());
-        FileChainsReport files = cluster.connection().get(AdminRoute.FILE_CHAINS);
-        List<Adopted> adopted = new ArrayList<>();
-        List<Change> moving = new ArrayList<>();
-        for (ChainSettings chain : file.chains()) {
-            if (!ids.isEmpty() && !ids.contains(chain.id())) {
-                continue;
-            }
-            try {
-                Optional<ChainDefinition> present = known.inForce(chain.id());
-                ChainDefinition stored = known.definition(chain.id()).orElse(null);
-                ChainDefinition wanted = present.orElseGet(() -> definition(FileChain.of(file, chain), files, known));
-                known.plan(wanted);
-                if (present.isEmpty()) {
-                    moving.add(new Change(stored, wanted));
-                }
-                adopted.add(
-                        adopted(present.map(known.shares()::applyTo).orElse(wanted), present.isPresent(), file, known));
-            } catch (CommandException e) {
-                refused.add(chain.id(), e, file.file());
-            }
-        }
-
-        if (!moving.isEmpty()) {
-            cluster.check(moving.get(0).expected(), moving.get(0).wanted());
-            confirmWithoutSilentMembers(files);
-            if (!dryRun()) {
-                cluster.upgradeIfDue();
-                cluster.defineAll(moving);
-            }
-        }
-        return new Result(dryRun(), adopted, refused.chains());
+    protected ChainAdoption.Result run(ChainClient cluster) {
+        return new ChainAdoption(with(cluster), ids, () -> {
+                    if (!yes) {
+                        new TerminalQuestion(MessageCode.CHANGE_NOT_CONFIRMED, "--yes")
+                                .require("yes", "Type yes to continue: ", "yes");
+                    }
+                })
+                .adopt(refused);
     }
 
     @Override
-    protected void print(Result result, PrintWriter out) {
+    protected void print(ChainAdoption.Result result, PrintWriter out) {
         if (result.chains().isEmpty() && result.refused().isEmpty()) {
             out.println("The file has no chain to move.");
         }
-        for (Adopted one : result.chains()) {
+        for (ChainAdoption.Adopted one : result.chains()) {
             String id = one.chain().id();
             if (one.already()) {
                 out.println(id
@@ -164,146 +106,7 @@ public final class ChainAdoptCommand extends ChangingCommand<ChainAdoptCommand.R
     }
 
     @Override
-    protected void finish(Result result) {
+    protected void finish(ChainAdoption.Result result) {
         refused.requireNone();
-    }
-
-    private void confirmWithoutSilentMembers(FileChainsReport files) {
-        List<String> silent = files.members().stream()
-                .filter(member -> member.chains() == null)
-                .map(FileChainsReport.Member::name)
-                .toList();
-        if (silent.isEmpty()) {
-            return;
-        }
-        say("The settings of " + String.join(", ", silent) + " cannot be compared. This happens if a member does not"
-                + " answer, or if its raftkms.toml has errors. The cluster's definitions will override those"
-                + " settings.");
-        if (!yes && !dryRun()) {
-            new TerminalQuestion(MessageCode.CHANGE_NOT_CONFIRMED, "--yes")
-                    .require("yes", "Type yes to continue: ", "yes");
-        }
-    }
-
-    private static ChainDefinition definition(FileChain own, FileChainsReport files, KnownChains known) {
-        own.obstacle().ifPresent(why -> {
-            throw staysInFile(why);
-        });
-        Map<String, List<MemberFacts.Key>> keys = known.keys(own.id());
-        Set<String> publicKeys = keys.values().stream()
-                .flatMap(List::stream)
-                .map(MemberFacts.Key::publicKey)
-                .collect(Collectors.toSet());
-        if (publicKeys.size() > 1) {
-            throw staysInFile("the members have different keys for it");
-        }
-        if (!keys.containsKey(known.status().self())) {
-            throw staysInFile("this member has not loaded its key");
-        }
-        String publicKey = publicKeys.iterator().next();
-        try {
-            ChainDefinition wanted = own.definition(publicKey, threshold(publicKey, known));
-            files.members().forEach(member -> requireSame(wanted, member));
-            requireNoLimitForRelays(wanted, known);
-            return wanted;
-        } catch (IllegalArgumentException e) {
-            throw staysInFile(e.getMessage());
-        }
-    }
-
-    /** In a file, {@code max_height} limits one node. In a definition, it also limits the nodes of relays. */
-    private static void requireNoLimitForRelays(ChainDefinition wanted, KnownChains known) {
-        for (RelayReport relay : known.status().relays()) {
-            if (wanted.maxHeight() != null && relay.chains().contains(wanted.id())) {
-                throw staysInFile("it has a max_height. After the move, that limit would also stop the nodes of"
-                        + " relay " + relay.name());
-            }
-        }
-    }
-
-    /** Null for a whole key. */
-    private static Integer threshold(String publicKey, KnownChains known) {
-        Optional<Integer> threshold = known.shares().current(publicKey).map(ShareFacts::threshold);
-        boolean anyWhole = known.status().answering().stream()
-                .map(ClusterReport.Member::facts)
-                .filter(facts ->
-                        facts.keys().stream().anyMatch(key -> key.publicKey().equals(publicKey)))
-                .anyMatch(facts -> facts.shares().stream()
-                        .noneMatch(share -> share.publicKey().equals(publicKey)));
-        if (threshold.isPresent() && anyWhole) {
-            throw staysInFile("one member has its whole key, and another member has a key share");
-        }
-        return threshold.orElse(null);
-    }
-
-    /** A member whose file lacks the chain loses nothing. */
-    private static void requireSame(ChainDefinition wanted, FileChainsReport.Member member) {
-        for (FileChain other : Objects.requireNonNullElse(member.chains(), List.<FileChain>of())) {
-            if (!other.id().equals(wanted.id())) {
-                continue;
-            }
-            other.obstacle().ifPresent(why -> {
-                throw staysInFile("on member " + member.name() + ", " + why);
-            });
-            // How a member shows addresses changes no signature.
-            ChainDefinition there = new ChainDraft(other.definition(wanted.publicKey(), wanted.threshold()))
-                    .addressPrefix(wanted.addressPrefix())
-                    .definition();
-            List<String> difference = ChainText.difference(wanted, there);
-            if (!difference.isEmpty()) {
-                throw staysInFile("member " + member.name() + " has different settings (- this member, + that member): "
-                        + String.join("; ", difference));
-            }
-        }
-    }
-
-    private static Adopted adopted(ChainDefinition chain, boolean already, Configuration file, KnownChains known) {
-        if (chain.removed()) {
-            return new Adopted(chain, true, true, List.of());
-        }
-        List<String> keep = new ArrayList<>();
-        ChainSettings own = file.chain(chain.id()).orElseThrow();
-        for (ValidatorSettings node : file.validators()) {
-            if (!node.chainId().equals(chain.id())) {
-                continue;
-            }
-            if (node.address() instanceof ValidatorAddress.Unix) {
-                keep.add("Keep the chain's tables: a definition cannot contain the socket " + node.address() + ".");
-            } else if (!node.secretKey().equals(file.home().resolve(ValidatorSettings.DEFAULT_SECRET_KEY))) {
-                keep.add("Keep the chain's tables: a definition cannot contain the identity key " + node.secretKey()
-                        + ".");
-            }
-        }
-        if (own.commits().stream()
-                .flatMap(commits -> commits.addresses().stream())
-                .anyMatch(address -> !FileChain.canBeDefined(address))) {
-            keep.add("Keep its [[chain]] table: an rpc address with a path stays in the file.");
-        }
-        boolean tablesCanGo = keep.isEmpty();
-        if (tablesCanGo && !(own.keyFormat() instanceof KeyFormat.Hex)) {
-            keep.add("If you delete the chain's key_format, the log shows the public key in hex.");
-        }
-        file.keysOf(chain.id())
-                .forEach(key -> keep.add("Keep the table of its key under [providers]: " + key.name() + "."));
-        known.status().relays().stream()
-                .filter(relay -> relay.chains().contains(chain.id()))
-                .map(RelayReport::name)
-                .filter(name ->
-                        chain.relays().stream().noneMatch(node -> node.relay().equals(name)))
-                .distinct()
-                .forEach(name -> keep.add("Keep the relay.toml of relay " + name + ": its nodes were not moved."));
-        if (chain.validators().isEmpty() && chain.relays().isEmpty()) {
-            keep.add("The definition lists no node. Relays and Unix sockets keep using the settings in"
-                    + " their files.");
-        }
-        return new Adopted(chain, already, tablesCanGo, keep);
-    }
-
-    private static CommandException staysInFile(String why) {
-        return new CommandException(
-                MessageCode.DEFINITION_REFUSED,
-                why,
-                "The chain works as before. To move the chain, fix the cause in raftkms.toml, reload the member, and"
-                        + " run this command again.");
     }
 }

@@ -2,12 +2,9 @@ package io.raftkms.signer.cli.chain;
 
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.signer.admin.api.ChainDefinition;
-import io.raftkms.signer.admin.api.DefinitionsReport;
-import io.raftkms.signer.admin.calls.AdminRoute;
-import io.raftkms.signer.admin.report.HeldShares;
 import io.raftkms.signer.cli.console.ExitHelp;
 import io.raftkms.signer.cli.options.MemberCommand;
-import io.raftkms.signer.config.ChainSettings;
+import io.raftkms.signer.operator.chain.ChainClient;
 import io.raftkms.signer.operator.chain.ChainText;
 import io.raftkms.signer.operator.connection.MemberConnection;
 import io.raftkms.signer.operator.host.Environment;
@@ -38,22 +35,7 @@ public final class ChainExportCommand extends MemberCommand<ChainExportCommand.R
 
     @Override
     protected Result ask(MemberConnection connection) {
-        DefinitionsReport all = connection.get(AdminRoute.DEFINITIONS);
-        List<String> inFile = connection.configuration().chains().stream()
-                .map(ChainSettings::id)
-                .filter(id -> all.chain(id).isEmpty())
-                .toList();
-        if (!inFile.isEmpty()) {
-            say("Not exported, because they are only in "
-                    + connection.configuration().file() + ": " + String.join(", ", inFile));
-        }
-        boolean anyShares = all.chains().stream().anyMatch(chain -> chain.threshold() != null || chain.next() != null);
-        HeldShares shares =
-                new HeldShares(anyShares ? connection.members(List.of()).members() : List.of());
-        return new Result(all.chains().stream()
-                .filter(chain -> !chain.removed())
-                .map(shares::applyTo)
-                .toList());
+        return new Result(new ChainClient(connection, true).export(this::say));
     }
 
     @Override

@@ -2,12 +2,10 @@ package io.raftkms.signer.cli.chain;
 
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.signer.admin.report.ChainStatus;
-import io.raftkms.signer.admin.report.ClusterReport;
 import io.raftkms.signer.cli.console.ExitHelp;
 import io.raftkms.signer.cli.options.MemberCommand;
-import io.raftkms.signer.operator.chain.ChainClient;
 import io.raftkms.signer.operator.chain.ChainText;
-import io.raftkms.signer.operator.chain.KnownChains;
+import io.raftkms.signer.operator.chain.ChainView;
 import io.raftkms.signer.operator.connection.MemberConnection;
 import io.raftkms.signer.operator.host.Environment;
 import io.raftkms.signer.operator.text.Table;
@@ -40,10 +38,7 @@ public final class ChainListCommand extends MemberCommand<ChainListCommand.Resul
 
     @Override
     protected Result ask(MemberConnection connection) {
-        ClusterReport status = connection.status();
-        return new Result(ChainView.all(new KnownChains(new ChainClient(connection, true), status), status).stream()
-                .filter(chain -> all || !chain.state().equals(ChainView.REMOVED))
-                .toList());
+        return new Result(ChainView.list(connection, all));
     }
 
     @Override

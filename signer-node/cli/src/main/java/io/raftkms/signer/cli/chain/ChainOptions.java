@@ -8,16 +8,14 @@ import io.raftkms.signer.cli.console.BaseCommand;
 import io.raftkms.signer.cli.options.RpcCaOption;
 import io.raftkms.signer.config.NetworkSetting;
 import io.raftkms.signer.operator.chain.ChainText;
+import io.raftkms.signer.operator.chain.GivenRelays;
+import io.raftkms.signer.operator.chain.GivenSettings;
 import io.raftkms.signer.operator.chain.RelayPorts;
 import io.raftkms.signer.operator.homes.NetworkChoice;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -26,11 +24,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /** The settings of a chain as options, for {@code chain add} and {@code chain set}. An option that is left out changes nothing. */
-final class ChainOptions {
-    private static final Pattern RELAY = Pattern.compile("([^:,]*)(?::([0-9]{1,5}))?(?:,rpc=(off|[1-9][0-9]{0,4}))?");
-    private static final String RELAY_FORM =
-            "a relay must have the form NAME:PORT, such as node-1:26658, optionally followed by"
-                    + " ,rpc=PORT or ,rpc=off";
+final class ChainOptions implements GivenSettings {
 
     @Spec
     private CommandSpec spec;
@@ -184,8 +178,8 @@ final class ChainOptions {
                         .anyMatch(Objects::nonNull);
     }
 
-    /** The given options, for a command that repeats them. */
-    List<String> words() {
+    @Override
+    public List<String> words() {
         List<String> words = new ArrayList<>();
         for (OptionSpec option : spec.options()) {
             String name = option.longestName();
@@ -202,41 +196,37 @@ final class ChainOptions {
         return words;
     }
 
-    /** Whether the operator has turned {@code stop_on_foreign_signature} on or off. */
-    boolean choosesStop() {
+    @Override
+    public boolean choosesStop() {
         return stopOnForeignSignature != null;
     }
 
-    boolean namesNodes() {
+    @Override
+    public boolean namesNodes() {
         return relays != null || validators != null;
     }
 
-    /** The name of the first relay that is given. */
-    Optional<String> firstRelay() {
-        return orEmpty(relays).stream().map(ChainOptions::nameOf).findFirst();
+    @Override
+    public Optional<String> firstRelay() {
+        return orEmpty(relays).stream().map(GivenRelays::nameOf).findFirst();
     }
 
-    /** Whether an option names the address of a node, which only one chain can have. */
-    boolean namesAddress() {
+    @Override
+    public boolean namesAddress() {
         return validators != null
                 || rpc != null
                 || relayRpc != null
                 || orEmpty(relays).stream().anyMatch(relay -> relay.matches(".*[:=][0-9].*"));
     }
 
-    /**
-     * The chain with the given options. A list that is given replaces the chain's list.
-     *
-     * @param defaultPort by name, for relays that are given without a port, and that the chain does not name yet
-     * @throws IllegalArgumentException with a sentence for operators
-     */
-    ChainDefinition applyTo(ChainDefinition chain, RelayPorts defaultPort) {
+    @Override
+    public ChainDefinition applyTo(ChainDefinition chain, RelayPorts defaultPort) {
         List<RelayNode> relayNodes = relays == null && !noRelay
                 ? chain.relays().stream()
                         .map(node -> new RelayNode(
                                 node.relay(), node.port(), givenRpcPort().orElse(node.rpcPort())))
                         .toList()
-                : givenRelays(chain, defaultPort);
+                : new GivenRelays(orEmpty(relays), givenRpcPort()).nodesOf(chain, defaultPort);
         if (relayRpc != null && relayNodes.isEmpty()) {
             throw new IllegalArgumentException("--relay-rpc needs a relay. If the chain has no relay, give --rpc URL");
         }
@@ -263,12 +253,8 @@ final class ChainOptions {
                 .definition();
     }
 
-    /**
-     * The network of a chain that is being added. The options of {@code chain add} have been applied to it.
-     *
-     * @throws IllegalArgumentException with a sentence for operators
-     */
-    NetworkChoice chooseNetwork(ChainDefinition chain) {
+    @Override
+    public NetworkChoice chooseNetwork(ChainDefinition chain) {
         NetworkChoice choice = NetworkChoice.of(
                 chain.namedNetwork(), chain.id(), Optional.of(chain.key().publicKey()));
         return chain.namedNetwork().isEmpty() && removes(choice.network()) ? NetworkChoice.NONE : choice;
@@ -295,8 +281,8 @@ final class ChainOptions {
         return noNetwork || (Boolean.FALSE.equals(rawBytes) && present.equals(Optional.of(Network.ofRawBytes())));
     }
 
-    /** The options of {@code chain set} that turn a definition into what {@link #applyTo} made of it. */
-    List<String> between(ChainDefinition from, ChainDefinition to) {
+    @Override
+    public List<String> between(ChainDefinition from, ChainDefinition to) {
         return Stream.of(
                         listOption("relay", ChainText.relays(from), ChainText.relays(to)),
                         listOption(
@@ -335,78 +321,6 @@ final class ChainOptions {
         return !from.relays().equals(to.relays())
                 && from.relays().stream().anyMatch(node -> node.rpcPort() != RelayNode.USUAL_RPC)
                 && to.relays().stream().anyMatch(node -> node.rpcPort() == RelayNode.USUAL_RPC);
-    }
-
-    /** @throws IllegalArgumentException unless the text is as {@link RelayNode#text} writes it */
-    static RelayNode relayNode(String text) {
-        Matcher parts = RELAY.matcher(text);
-        if (!parts.matches() || parts.group(2) == null) {
-            throw new IllegalArgumentException(RELAY_FORM);
-        }
-        return new RelayNode(
-                parts.group(1), Integer.parseInt(parts.group(2)), rpcPort(parts).orElse(null));
-    }
-
-    /** A relay that is given twice has two nodes. Each takes a different node of the chain, so a repetition changes nothing. */
-    private List<RelayNode> givenRelays(ChainDefinition chain, RelayPorts defaultPort) {
-        List<RelayNode> present = new ArrayList<>(chain.relays());
-        List<String> names = orEmpty(relays).stream().map(ChainOptions::nameOf).toList();
-        // A new relay takes the place of one that is left out, if there is any.
-        List<RelayNode> models = new ArrayList<>(chain.relays());
-        models.sort(Comparator.comparing(node -> names.contains(node.relay())));
-        List<RelayNode> given = new ArrayList<>();
-        for (String text : orEmpty(relays)) {
-            String name = nameOf(text);
-            boolean isNew = present.stream().noneMatch(one -> one.relay().equals(name));
-            Optional<RelayNode> model = models.stream()
-                    .filter(other -> isNew
-                            && given.stream().noneMatch(one -> one.relay().equals(name) && one.port() == other.port()))
-                    .findFirst();
-            RelayNode node = relayNode(text, present, model, defaultPort);
-            given.add(node);
-            if (model.isPresent()) {
-                Collections.rotate(models, -1);
-            }
-            present.sort(Comparator.comparing(one -> one.relay().equals(node.relay()) && one.port() == node.port()));
-        }
-        return given;
-    }
-
-    private static String nameOf(String relay) {
-        return relay.replaceFirst("[:,].*", "");
-    }
-
-    /**
-     * What the text and the options leave out stays as the chain has it for this relay.
-     *
-     * @param model the node from which a new relay inherits its ports
-     */
-    private RelayNode relayNode(String text, List<RelayNode> nodes, Optional<RelayNode> model, RelayPorts defaultPort) {
-        Matcher parts = RELAY.matcher(text);
-        if (!parts.matches()) {
-            throw new IllegalArgumentException(RELAY_FORM);
-        }
-        String name = parts.group(1);
-        Optional<Integer> port = Optional.ofNullable(parts.group(2)).map(Integer::valueOf);
-        List<RelayNode> named =
-                nodes.stream().filter(node -> node.relay().equals(name)).toList();
-        Optional<RelayNode> present = named.stream()
-                .filter(node -> port.equals(Optional.of(node.port())))
-                .findFirst()
-                .or(() -> named.stream().findFirst());
-        return new RelayNode(
-                name,
-                port.or(() -> present.map(RelayNode::port))
-                        .orElseGet(() -> defaultPort.choose(name, model.map(RelayNode::port))),
-                rpcPort(parts)
-                        .or(this::givenRpcPort)
-                        .or(() -> present.or(() -> model).map(RelayNode::rpcPort))
-                        .orElse(null));
-    }
-
-    private static Optional<Integer> rpcPort(Matcher relay) {
-        return Optional.ofNullable(relay.group(3))
-                .map(port -> port.equals("off") ? RelayNode.NO_RPC : Integer.parseInt(port));
     }
 
     private Optional<Integer> givenRpcPort() {

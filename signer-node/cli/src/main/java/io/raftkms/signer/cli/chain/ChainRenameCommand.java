@@ -2,47 +2,25 @@ package io.raftkms.signer.cli.chain;
 
 import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.CommandException;
-import io.raftkms.consensus.message.ExitCode;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.message.Remedy;
-import io.raftkms.protocol.signbytes.HeightRoundStep;
-import io.raftkms.signer.admin.api.ChainDefinition;
-import io.raftkms.signer.admin.api.ExitReport;
-import io.raftkms.signer.admin.api.ExitRequest;
-import io.raftkms.signer.admin.api.KeyReport;
-import io.raftkms.signer.admin.api.LedgerReport;
-import io.raftkms.signer.admin.api.RaiseRequest;
-import io.raftkms.signer.admin.api.RenameReport;
-import io.raftkms.signer.admin.api.RenameRequest;
-import io.raftkms.signer.admin.calls.AdminRoute;
-import io.raftkms.signer.admin.report.HandedOverMarks;
 import io.raftkms.signer.cli.console.ExitHelp;
 import io.raftkms.signer.cli.options.ChangingCommand;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.operator.chain.ChainClient;
-import io.raftkms.signer.operator.chain.KeyHolders;
-import io.raftkms.signer.operator.connection.MemberConnection;
+import io.raftkms.signer.operator.chain.ChainRenaming;
+import io.raftkms.signer.operator.chain.CommandRun;
 import io.raftkms.signer.operator.host.Environment;
 import io.raftkms.signer.operator.host.TerminalQuestion;
 import io.raftkms.signer.operator.text.Text;
 import java.io.PrintWriter;
-import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/**
- * {@code raftkms chain rename}. Its steps are in an order that lets a repeated command recognize its own work:
- *
- * <ol>
- *   <li>Define the new id without nodes, because a node belongs to one chain only.
- *   <li>Seal and remove the old id.
- *   <li>Give the nodes to the new id.
- *   <li>Enrol the key there. Until then, the new id has no mark.
- * </ol>
- */
+/** {@code raftkms chain rename}. */
 @Command(
         name = "rename",
         description = {
@@ -62,7 +40,7 @@ import picocli.CommandLine.Parameters;
                     + " prompt",
             ExitHelp.NO_LEADER_IN_TIME
         })
-final class ChainRenameCommand extends ChangingCommand<ChainRenameCommand.Result> {
+final class ChainRenameCommand extends ChangingCommand<ChainRenaming.Result> {
     @Parameters(index = "0", paramLabel = "OLD", description = "The current chain id.")
     private String oldId;
 
@@ -79,16 +57,10 @@ final class ChainRenameCommand extends ChangingCommand<ChainRenameCommand.Result
     private boolean hasSigned;
 
     @Mixin
-    private ChainRemoval removal;
+    private RemovalOptions removal;
 
     /** Present if the key returns to an id under which it was sealed. */
     private Optional<Advice> sealed = Optional.empty();
-
-    /**
-     * @param mark of the key on the new chain; null if that is only prepared
-     * @param next the command that lets a prepared chain sign; else null
-     */
-    record Result(String chainId, ChainRemoval.Removed old, LedgerReport.Mark mark, String next, boolean dryRun) {}
 
     ChainRenameCommand(Environment environment) {
         super(environment);
@@ -103,116 +75,10 @@ final class ChainRenameCommand extends ChangingCommand<ChainRenameCommand.Result
     }
 
     @Override
-    protected Result run(ChainClient cluster) {
-        MemberConnection connection = cluster.connection();
-        String publicKey = cluster.defined(oldId).publicKey();
-        boolean isNew = plan(connection, false).mayEnrol() ? isNewChain() : newChain.given();
-        RenameReport plan = plan(connection, isNew);
-        boolean enrols = isNew && plan.mayEnrol();
-        String need = plan.old().removed() ? ExitRequest.NOTHING : ExitRequest.RECORD;
-        ExitRequest exit = new ExitRequest(oldId, publicKey, removal.format(), need, List.of(), false, true);
-        ExitReport planned = connection.onLeader(AdminRoute.EXIT, exit, sameCommand());
-        if (enrols && !planned.already()) {
-            KeyHolders.require(connection, plan.old(), this::say);
-        }
-        removal.confirm(environment, oldId, planned, dryRun());
-
-        ChainRemoval.Removed removed =
-                removeOld(cluster, plan(connection, isNew), exit).with(edits(connection));
-        plan = plan(connection, isNew);
-        ChainDefinition wanted = plan.wanted();
-        if (!dryRun()) {
-            cluster.define(plan.present(), wanted);
-        }
-        if (wanted.maxHeight() != null) {
-            say("warning: " + newId + " keeps max_height " + wanted.maxHeight()
-                    + ", and signs nothing above that height");
-        }
-        LedgerReport.Mark mark = plan.raises() ? raise(connection, publicKey) : plan.mark();
-        if (mark == null && enrols) {
-            if (!dryRun()) {
-                // The members open the key for the new id a moment after they have accepted its definition.
-                KeyHolders.require(connection, wanted, alreadySaid -> {});
-            }
-            mark = newChain.enrol(connection, wanted.key(), dryRun(), sameCommand(), this::say);
-        }
-        if (mark == null) {
-            sealed = KeyHolders.find(connection.ledger().keys(), wanted.key())
-                    .filter(KeyHolders::isSealed)
-                    .map(key -> wayBack(key).at(connection.configuration().file()));
-        }
-        Remedy next = Remedy.run("chain take-over")
-                .with(newId)
-                .at(connection.configuration().file());
-        return new Result(newId, removed, mark, mark == null ? next.toString() : null, dryRun());
-    }
-
-    /** A takeover needs new blocks or a file above the seal, and a chain that waits for this validator gives neither. */
-    private Advice wayBack(KeyReport key) {
-        String file = HandedOverMarks.stateFile(newId, key.publicKey().substring(0, 8)) + "-height-"
-                + key.mark().height() + "-sealed.json";
-        return Advice.of(
-                "If no other signer has used the key on " + newId
-                        + " since then, run these commands on the leader:\n  ",
-                Remedy.run("state export").chain(newId).with("--final", "--yes", "--out", file),
-                "\n  ",
-                Remedy.run("state import").chain(newId).with("--never-used-elsewhere", "--old-signer-stopped", file),
-                "\nIf the chain is halted and waits for this validator, add --chain-waits to the import, and then restart"
-                        + " the node.");
-    }
-
-    private RenameReport plan(MemberConnection connection, boolean isNew) {
-        return connection.call(
-                AdminRoute.PLAN_RENAME, new RenameRequest(oldId, newId, isNew ? Long.valueOf(newChain.first()) : null));
-    }
-
-    /** Reserves the new id, and gives it up again if the removal is refused before the seal. */
-    private ChainRemoval.Removed removeOld(ChainClient cluster, RenameReport plan, ExitRequest exit) {
-        ChainDefinition reservation = plan.reservation();
-        if (reservation != null) {
-            cluster.define(plan.present(), reservation);
-        }
-        try {
-            return removal.run(
-                    environment,
-                    cluster,
-                    Optional.of(plan.old()),
-                    dryRun() ? exit : exit.forReal(),
-                    sameCommand(),
-                    this::say);
-        } catch (CommandException failed) {
-            boolean refused = failed.exitCode() == ExitCode.REFUSED || failed.exitCode() == ExitCode.KEY;
-            ExitRequest look = new ExitRequest(
-                    oldId, exit.publicKey(), exit.format(), ExitRequest.NOTHING, List.of(), false, true);
-            if (refused
-                    && reservation != null
-                    && !dryRun()
-                    && !cluster.connection()
-                            .onLeader(AdminRoute.EXIT, look, sameCommand())
-                            .already()) {
-                cluster.define(reservation, reservation.withRemoved(true));
-            }
-            throw failed;
-        }
-    }
-
-    private LedgerReport.Mark raise(MemberConnection connection, String publicKey) {
-        HeightRoundStep mark = HeightRoundStep.endOf(newChain.first() - 1);
-        if (!dryRun()) {
-            connection.onLeader(AdminRoute.RAISE, RaiseRequest.of(newId, publicKey, mark, true), sameCommand());
-        }
-        return LedgerReport.Mark.of(mark);
-    }
-
-    /** A definition cannot name a Unix socket or an RPC address with a path, so those stay in a member's own file. */
-    private List<String> edits(MemberConnection connection) {
-        return connection.get(AdminRoute.FILE_CHAINS).members().stream()
-                .filter(member -> member.chains() != null
-                        && member.chains().stream().anyMatch(chain -> chain.id().equals(oldId)))
-                .map(member -> "On member " + member.name() + ", change " + oldId + " to " + newId
-                        + " in [[chain]], [[validator]] and chain_ids of raftkms.toml, and reload the member. Until then, "
-                        + newId + " lacks that file's Unix sockets, identity key and RPC addresses with a path.")
-                .toList();
+    protected ChainRenaming.Result run(ChainClient cluster) {
+        CommandRun run = with(cluster);
+        return new ChainRenaming(run, removal.removal(run, oldId, sameCommand()), newId, newChain.first())
+                .rename(newChain.given(), this::isNewChain, advice -> sealed = Optional.of(advice));
     }
 
     private boolean isNewChain() {
@@ -228,7 +94,8 @@ final class ChainRenameCommand extends ChangingCommand<ChainRenameCommand.Result
                         + ", with any signer? Type \"never\" if that chain starts at height 1 and the key has never"
                         + " signed on it. Type \"yes\" if the key has signed, or if you are not sure: ");
         if (!"never".equals(answer) && !"yes".equals(answer)) {
-            throw refused(
+            throw new CommandException(
+                    MessageCode.DEFINITION_REFUSED,
                     "the answer was neither \"never\" nor \"yes\"; nothing was changed",
                     "Run the command again, and type one of the two words. For a new chain that starts at another height, give --new-chain and --initial-height.");
         }
@@ -243,12 +110,8 @@ final class ChainRenameCommand extends ChangingCommand<ChainRenameCommand.Result
         return removal.addTo(same);
     }
 
-    private static CommandException refused(String why, String next) {
-        return new CommandException(MessageCode.DEFINITION_REFUSED, why, next);
-    }
-
     @Override
-    protected void print(Result result, PrintWriter out) {
+    protected void print(ChainRenaming.Result result, PrintWriter out) {
         result.old().print(out);
         if (result.mark() != null) {
             out.println((result.dryRun() ? "would enroll the key on " : "the key is enrolled on ") + newId

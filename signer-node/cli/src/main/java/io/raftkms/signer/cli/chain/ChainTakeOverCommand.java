@@ -1,11 +1,7 @@
 package io.raftkms.signer.cli.chain;
 
 import io.raftkms.consensus.message.Remedy;
-import io.raftkms.consensus.rule.KeyId;
-import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.signer.admin.api.ChainDefinition;
-import io.raftkms.signer.admin.api.EnrolmentReport;
-import io.raftkms.signer.admin.api.LedgerReport;
 import io.raftkms.signer.admin.api.PlanRequest;
 import io.raftkms.signer.admin.api.Statement;
 import io.raftkms.signer.cli.console.ExitHelp;
@@ -16,14 +12,9 @@ import io.raftkms.signer.cli.options.ConfigurationOption;
 import io.raftkms.signer.cli.options.WatchOption;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.config.ConfigurationFile;
-import io.raftkms.signer.home.definitions.ResolvedChain;
 import io.raftkms.signer.operator.chain.ChainClient;
-import io.raftkms.signer.operator.chain.NodeSteps;
-import io.raftkms.signer.operator.chain.TakeOverProgress;
-import io.raftkms.signer.operator.connection.MemberConnection;
+import io.raftkms.signer.operator.chain.TakeOver;
 import io.raftkms.signer.operator.host.Environment;
-import io.raftkms.signer.operator.rpc.ChainReading;
-import io.raftkms.signer.operator.state.MarkChange;
 import io.raftkms.signer.operator.state.StateImport;
 import io.raftkms.signer.operator.text.Text;
 import java.io.PrintWriter;
@@ -38,10 +29,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/**
- * {@code raftkms chain take-over}: gives a prepared chain its first mark, and follows it to its first vote.
- * The member's planner finds out which case applies.
- */
+/** {@code raftkms chain take-over}. */
 @Command(
         name = "take-over",
         description = {
@@ -64,7 +52,7 @@ import picocli.CommandLine.Spec;
             ExitHelp.REFUSED + "the takeover is refused or not confirmed, or no vote was seen in time",
             ExitHelp.NO_LEADER_IN_TIME
         })
-final class ChainTakeOverCommand extends ChangingCommand<ChainTakeOverCommand.Result> {
+final class ChainTakeOverCommand extends ChangingCommand<TakeOver.Result> {
 
     @Parameters(paramLabel = "ID", description = "The chain id.")
     private String id;
@@ -118,13 +106,6 @@ final class ChainTakeOverCommand extends ChangingCommand<ChainTakeOverCommand.Re
     @Option(names = "--no-wait", description = "Do not wait for a vote after the key is enrolled.")
     private boolean noWait;
 
-    /**
-     * @param mark the key signs only above it
-     * @param seen null in a dry run
-     */
-    record Result(
-            String chainId, String publicKey, LedgerReport.Mark mark, boolean dryRun, TakeOverProgress.Seen seen) {}
-
     ChainTakeOverCommand(Environment environment) {
         super(environment);
     }
@@ -146,51 +127,15 @@ final class ChainTakeOverCommand extends ChangingCommand<ChainTakeOverCommand.Re
     }
 
     @Override
-    protected Result run(ChainClient cluster) {
-        MemberConnection connection = cluster.connection();
-        Optional<ChainDefinition> defined = definition(cluster);
-        NodeSteps steps = new NodeSteps(ResolvedChain.of(connection.configuration(), id, defined));
-        ChainReading chain = ChainReading.of(connection, id, watch.addresses(), environment.clock(), this::say);
-        steps.warnings().forEach(warning -> say("warning: " + warning));
-        if (defined.isPresent() && steps.settings().isEmpty()) {
-            // A relay with its own list of chains needs no node in the definition.
-            say("warning: the definition of " + id + " names no validator node; add one with `chain set`");
-        }
-        EnrolmentReport enrolled = enrol(connection, defined, steps);
-        if (dryRun()) {
-            if (!enrolled.already()) {
-                say("Do nothing yet. The takeover will need these steps:\n" + steps.switchOver());
-            }
-            return new Result(id, enrolled.publicKey(), enrolled.mark(), true, null);
-        }
-        say("enrolled: nothing is signed at or below " + Text.mark(enrolled.mark()));
-        if (oldSignerStopped && !enrolled.already()) {
-            say("Make sure that you have taken these steps, and then start the node:\n" + steps.switchOver());
-        }
-        if (chainWaits.given()) {
-            say("Restart the validator node if it has already requested a signature. A node never repeats a request"
-                    + " that was refused.");
-        }
-        KeyId key = new KeyId(id, ConsensusPublicKey.ofHex(enrolled.publicKey()));
-        TakeOverProgress progress =
-                new TakeOverProgress(connection, key, chain, watch.addresses(), steps.settings(), this::say);
-        TakeOverProgress.Seen seen = noWait ? progress.glance() : progress.await(Duration.ofSeconds(seconds));
-        return new Result(id, enrolled.publicKey(), enrolled.mark(), false, seen);
+    protected TakeOver.Result run(ChainClient cluster) {
+        Optional<Duration> limit = noWait ? Optional.empty() : Optional.of(Duration.ofSeconds(seconds));
+        return new TakeOver(with(cluster), id, watch.addresses(), limit)
+                .carryOut(defined ->
+                        enrolment(cluster.connection().configuration().file(), defined));
     }
 
-    /** Empty for a chain in the member's file. */
-    private Optional<ChainDefinition> definition(ChainClient cluster) {
-        boolean inFile = cluster.connection().configuration().chain(id).isPresent()
-                && cluster.definitions()
-                        .chain(id)
-                        .filter(chain -> !chain.removed())
-                        .isEmpty();
-        return inFile ? Optional.empty() : Optional.of(cluster.inUse(id));
-    }
-
-    private EnrolmentReport enrol(MemberConnection connection, Optional<ChainDefinition> defined, NodeSteps steps) {
+    private TakeOver.Enrolment enrolment(Path own, Optional<ChainDefinition> defined) {
         List<Path> paths = stateFiles.stream().map(environment::path).toList();
-        Path own = connection.configuration().file();
         Optional<StateImport> files = paths.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new StateImport(
@@ -210,11 +155,7 @@ final class ChainTakeOverCommand extends ChangingCommand<ChainTakeOverCommand.Re
                 .statingIf(oldSignerStopped, Statement.OLD_SIGNER_STOPPED)
                 .statingIf(watch.watches(), Statement.WATCH_BLOCKS)
                 .dryRunIf(dryRun());
-        MarkChange change = new MarkChange(connection, sameCommand(paths), this::say).showing(steps.switchOver());
-        EnrolmentReport report = files.map(change::from).orElse(change).run(chainWaits.addTo(request));
-        files.flatMap(StateImport::takeDescription).ifPresent(this::say);
-        Optional.ofNullable(report.note()).ifPresent(note -> say("note: " + note));
-        return report;
+        return new TakeOver.Enrolment(chainWaits.addTo(request), files, sameCommand(paths));
     }
 
     private Remedy sameCommand(List<Path> files) {
@@ -230,7 +171,7 @@ final class ChainTakeOverCommand extends ChangingCommand<ChainTakeOverCommand.Re
     }
 
     @Override
-    protected void print(Result result, PrintWriter out) {
+    protected void print(TakeOver.Result result, PrintWriter out) {
         if (result.dryRun()) {
             out.println("would take over " + id + ", and sign only above " + Text.mark(result.mark()));
         } else if (result.seen().block() != null) {

@@ -4,10 +4,12 @@ import io.raftkms.consensus.message.Remedy;
 import io.raftkms.protocol.threshold.KeyShare;
 import io.raftkms.signer.cli.console.PublicKeyArgument;
 import io.raftkms.signer.cli.options.ConfirmedReceivers;
+import io.raftkms.signer.operator.chain.CommandRun;
 import io.raftkms.signer.operator.chain.GivenKey;
+import io.raftkms.signer.operator.chain.KeyPush;
+import io.raftkms.signer.operator.chain.KeySource;
 import io.raftkms.signer.operator.host.Environment;
 import java.nio.file.Path;
-import java.util.List;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -15,7 +17,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** The options with which a command gets a chain's key. */
-public final class KeyOptions {
+final class KeyOptions implements KeySource {
     @Spec(Spec.Target.MIXEE)
     private CommandSpec spec;
 
@@ -48,35 +50,32 @@ public final class KeyOptions {
     @Mixin
     private ConfirmedReceivers receivers = new ConfirmedReceivers();
 
-    /** Fingerprints of new members that the operator has confirmed in advance. */
-    public List<String> to() {
-        return receivers.to();
+    @Override
+    public KeyPush push(CommandRun run) {
+        return new KeyPush(
+                run.cluster().connection(),
+                run.err(),
+                yes,
+                receivers.to(),
+                run.environment().random());
     }
 
+    @Override
     public boolean isGiven() {
         return file != null || publicKey != null;
     }
 
-    public boolean yes() {
+    boolean yes() {
         return yes;
     }
 
-    /** Null without {@code --threshold}. */
+    @Override
     public Integer threshold() {
         return threshold;
     }
 
-    /**
-     * Reads the key, which the caller closes.
-     *
-     * @throws CommandException if the file cannot be used
-     */
-    public GivenKey read(Environment environment) {
-        return read(environment, threshold);
-    }
-
-    /** @param form the threshold that applies, null for a whole key */
-    GivenKey read(Environment environment, Integer form) {
+    @Override
+    public GivenKey read(Environment environment, Integer form) {
         require(isGiven(), "give the key with --key, or name it with --public-key");
         require(file == null || publicKey == null, "give either --key or --public-key");
         checkThreshold();

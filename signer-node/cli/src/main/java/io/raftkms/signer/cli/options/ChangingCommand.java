@@ -1,6 +1,7 @@
 package io.raftkms.signer.cli.options;
 
 import io.raftkms.signer.operator.chain.ChainClient;
+import io.raftkms.signer.operator.chain.CommandRun;
 import io.raftkms.signer.operator.connection.MemberConnection;
 import io.raftkms.signer.operator.host.Environment;
 import picocli.CommandLine.Option;
@@ -25,6 +26,10 @@ public abstract class ChangingCommand<T> extends MemberCommand<T> {
     @Override
     protected final T ask(MemberConnection connection) {
         return run(new ChainClient(connection, dryRun));
+    }
+
+    protected final CommandRun with(ChainClient cluster) {
+        return new CommandRun(environment, cluster, err(), this::usage);
     }
 
     /** In a dry run, the client only checks a change of a definition. The command must skip its other changes itself. */

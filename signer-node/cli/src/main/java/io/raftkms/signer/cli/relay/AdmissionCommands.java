@@ -117,13 +117,11 @@ final class AdmissionCommands {
 
         @Override
         protected AdmitReport run(ChainClient cluster) {
-            AdmitRequest request = new AdmitRequest(
+            return cluster.admit(new AdmitRequest(
                     RelayCommands.nameOf(this, name),
                     RelayCommands.fingerprint(this, "--fingerprint", fingerprint),
                     replace,
-                    dryRun());
-            cluster.upgradeIfDue();
-            return cluster.connection().call(AdminRoute.ADMIT_RELAY, request);
+                    dryRun()));
         }
 
         @Override

@@ -1,20 +1,17 @@
 package io.raftkms.signer.cli.relay;
 
-import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.ExitCode;
 import io.raftkms.consensus.names.SocketAddressText;
 import io.raftkms.consensus.tls.RelayIdentity;
 import io.raftkms.signer.admin.api.RevokeReport;
-import io.raftkms.signer.admin.api.RevokeRequest;
-import io.raftkms.signer.admin.calls.AdminRoute;
-import io.raftkms.signer.admin.report.ClusterReport;
-import io.raftkms.signer.admin.report.RelayReport;
 import io.raftkms.signer.cli.console.BaseCommand;
 import io.raftkms.signer.cli.console.ExitHelp;
 import io.raftkms.signer.cli.console.ResultOption;
 import io.raftkms.signer.cli.options.MemberCommand;
 import io.raftkms.signer.cli.options.NewClusterCommand;
-import io.raftkms.signer.operator.chain.NodeSuccession;
+import io.raftkms.signer.operator.chain.ChainClient;
+import io.raftkms.signer.operator.chain.CommandRun;
+import io.raftkms.signer.operator.chain.NodeHosts;
 import io.raftkms.signer.operator.connection.MemberConnection;
 import io.raftkms.signer.operator.homes.AuthorityDirectory;
 import io.raftkms.signer.operator.homes.CertificateAuthority;
@@ -294,34 +291,8 @@ final class RelayCommands {
 
         @Override
         protected RevokeReport ask(MemberConnection connection) {
-            String relay = nameOf(this, name);
-            ClusterReport status = connection.status();
-            List<String> heard =
-                    status.relays().stream().map(RelayReport::name).distinct().toList();
-            // A mistyped name would leave the stolen certificate valid, and the operator reassured.
-            require(
-                    unheard || heard.contains(relay) || isAdmitted(connection, relay),
-                    "no member has heard from relay " + relay + " in the last few minutes"
-                            + (heard.isEmpty() ? "" : ", only from " + String.join(", ", heard))
-                            + "; if the name is right, add --unheard");
-            // The relay's host may be in an intruder's hands, so nothing delays or refuses a revocation.
-            RevokeReport report = connection.call(AdminRoute.REVOKE_RELAY, new RevokeRequest(relay));
-            try {
-                NodeSuccession.warning(new NodeSuccession(connection).dependingOn(relay, status))
-                        .ifPresent(this::say);
-            } catch (CommandException noStatus) {
-                say("note: the remaining nodes could not be checked: "
-                        + noStatus.failures().get(0).detail());
-            }
-            return report;
-        }
-
-        private static boolean isAdmitted(MemberConnection connection, String relay) {
-            try {
-                return connection.get(AdminRoute.RELAYS).admits(relay);
-            } catch (CommandException olderMember) {
-                return false;
-            }
+            CommandRun run = new CommandRun(environment, new ChainClient(connection, false), err(), this::usage);
+            return NodeHosts.revoke(run, nameOf(this, name), unheard);
         }
 
         @Override

@@ -1,40 +1,26 @@
 package io.raftkms.signer.cli.relay;
 
 import io.raftkms.consensus.MemberFaultException;
-import io.raftkms.consensus.PlainCause;
-import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.ExitCode;
-import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.message.Remedy;
-import io.raftkms.consensus.names.HostPort;
 import io.raftkms.consensus.names.SocketAddressText;
-import io.raftkms.consensus.tls.CertificateSubject;
-import io.raftkms.consensus.tls.PemFiles;
-import io.raftkms.consensus.tls.PinnedAuthorities;
-import io.raftkms.consensus.tls.RelayIdentity;
 import io.raftkms.signer.cli.console.BaseCommand;
 import io.raftkms.signer.cli.console.ExitHelp;
 import io.raftkms.signer.cli.console.ResultOption;
 import io.raftkms.signer.config.RelayConfiguration;
-import io.raftkms.signer.operator.homes.RelayHome;
 import io.raftkms.signer.operator.host.Environment;
-import io.raftkms.signer.operator.relay.RelayMove;
+import io.raftkms.signer.operator.relay.RelaySetup;
+import io.raftkms.signer.operator.relay.RelaySetup.Result;
 import io.raftkms.signer.operator.text.Text;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.cert.CertificateException;
-import java.security.cert.X509Certificate;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -62,7 +48,6 @@ public final class RelayInitCommand extends BaseCommand {
     /** The package creates it, and raftkms-relay.service expects the home there. */
     private static final Path PACKAGED_HOME = Path.of("/var/lib/raftkms-relay");
 
-    private static final Duration HANDSHAKE = Duration.ofSeconds(3);
     private static final int MOST_MEMBERS = 32;
 
     @Parameters(paramLabel = "NAME", description = "The relay's name: 1-32 lower-case letters, digits and hyphens.")
@@ -112,23 +97,6 @@ public final class RelayInitCommand extends BaseCommand {
     @Mixin
     private ResultOption result;
 
-    /**
-     * What {@code --json} prints.
-     *
-     * @param fingerprint of the relay's key; null in a dry run for a new home, and so is {@code admit}
-     * @param created false if the home existed
-     * @param caChanged whether an existing home gets other CA certificates
-     * @param admit the command to run on a member
-     */
-    record Result(
-            String name,
-            String directory,
-            String fingerprint,
-            boolean created,
-            boolean caChanged,
-            boolean dryRun,
-            String admit) {}
-
     RelayInitCommand(Environment environment) {
         super(environment);
     }
@@ -149,108 +117,30 @@ public final class RelayInitCommand extends BaseCommand {
                 out != null ? out : Files.isDirectory(PACKAGED_HOME) ? PACKAGED_HOME : Path.of("raftkms-relay"));
         require(move || issued == null, "--tls needs --move");
         require(!move || Files.isDirectory(home), home + " does not exist; give the relay's home with --out");
-        PinnedAuthorities pinned = fetch(peers, pins);
+        RelaySetup setup = new RelaySetup(home, relay, peers, RelaySetup.fetch(peers, pins), dryRun);
         try {
             if (move) {
-                move(new RelayMove(home, relay, peers, pinned));
-                return ExitCode.OK.code();
+                Result moved = setup.move(Optional.ofNullable(environment.path(issued)), environment.random());
+                result.print(moved, text -> printMove(moved, setup.pinned().clusterId(), text));
+            } else {
+                Result made = setup.init(environment.random());
+                result.print(made, text -> print(made, home, text));
             }
-            Result made = Files.exists(home.resolve(RelayConfiguration.CERTIFICATE))
-                    ? keep(relay, pinned, home)
-                    : create(relay, peers, pinned, home);
-            result.print(made, text -> print(made, home, text));
         } catch (IOException e) {
             throw Text.notWritten(home, e);
         }
         return ExitCode.OK.code();
     }
 
-    private void move(RelayMove relay) throws IOException, MemberFaultException {
-        boolean changed = relay.run(Optional.ofNullable(environment.path(issued)), dryRun, environment.random());
-        RelayIdentity own =
-                RelayIdentity.of(RelayMove.certificateIn(relay.home())).orElseThrow();
-        Remedy admit =
-                Remedy.local("cluster relay admit").with(own.name(), "--fingerprint", own.fingerprint(), "--replace");
-        result.print(
-                new Result(
-                        own.name(),
-                        relay.home().toString(),
-                        own.fingerprint(),
-                        false,
-                        changed,
-                        dryRun,
-                        admit.toString()),
-                text -> {
-                    text.println("Relay " + own.name() + (changed && dryRun ? " would move to" : " now belongs to")
-                            + " cluster " + relay.pinned().clusterId() + ".");
-                    if (!dryRun) {
-                        text.println("A running relay follows by itself. Restart it only if it runs an older release.");
-                        text.println(
-                                "If the recovery did not list this relay's key, and a chain of the cluster names the relay,"
-                                        + " run on a member: " + admit);
-                    }
-                });
-    }
-
-    private static PinnedAuthorities fetch(List<SocketAddressText> peers, Set<String> pins) {
-        List<String> reasons = new ArrayList<>();
-        for (SocketAddressText peer : peers) {
-            try {
-                return PinnedAuthorities.fetch(new HostPort(peer.host(), peer.port()), pins, HANDSHAKE);
-            } catch (IOException | CertificateException e) {
-                reasons.add(peer + ": " + PlainCause.of(e));
-            }
+    private static void printMove(Result moved, String clusterId, PrintWriter out) {
+        out.println(
+                "Relay " + moved.name() + (moved.caChanged() && moved.dryRun() ? " would move to" : " now belongs to")
+                        + " cluster " + clusterId + ".");
+        if (!moved.dryRun()) {
+            out.println("A running relay follows by itself. Restart it only if it runs an older release.");
+            out.println("If the recovery did not list this relay's key, and a chain of the cluster names the relay,"
+                    + " run on a member: " + moved.admit());
         }
-        throw new CommandException(MessageCode.RELAY_CA_NOT_FOUND, String.join("; ", reasons));
-    }
-
-    private Result create(String relay, List<SocketAddressText> peers, PinnedAuthorities pinned, Path home)
-            throws IOException {
-        if (dryRun) {
-            requireEmpty(home);
-            return new Result(relay, home.toString(), null, true, false, true, null);
-        }
-        RelayIdentity own = RelayHome.writeWithOwnKey(relay, peers, pinned, environment.random(), home);
-        return new Result(relay, home.toString(), own.fingerprint(), true, false, false, own.admittingCommand());
-    }
-
-    private static void requireEmpty(Path home) throws IOException {
-        if (Files.exists(home)) {
-            try (Stream<Path> entries = Files.list(home)) {
-                if (entries.findAny().isPresent()) {
-                    throw new FileAlreadyExistsException(home.toString());
-                }
-            }
-        }
-    }
-
-    private Result keep(String relay, PinnedAuthorities pinned, Path home) throws IOException, MemberFaultException {
-        X509Certificate certificate = PemFiles.certificates(home.resolve(RelayConfiguration.CERTIFICATE))
-                .get(0);
-        CertificateSubject subject = CertificateSubject.of(certificate);
-        RelayIdentity own = RelayIdentity.of(certificate)
-                .filter(found -> found.name().equals(relay) && subject.isOfCluster(pinned.clusterId()))
-                .orElseThrow(() -> new CommandException(
-                        MessageCode.FILE_EXISTS,
-                        home + " is the home of " + subject.commonName().orElse("another relay") + " of cluster "
-                                + String.join(", ", subject.organizations()) + ", not of relay " + relay
-                                + " of cluster " + pinned.clusterId(),
-                        "After a recovery, add --move. Otherwise, stop that relay and move its home away, or give a"
-                                + " different directory with --out."));
-        Set<X509Certificate> trusted = Set.copyOf(PemFiles.certificates(home.resolve(RelayConfiguration.CA)));
-        boolean caChanged = !trusted.equals(Set.copyOf(pinned.certificates()));
-        if (caChanged && !own.selfSigned()) {
-            throw new CommandException(
-                    MessageCode.FILE_EXISTS,
-                    home + " contains a CA-issued certificate, and its CA certificates do not match the"
-                            + " given fingerprints",
-                    "Renew the certificate with " + Remedy.named("cluster relay renew")
-                            + ", or give a new directory with --out.");
-        }
-        if (caChanged && !dryRun) {
-            RelayHome.replaceAuthorities(home, pinned);
-        }
-        return new Result(relay, home.toString(), own.fingerprint(), false, caChanged, dryRun, own.admittingCommand());
     }
 
     private static void print(Result made, Path home, PrintWriter out) {

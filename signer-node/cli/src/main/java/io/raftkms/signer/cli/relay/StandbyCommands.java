@@ -55,7 +55,7 @@ final class StandbyCommands {
 
         @Override
         protected NodeHosts.Result run(ChainClient cluster) {
-            return new NodeHosts(cluster, dryRun()).addStandby(name, first);
+            return new NodeHosts(cluster).addStandby(name, first);
         }
 
         @Override
@@ -95,7 +95,7 @@ final class StandbyCommands {
 
         @Override
         protected NodeHosts.Result run(ChainClient cluster) {
-            return new NodeHosts(cluster, dryRun()).retire(name);
+            return new NodeHosts(cluster).retire(name);
         }
 
         @Override

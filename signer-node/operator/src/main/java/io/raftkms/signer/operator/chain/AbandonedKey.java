@@ -42,9 +42,7 @@ public record AbandonedKey(String clusterId, KeyFloor old) {
                 || cluster.definitions().chain(chainId).isPresent()) {
             return Optional.empty();
         }
-        List<KeyReport> enrolled = connection.ledger().keys().stream()
-                .filter(key -> key.chainId().equals(chainId))
-                .toList();
+        List<KeyReport> enrolled = KeyHolders.onChain(connection, chainId);
         if (selected.isEmpty() && !enrolled.stream().allMatch(KeyHolders::isSealed)) {
             return Optional.empty();
         }

@@ -5,14 +5,21 @@ import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.message.Placeholder;
 import io.raftkms.consensus.message.Remedy;
+import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.signer.admin.api.AdminJson;
+import io.raftkms.signer.admin.api.AdmitReport;
+import io.raftkms.signer.admin.api.AdmitRequest;
 import io.raftkms.signer.admin.api.ChainDefinition;
 import io.raftkms.signer.admin.api.DefineChainRequest;
 import io.raftkms.signer.admin.api.DefineChainsRequest;
 import io.raftkms.signer.admin.api.DefineChainsRequest.Change;
 import io.raftkms.signer.admin.api.DefinitionsReport;
+import io.raftkms.signer.admin.api.KeyHoldersReport;
+import io.raftkms.signer.admin.api.KeyHoldersRequest;
 import io.raftkms.signer.admin.api.UpgradeRequest;
 import io.raftkms.signer.admin.calls.AdminRoute;
+import io.raftkms.signer.admin.report.HeldShares;
+import io.raftkms.signer.config.ChainSettings;
 import io.raftkms.signer.home.definitions.ChainChanges;
 import io.raftkms.signer.operator.connection.MemberConnection;
 import io.raftkms.signer.operator.text.Text;
@@ -21,6 +28,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /** Reads and changes the cluster's definitions through a running member. Every method fails with {@link CommandException}. */
 public final class ChainClient {
@@ -42,6 +50,10 @@ public final class ChainClient {
 
     public MemberConnection connection() {
         return connection;
+    }
+
+    boolean dryRun() {
+        return dryRun;
     }
 
     /** All definitions that the member has accepted, including the removed ones. They are read again only after a change. */
@@ -74,6 +86,26 @@ public final class ChainClient {
                                     .asOptional()));
         }
         return chain;
+    }
+
+    /** The chains in use, each with the threshold that its shares have now. */
+    public List<ChainDefinition> export(Consumer<String> say) {
+        DefinitionsReport all = definitions();
+        List<String> inFile = connection.configuration().chains().stream()
+                .map(ChainSettings::id)
+                .filter(id -> all.chain(id).isEmpty())
+                .toList();
+        if (!inFile.isEmpty()) {
+            say.accept("Not exported, because they are only in "
+                    + connection.configuration().file() + ": " + String.join(", ", inFile));
+        }
+        boolean anyShares = all.chains().stream().anyMatch(chain -> chain.threshold() != null || chain.next() != null);
+        HeldShares shares =
+                new HeldShares(anyShares ? connection.members(List.of()).members() : List.of());
+        return all.chains().stream()
+                .filter(chain -> !chain.removed())
+                .map(shares::applyTo)
+                .toList();
     }
 
     /**
@@ -143,6 +175,16 @@ public final class ChainClient {
                 .poller()
                 .start(UPGRADE_WAIT, CHECK_INTERVAL)
                 .until(() -> !readAgain().upgradeDue());
+    }
+
+    /** What the members have of this key. */
+    KeyHoldersReport holdersOf(ConsensusPublicKey key) {
+        return connection.call(AdminRoute.KEY_HOLDERS, new KeyHoldersRequest(List.of(key.hex()), List.of()));
+    }
+
+    public AdmitReport admit(AdmitRequest relay) {
+        upgradeIfDue();
+        return connection.call(AdminRoute.ADMIT_RELAY, relay);
     }
 
     private boolean send(ChainDefinition expected, ChainDefinition wanted, boolean onlyCheck) {

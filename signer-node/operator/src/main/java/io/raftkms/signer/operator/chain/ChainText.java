@@ -5,6 +5,7 @@ import io.raftkms.signer.admin.api.ChainDefinition;
 import io.raftkms.signer.admin.api.ChainDefinition.RelayNode;
 import io.raftkms.signer.config.NetworkSetting;
 import io.raftkms.signer.io.ExtraAuthorities;
+import io.raftkms.signer.operator.text.Text;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
@@ -63,6 +64,14 @@ public final class ChainText {
                         old.stream().filter(line -> !now.contains(line)).map(line -> "- " + line),
                         now.stream().filter(line -> !old.contains(line)).map(line -> "+ " + line))
                 .toList();
+    }
+
+    /** The last line of a command that changes several chains. */
+    public static String summary(int changes, boolean dryRun) {
+        if (changes == 0) {
+            return "There is nothing to change.";
+        }
+        return dryRun ? DRY_RUN : "Changed " + Text.counted(changes, "chain") + ".";
     }
 
     private static String fingerprints(String pem) {

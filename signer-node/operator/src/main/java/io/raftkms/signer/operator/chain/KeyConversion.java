@@ -11,8 +11,6 @@ import io.raftkms.signer.admin.api.ChainDraft;
 import io.raftkms.signer.admin.api.DefineChainsRequest.Change;
 import io.raftkms.signer.admin.api.KeyHoldersReport;
 import io.raftkms.signer.admin.api.KeyHoldersReport.Holder;
-import io.raftkms.signer.admin.api.KeyHoldersRequest;
-import io.raftkms.signer.admin.calls.AdminRoute;
 import io.raftkms.signer.config.KeySettings.SoftsignSettings;
 import io.raftkms.signer.home.keys.KeyInventory;
 import io.raftkms.signer.home.keys.StoredKey;
@@ -83,7 +81,7 @@ public final class KeyConversion {
         given.ifPresent(this::requireFitting);
         List<Change> changes = changes();
         changes.forEach(change -> cluster.check(change.expected(), change.wanted()));
-        KeyHoldersReport before = holders();
+        KeyHoldersReport before = cluster.holdersOf(key);
         KeyHoldersReport present = before.inForm(threshold != null);
         requireNoOtherThreshold(present);
         KeyPush.Result pushed = null;
@@ -93,7 +91,7 @@ public final class KeyConversion {
                 try (GivenKey source = given.orElseGet(this::ownWholeKey)) {
                     pushed = push.give(present, List.of(source), dryRun);
                 }
-                present = holders().inForm(threshold != null);
+                present = cluster.holdersOf(key).inForm(threshold != null);
             }
             if (!dryRun) {
                 requireReady(present);
@@ -136,10 +134,6 @@ public final class KeyConversion {
                 .map(one -> new Change(
                         one, new ChainDraft(one).key(one.publicKey(), threshold).definition()))
                 .toList();
-    }
-
-    private KeyHoldersReport holders() {
-        return cluster.connection().call(AdminRoute.KEY_HOLDERS, new KeyHoldersRequest(List.of(key.hex()), List.of()));
     }
 
     private void requireNoOtherThreshold(KeyHoldersReport present) {

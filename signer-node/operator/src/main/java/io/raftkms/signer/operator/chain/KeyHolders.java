@@ -48,6 +48,12 @@ public final class KeyHolders {
                 .findFirst();
     }
 
+    static List<KeyReport> onChain(MemberConnection connection, String chainId) {
+        return connection.ledger().keys().stream()
+                .filter(key -> key.chainId().equals(chainId))
+                .toList();
+    }
+
     public static boolean isSealed(KeyReport key) {
         return key.state().equals(KeyReport.SEALED);
     }

@@ -295,10 +295,7 @@ public final class KnownChains {
         if (ledger == null) {
             ledger = connection.ledger();
         }
-        return ledger.keys().stream()
-                .filter(key ->
-                        key.chainId().equals(chain.id()) && key.publicKey().equals(chain.publicKey()))
-                .findFirst();
+        return KeyHolders.find(ledger.keys(), chain.key());
     }
 
     public ResolvedChain resolve(ChainDefinition chain) {
@@ -307,6 +304,12 @@ public final class KnownChains {
 
     public List<NodeSteps.NodeLine> nodeLines(ChainDefinition chain) {
         return new NodeSteps(resolve(chain)).lines();
+    }
+
+    /** The lines for the nodes that a change adds. */
+    List<NodeSteps.NodeLine> addedNodeLines(ChainDefinition before, ChainDefinition wanted) {
+        List<NodeSteps.NodeLine> old = nodeLines(before);
+        return nodeLines(wanted).stream().filter(line -> !old.contains(line)).toList();
     }
 
     /** Whether the port is in the range from which a relay gets a free port. */

@@ -10,8 +10,13 @@ import io.raftkms.signer.admin.api.ChainDefinition.RelayNode;
 import io.raftkms.signer.admin.api.ChainDraft;
 import io.raftkms.signer.admin.api.DefineChainsRequest;
 import io.raftkms.signer.admin.api.RelayDefinition;
+import io.raftkms.signer.admin.api.RevokeReport;
+import io.raftkms.signer.admin.api.RevokeRequest;
+import io.raftkms.signer.admin.calls.AdminRoute;
 import io.raftkms.signer.admin.report.ClusterReport;
 import io.raftkms.signer.admin.report.LinkFacts;
+import io.raftkms.signer.admin.report.RelayReport;
+import io.raftkms.signer.operator.connection.MemberConnection;
 import io.raftkms.signer.operator.text.Text;
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -20,7 +25,7 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /**
- * Adds a relay to many chains, or takes it out of them. All chains are checked before the first one changes, and a
+ * Adds a relay to many chains, takes it out of them, or revokes it. All chains are checked before the first one changes, and a
  * repetition changes only those that are left. Every method fails with {@link CommandException}.
  */
 public final class NodeHosts {
@@ -44,11 +49,7 @@ public final class NodeHosts {
             if (!inFiles.isEmpty()) {
                 out.println("Configured in the relay's relay.toml, and skipped: " + String.join(", ", inFiles));
             }
-            if (changes.isEmpty()) {
-                out.println("There is nothing to change.");
-            } else {
-                out.println(dryRun ? ChainText.DRY_RUN : "Changed " + Text.counted(changes.size(), "chain") + ".");
-            }
+            out.println(ChainText.summary(changes.size(), dryRun));
         }
     }
 
@@ -56,13 +57,11 @@ public final class NodeHosts {
     public record Change(ChainDefinition before, ChainDefinition chain, List<NodeSteps.NodeLine> nodes) {}
 
     private final ChainClient cluster;
-    private final boolean dryRun;
     private final ClusterReport status;
     private final KnownChains known;
 
-    public NodeHosts(ChainClient cluster, boolean dryRun) {
+    public NodeHosts(ChainClient cluster) {
         this.cluster = cluster;
-        this.dryRun = dryRun;
         this.status = cluster.connection().status();
         this.known = new KnownChains(cluster, status);
     }
@@ -138,6 +137,42 @@ public final class NodeHosts {
                 chain -> new ChainDraft(chain).relays(others(chain, relay)).definition());
     }
 
+    /**
+     * Revokes a relay, and warns about the chains that depend on it.
+     *
+     * @param unheard whether to revoke a name that the cluster does not know
+     */
+    public static RevokeReport revoke(CommandRun run, String relay, boolean unheard) {
+        MemberConnection connection = run.connection();
+        ClusterReport status = connection.status();
+        List<String> heard =
+                status.relays().stream().map(RelayReport::name).distinct().toList();
+        // A mistyped name would leave the stolen certificate valid, and the operator reassured.
+        run.require(
+                unheard || heard.contains(relay) || isAdmitted(connection, relay),
+                "no member has heard from relay " + relay + " in the last few minutes"
+                        + (heard.isEmpty() ? "" : ", only from " + String.join(", ", heard))
+                        + "; if the name is right, add --unheard");
+        // The relay's host may be in an intruder's hands, so nothing delays or refuses a revocation.
+        RevokeReport report = connection.call(AdminRoute.REVOKE_RELAY, new RevokeRequest(relay));
+        try {
+            NodeSuccession.warning(new NodeSuccession(connection).dependingOn(relay, status))
+                    .ifPresent(run::say);
+        } catch (CommandException noStatus) {
+            run.say("note: the remaining nodes could not be checked: "
+                    + noStatus.failures().get(0).detail());
+        }
+        return report;
+    }
+
+    private static boolean isAdmitted(MemberConnection connection, String relay) {
+        try {
+            return connection.get(AdminRoute.RELAYS).admits(relay);
+        } catch (CommandException olderMember) {
+            return false;
+        }
+    }
+
     private Result change(String relay, List<ChainDefinition> chains, UnaryOperator<ChainDefinition> edit) {
         List<Change> changes = new ArrayList<>();
         for (ChainDefinition before : chains) {
@@ -148,9 +183,7 @@ public final class NodeHosts {
                 throw new CommandException(MessageCode.DEFINITION_REFUSED, before.id() + ": " + e.getMessage(), e);
             }
             known.plan(wanted);
-            List<NodeSteps.NodeLine> added = new ArrayList<>(known.nodeLines(wanted));
-            added.removeAll(known.nodeLines(before));
-            changes.add(new Change(before, wanted, added));
+            changes.add(new Change(before, wanted, known.addedNodeLines(before, wanted)));
         }
         if (!changes.isEmpty()) {
             cluster.check(changes.get(0).before(), changes.get(0).chain());
@@ -158,7 +191,7 @@ public final class NodeHosts {
                     .map(change -> new DefineChainsRequest.Change(change.before(), change.chain()))
                     .toList());
         }
-        return new Result(dryRun, changes, inFiles(relay));
+        return new Result(cluster.dryRun(), changes, inFiles(relay));
     }
 
     private List<String> inFiles(String relay) {

@@ -1,14 +1,21 @@
-package io.raftkms.signer.cli.chain;
+package io.raftkms.signer.operator.chain;
 
+import io.raftkms.consensus.message.Advice;
+import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.signer.admin.api.ChainDefinition;
 import io.raftkms.signer.admin.report.ChainStatus;
 import io.raftkms.signer.admin.report.ClusterReport;
 import io.raftkms.signer.admin.report.MemberFacts;
-import io.raftkms.signer.operator.chain.KnownChains;
+import io.raftkms.signer.home.definitions.ResolvedChain;
+import io.raftkms.signer.operator.connection.MemberConnection;
+import io.raftkms.signer.operator.text.Text;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -34,10 +41,60 @@ public record ChainView(
         List<String> unusable,
         List<String> withoutKey,
         List<String> unreachable) {
-    static final String REMOVED = "removed";
+    private static final String REMOVED = "removed";
+
+    /**
+     * What {@code chain show --json} prints.
+     *
+     * @param thresholds for each threshold key of the chain, its threshold and whether the members have verified it
+     */
+    public record Details(
+            ChainView chain, List<NodeSteps.NodeLine> nodes, List<String> warnings, List<String> thresholds) {}
+
+    /** @throws CommandException if the cluster has no such chain */
+    public static Details show(MemberConnection connection, String id) {
+        ClusterReport status = connection.status();
+        KnownChains known = new KnownChains(new ChainClient(connection, true), status);
+        List<ChainView> all = all(known, status);
+        ChainView chain = all.stream()
+                .filter(one -> one.chainId().equals(id))
+                .findFirst()
+                .orElseThrow(() -> new CommandException(
+                        MessageCode.CONFIGURATION_UNKNOWN_CHAIN,
+                        "the cluster has no chain " + id
+                                + Text.meant(
+                                        id, all.stream().map(ChainView::chainId).toList()),
+                        Advice.of(
+                                "To see the chains, run: ",
+                                Remedy.run("chain list").asOptional())));
+        ChainDefinition definition = chain.definition();
+        List<String> thresholds = known.keys(id).values().stream()
+                .flatMap(List::stream)
+                .map(MemberFacts.Key::publicKey)
+                .distinct()
+                .filter(key -> definition == null || key.equals(definition.publicKey()))
+                .flatMap(key -> known.shares().verdict(key).stream())
+                .toList();
+        return definition == null || definition.removed()
+                ? new Details(
+                        chain,
+                        new NodeSteps(ResolvedChain.of(connection.configuration(), id, Optional.ofNullable(definition)))
+                                .lines(),
+                        List.of(),
+                        thresholds)
+                : new Details(chain, known.nodeLines(definition), known.warnings(definition), thresholds);
+    }
+
+    /** Ordered by id. */
+    public static List<ChainView> list(MemberConnection connection, boolean withRemoved) {
+        ClusterReport status = connection.status();
+        return all(new KnownChains(new ChainClient(connection, true), status), status).stream()
+                .filter(chain -> withRemoved || !chain.state().equals(REMOVED))
+                .toList();
+    }
 
     /** Ordered by id; includes removed chains. */
-    static List<ChainView> all(KnownChains known, ClusterReport status) {
+    private static List<ChainView> all(KnownChains known, ClusterReport status) {
         Map<String, ChainStatus> lines = new HashMap<>();
         status.chains().forEach(line -> lines.put(line.chainId(), line));
         Set<String> ids = new TreeSet<>(lines.keySet());
@@ -46,7 +103,7 @@ public record ChainView(
     }
 
     /** The state for people. */
-    String label() {
+    public String label() {
         return status == null ? state : status.label();
     }
 
