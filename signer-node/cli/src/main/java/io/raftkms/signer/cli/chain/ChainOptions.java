@@ -154,28 +154,7 @@ final class ChainOptions implements GivenSettings {
     }
 
     boolean isAnyGiven() {
-        return noRelay
-                || noRelayRpc
-                || noValidator
-                || noRpc
-                || noRpcCa
-                || rpcCa.given()
-                || noMaxHeight
-                || noNetwork
-                || noAddressPrefix
-                || Stream.of(
-                                relays,
-                                relayRpc,
-                                validators,
-                                rpc,
-                                maxHeight,
-                                sharedKey,
-                                network,
-                                addressPrefix,
-                                rawBytes,
-                                guessVotes,
-                                stopOnForeignSignature)
-                        .anyMatch(Objects::nonNull);
+        return !words().isEmpty();
     }
 
     @Override

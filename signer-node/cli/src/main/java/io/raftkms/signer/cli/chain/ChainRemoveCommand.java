@@ -126,7 +126,7 @@ final class ChainRemoveCommand extends ChangingCommand<ChainRemoval.Removed> {
 
     @Override
     protected void print(ChainRemoval.Removed removed, PrintWriter out) {
-        removed.print(out);
+        printRemoved(removed, out);
         if (removed.file() != null) {
             out.println(
                     "Give this file to the next signer before you give that signer the key. If that signer's own file is above "
@@ -134,5 +134,28 @@ final class ChainRemoveCommand extends ChangingCommand<ChainRemoval.Removed> {
                             + ", do not replace it: repeat this command with --state and that file.");
         }
         removed.edits().forEach(out::println);
+    }
+
+    static void printRemoved(ChainRemoval.Removed removed, PrintWriter out) {
+        if (removed.dryRun()) {
+            out.println(
+                    removed.already()
+                            ? removed.chainId() + " is already removed"
+                            : "would remove " + removed.chainId()
+                                    + (removed.mark() == null ? "" : ", and seal its key"));
+            if (removed.state() != null) {
+                out.println("would write its final state, which is now at " + Text.mark(removed.state()));
+            }
+        } else {
+            out.println((removed.already() ? "already removed: " : "removed ") + removed.chainId()
+                    + "; no key file was deleted");
+            if (removed.mark() != null) {
+                out.println("the key is sealed at " + Text.mark(removed.mark()) + ": it can no longer sign on "
+                        + removed.chainId() + " here");
+            }
+        }
+        if (removed.file() != null) {
+            out.println("final state: " + removed.file());
+        }
     }
 }

@@ -112,7 +112,7 @@ final class ChainRenameCommand extends ChangingCommand<ChainRenaming.Result> {
 
     @Override
     protected void print(ChainRenaming.Result result, PrintWriter out) {
-        result.old().print(out);
+        ChainRemoveCommand.printRemoved(result.old(), out);
         if (result.mark() != null) {
             out.println((result.dryRun() ? "would enroll the key on " : "the key is enrolled on ") + newId
                     + ": nothing is signed at or below " + Text.mark(result.mark()));

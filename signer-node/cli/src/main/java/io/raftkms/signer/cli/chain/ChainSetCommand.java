@@ -1,11 +1,13 @@
 package io.raftkms.signer.cli.chain;
 
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.signer.cli.console.ExitHelp;
 import io.raftkms.signer.cli.options.ChangingCommand;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.operator.chain.ChainClient;
 import io.raftkms.signer.operator.chain.ChainText;
 import io.raftkms.signer.operator.chain.ChainUpdate;
+import io.raftkms.signer.operator.chain.KeyConversion;
 import io.raftkms.signer.operator.host.Environment;
 import java.io.PrintWriter;
 import picocli.CommandLine.Command;
@@ -77,7 +79,7 @@ final class ChainSetCommand extends ChangingCommand<ChainUpdate> {
     @Override
     protected void print(ChainUpdate result, PrintWriter out) {
         if (result.conversion() != null) {
-            result.conversion().print(out, dryRun());
+            printConversion(result.conversion(), out);
             return;
         }
         if (!result.changed()) {
@@ -90,6 +92,26 @@ final class ChainSetCommand extends ChangingCommand<ChainUpdate> {
         result.warnings().forEach(warning -> out.println("  " + warning));
         if (dryRun()) {
             out.println(ChainText.DRY_RUN);
+        }
+    }
+
+    private void printConversion(KeyConversion.Result done, PrintWriter out) {
+        if (done.push() != null) {
+            done.push().print(out);
+        }
+        String form = done.threshold() == null ? "the whole key" : "shares, with threshold " + done.threshold();
+        out.println(
+                done.chains().isEmpty()
+                        ? "The cluster already signs with " + form + "."
+                        : "The cluster " + (dryRun() ? "would sign" : "now signs") + " for "
+                                + String.join(", ", done.chains()) + " with " + form + ".");
+        if (dryRun()) {
+            out.println(ChainText.DRY_RUN);
+        } else if (!done.oldFormOn().isEmpty()) {
+            out.println((done.threshold() == null ? "The shares are still on " : "The whole key is still on ")
+                    + String.join(", ", done.oldFormOn())
+                    + ". Check your offline backup of the key, and run on each of these members:");
+            out.println("  " + Remedy.local("key delete").with(done.address(), "--backup-exists"));
         }
     }
 }

@@ -5,6 +5,7 @@ import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.signer.admin.api.RpcAddresses;
+import io.raftkms.signer.admin.calls.Poller;
 import io.raftkms.signer.cli.console.BaseCommand;
 import io.raftkms.signer.marks.evidence.BlockWatch;
 import io.raftkms.signer.marks.evidence.WatchProgress;
@@ -53,8 +54,11 @@ public final class WatchOption {
     @Mixin
     private RpcCaOption ca;
 
+    private Poller poller = Poller.SYSTEM;
+
     /** Reads the file of {@code --rpc-ca}. A command calls this first. */
     public void check(BaseCommand caller) {
+        poller = caller.environment.poller();
         ca.readFor(caller, rpc);
     }
 
@@ -85,7 +89,7 @@ public final class WatchOption {
         String address = ConsensusAddress.of(key).hex();
         Lines err = new Lines(command.commandLine().getErr());
         err.say("watching " + blocks + " blocks of chain " + chainId + " for signatures by " + address);
-        new BlockWatch(nodes(), chainId, BETWEEN, System::nanoTime)
+        new BlockWatch(nodes(), chainId, BETWEEN, poller.nanoTime())
                 .watch(address, blocks, FOR_ONE.multipliedBy(blocks + 2L), err);
     }
 

@@ -4,6 +4,7 @@ import io.raftkms.signer.cli.console.ExitHelp;
 import io.raftkms.signer.cli.options.ChangingCommand;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.operator.chain.ChainClient;
+import io.raftkms.signer.operator.chain.ChainText;
 import io.raftkms.signer.operator.chain.NodeHosts;
 import io.raftkms.signer.operator.host.Environment;
 import java.io.PrintWriter;
@@ -60,7 +61,7 @@ final class StandbyCommands {
 
         @Override
         protected void print(NodeHosts.Result result, PrintWriter out) {
-            result.print(out);
+            printChanges(result, out);
         }
     }
 
@@ -100,7 +101,24 @@ final class StandbyCommands {
 
         @Override
         protected void print(NodeHosts.Result result, PrintWriter out) {
-            result.print(out);
+            printChanges(result, out);
         }
+    }
+
+    private static void printChanges(NodeHosts.Result result, PrintWriter out) {
+        for (NodeHosts.Change change : result.changes()) {
+            out.println(change.chain().id());
+            ChainText.difference(change.before(), change.chain()).forEach(line -> out.println("  " + line));
+            change.nodes().forEach(node -> node.print(out));
+        }
+        if (result.changes().stream()
+                .anyMatch(
+                        change -> change.chain().sharedKey() && !change.before().sharedKey())) {
+            out.println("shared_key lets several nodes request the same validator's votes. No node gets the key.");
+        }
+        if (!result.inFiles().isEmpty()) {
+            out.println("Configured in the relay's relay.toml, and skipped: " + String.join(", ", result.inFiles()));
+        }
+        out.println(ChainText.summary(result.changes().size(), result.dryRun()));
     }
 }

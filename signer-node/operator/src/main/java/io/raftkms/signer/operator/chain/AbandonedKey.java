@@ -28,13 +28,13 @@ import java.util.stream.Collectors;
  *
  * @param clusterId of the new cluster
  */
-public record AbandonedKey(String clusterId, KeyFloor old) {
+record AbandonedKey(String clusterId, KeyFloor old) {
     /**
      * Empty if the removal of a definition or the seal of an enrolled key does the job.
      *
      * @param selected the public key in hex, if the operator has chosen one
      */
-    public static Optional<AbandonedKey> find(ChainClient cluster, String chainId, Optional<String> selected) {
+    static Optional<AbandonedKey> find(ChainClient cluster, String chainId, Optional<String> selected) {
         MemberConnection connection = cluster.connection();
         Path home = connection.configuration().home();
         if (FirstMarks.of(home).recovered().stream()
@@ -71,19 +71,19 @@ public record AbandonedKey(String clusterId, KeyFloor old) {
         return awaited.stream().findFirst().map(key -> new AbandonedKey(record.newClusterId(), key));
     }
 
-    public String publicKey() {
+    String publicKey() {
         return old.publicKey();
     }
 
     /** The key's mark, without a state: the lost cluster may have signed above it. */
-    public ExitReport planned() {
+    ExitReport planned() {
         HeightRoundStep floor = PositionText.read(enrolment().floorWithin())
                 .orElseGet(() -> HeightRoundStep.endOf(enrolment().floorHeight()));
         return new ExitReport(old.publicKey(), LedgerReport.Mark.of(floor), false, null, null, null, List.of());
     }
 
     /** Fails with {@link CommandException}. */
-    public void seal(ChainClient cluster) {
+    void seal(ChainClient cluster) {
         cluster.upgradeIfDue();
         RecoverReport reply = cluster.connection()
                 .call(AdminRoute.INHERIT_SEALS, new RecoverRequest(clusterId, List.of(enrolment())));

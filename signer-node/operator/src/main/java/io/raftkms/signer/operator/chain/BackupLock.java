@@ -17,7 +17,7 @@ import java.nio.file.StandardOpenOption;
  * Lets one run of {@code chain rotate} at a time use a backup file. Two runs would each generate a key, and the backup could
  * keep the key that the cluster did not get. The operating system releases the lock of a run that is killed.
  */
-public final class BackupLock implements AutoCloseable {
+final class BackupLock implements AutoCloseable {
     private final Path file;
     private final FileChannel channel;
 
@@ -27,7 +27,7 @@ public final class BackupLock implements AutoCloseable {
     }
 
     /** @throws CommandException {@code ROTATION_REFUSED} if another run has the lock, or {@code FILE_NOT_WRITTEN} */
-    public static BackupLock acquire(Path backup) {
+    static BackupLock acquire(Path backup) {
         Path file = backup.resolveSibling("." + backup.getFileName() + ".lock");
         try {
             FileChannel channel = FileChannel.open(

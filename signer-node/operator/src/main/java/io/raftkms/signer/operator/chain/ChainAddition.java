@@ -180,7 +180,7 @@ public record ChainAddition(
             try {
                 return ofNextKey(chain, present, given, known);
             } catch (IllegalArgumentException e) {
-                throw run.usage(e.getMessage());
+                throw run.usage(String.valueOf(e.getMessage()));
             }
         }
         if (given.isExpanded() && given.threshold() == null) {
@@ -206,7 +206,7 @@ public record ChainAddition(
             }
         } catch (IllegalArgumentException e) {
             if (from == null) {
-                throw run.usage(e.getMessage());
+                throw run.usage(String.valueOf(e.getMessage()));
             }
             throw new CommandException(MessageCode.DEFINITION_REFUSED, e.getMessage(), e);
         }

@@ -121,7 +121,7 @@ public record ChainAdoption(CommandRun run, List<String> ids, Runnable confirm) 
             requireNoLimitForRelays(wanted, known);
             return wanted;
         } catch (IllegalArgumentException e) {
-            throw staysInFile(e.getMessage());
+            throw staysInFile(String.valueOf(e.getMessage()));
         }
     }
 

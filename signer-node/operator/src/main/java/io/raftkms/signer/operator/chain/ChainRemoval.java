@@ -15,8 +15,6 @@ import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.marks.export.ExportFormat;
 import io.raftkms.signer.operator.connection.MemberConnection;
 import io.raftkms.signer.operator.state.ExportFile;
-import io.raftkms.signer.operator.text.Text;
-import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -71,27 +69,6 @@ public record ChainRemoval(
             List<String> edits) {
         Removed with(List<String> left) {
             return new Removed(chainId, mark, file, already, dryRun, state, left);
-        }
-
-        public void print(PrintWriter out) {
-            if (dryRun) {
-                out.println(
-                        already
-                                ? chainId + " is already removed"
-                                : "would remove " + chainId + (mark == null ? "" : ", and seal its key"));
-                if (state != null) {
-                    out.println("would write its final state, which is now at " + Text.mark(state));
-                }
-            } else {
-                out.println((already ? "already removed: " : "removed ") + chainId + "; no key file was deleted");
-                if (mark != null) {
-                    out.println("the key is sealed at " + Text.mark(mark) + ": it can no longer sign on " + chainId
-                            + " here");
-                }
-            }
-            if (file != null) {
-                out.println("final state: " + file);
-            }
         }
     }
 

@@ -66,7 +66,7 @@ public record ChainRenaming(CommandRun run, ChainRemoval removal, String newId, 
         RenameReport plan = plan(isNew);
         boolean enrols = isNew && plan.mayEnrol();
         String need = plan.old().removed() ? ExitRequest.NOTHING : ExitRequest.RECORD;
-        ExitRequest exit = new ExitRequest(oldId, publicKey, removal.format(), need, List.of(), false, true);
+        ExitRequest exit = planned(publicKey, need);
         ExitReport planned = removal.send(exit);
         if (enrols && !planned.already()) {
             KeyHolders.require(connection, plan.old(), run::say);
@@ -117,6 +117,10 @@ public record ChainRenaming(CommandRun run, ChainRemoval removal, String newId, 
                         + " the node.");
     }
 
+    private ExitRequest planned(String publicKey, String need) {
+        return new ExitRequest(removal.id(), publicKey, removal.format(), need, List.of(), false, true);
+    }
+
     private RenameReport plan(boolean isNew) {
         return run.connection()
                 .call(
@@ -134,8 +138,7 @@ public record ChainRenaming(CommandRun run, ChainRemoval removal, String newId, 
             return removal.carryOut(Optional.of(plan.old()), exit);
         } catch (CommandException failed) {
             boolean refused = failed.exitCode() == ExitCode.REFUSED || failed.exitCode() == ExitCode.KEY;
-            ExitRequest look = new ExitRequest(
-                    removal.id(), exit.publicKey(), exit.format(), ExitRequest.NOTHING, List.of(), false, true);
+            ExitRequest look = planned(exit.publicKey(), ExitRequest.NOTHING);
             if (refused
                     && reservation != null
                     && !run.dryRun()

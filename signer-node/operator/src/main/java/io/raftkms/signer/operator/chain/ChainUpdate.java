@@ -31,7 +31,7 @@ public record ChainUpdate(
         try {
             wanted = settings.applyTo(before, known.defaultPorts(id));
         } catch (IllegalArgumentException e) {
-            throw run.usage(e.getMessage());
+            throw run.usage(String.valueOf(e.getMessage()));
         }
         known.requireAllowed(wanted);
         new NodeSuccession(run.connection())

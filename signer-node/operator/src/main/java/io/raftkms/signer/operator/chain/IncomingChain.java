@@ -16,20 +16,20 @@ import java.util.function.Supplier;
  * @param stateFiles the old signer's, for {@code chain take-over}
  * @param notes what the operator should know, one sentence each
  */
-public record IncomingChain(
+record IncomingChain(
         String id, Key key, FileChain settings, List<String> nodes, List<Path> stateFiles, List<String> notes) {
     /** Where the old signer has the key. */
     sealed interface Key {}
 
     /** @param read fails with a {@code CommandException}; the caller closes the key */
-    public record InFile(Supplier<GivenKey> read) implements Key {}
+    record InFile(Supplier<GivenKey> read) implements Key {}
 
-    public record InDevice(DeviceKey device) implements Key {}
+    record InDevice(DeviceKey device) implements Key {}
 
     record Unknown() implements Key {}
 
     /** A chain that only the options describe. */
-    public static IncomingChain named(String id) {
+    static IncomingChain named(String id) {
         return new IncomingChain(id, new Unknown(), defaults(id), List.of(), List.of(), List.of());
     }
 
@@ -37,16 +37,16 @@ public record IncomingChain(
         return new FileChain(id, 1, List.of(), List.of(), List.of(), false, false, false, false, null, null, null);
     }
 
-    public List<ValidatorAddress.Tcp> tcpNodes() {
+    List<ValidatorAddress.Tcp> tcpNodes() {
         return nodes.stream().flatMap(node -> tcp(node).stream()).distinct().toList();
     }
 
     /** The first node that a definition cannot name, such as a node on a Unix socket. */
-    public Optional<String> otherNode() {
+    Optional<String> otherNode() {
         return nodes.stream().filter(node -> tcp(node).isEmpty()).findFirst();
     }
 
-    public static Optional<ValidatorAddress.Tcp> tcp(String address) {
+    static Optional<ValidatorAddress.Tcp> tcp(String address) {
         return ValidatorAddress.parse(address, Path.of("/"))
                 .filter(ValidatorAddress.Tcp.class::isInstance)
                 .map(ValidatorAddress.Tcp.class::cast);

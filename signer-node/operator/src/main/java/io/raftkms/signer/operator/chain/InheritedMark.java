@@ -12,11 +12,11 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /** Finds the command that enrolls a key from an earlier cluster. {@link FirstMarks} refuses a takeover of such a key. */
-public final class InheritedMark {
+final class InheritedMark {
     private InheritedMark() {}
 
     /** Returns the command, if {@code cluster recover} or {@code cluster grow} created the home for this key. */
-    public static Optional<Remedy> command(Path home, ChainDefinition chain) {
+    static Optional<Remedy> command(Path home, ChainDefinition chain) {
         try {
             return HomeOrigin.in(home)
                     .filter(origin -> origin.keys().contains(new ChainKey(chain.id(), chain.publicKey())))

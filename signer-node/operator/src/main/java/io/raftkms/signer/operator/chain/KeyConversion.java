@@ -18,7 +18,6 @@ import io.raftkms.signer.signing.keys.KeyFaultException;
 import io.raftkms.signer.signing.keys.Passphrases;
 import io.raftkms.signer.signing.keys.SecretFile;
 import io.raftkms.signer.signing.keys.SoftsignKeyFile;
-import java.io.PrintWriter;
 import java.util.List;
 import java.util.Optional;
 
@@ -37,27 +36,7 @@ public final class KeyConversion {
      * @param oldFormOn names of the members that still store the form that no longer signs
      */
     public record Result(
-            String address, Integer threshold, List<String> chains, KeyPush.Result push, List<String> oldFormOn) {
-        public void print(PrintWriter out, boolean dryRun) {
-            if (push != null) {
-                push.print(out);
-            }
-            String form = threshold == null ? "the whole key" : "shares, with threshold " + threshold;
-            out.println(
-                    chains.isEmpty()
-                            ? "The cluster already signs with " + form + "."
-                            : "The cluster " + (dryRun ? "would sign" : "now signs") + " for "
-                                    + String.join(", ", chains) + " with " + form + ".");
-            if (dryRun) {
-                out.println(ChainText.DRY_RUN);
-            } else if (!oldFormOn.isEmpty()) {
-                out.println((threshold == null ? "The shares are still on " : "The whole key is still on ")
-                        + String.join(", ", oldFormOn)
-                        + ". Check your offline backup of the key, and run on each of these members:");
-                out.println("  " + Remedy.local("key delete").with(address, "--backup-exists"));
-            }
-        }
-    }
+            String address, Integer threshold, List<String> chains, KeyPush.Result push, List<String> oldFormOn) {}
 
     private final ChainClient cluster;
     private final ChainDefinition chain;

@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Checks that the members can sign with a key, before a command makes the validator depend on that. */
-public final class KeyHolders {
+final class KeyHolders {
     /** A member opens a key a moment after it has accepted the definition. */
     private static final Duration PATIENCE = Duration.ofSeconds(3);
 
@@ -24,7 +24,7 @@ public final class KeyHolders {
      *
      * @throws CommandException {@code TAKE_OVER_REFUSED} if a member that answers cannot use the key, or no link could work
      */
-    public static void require(MemberConnection connection, ChainDefinition chain, Consumer<String> say) {
+    static void require(MemberConnection connection, ChainDefinition chain, Consumer<String> say) {
         Poller.Wait wait = connection.poller().start(PATIENCE);
         while (true) {
             KeyReadiness readiness =
@@ -41,7 +41,7 @@ public final class KeyHolders {
     }
 
     /** The key among the enrolled ones. */
-    public static Optional<KeyReport> find(List<KeyReport> enrolled, KeyId key) {
+    static Optional<KeyReport> find(List<KeyReport> enrolled, KeyId key) {
         return enrolled.stream()
                 .filter(one -> one.chainId().equals(key.chainId())
                         && one.publicKey().equals(key.publicKey().hex()))
@@ -54,7 +54,7 @@ public final class KeyHolders {
                 .toList();
     }
 
-    public static boolean isSealed(KeyReport key) {
+    static boolean isSealed(KeyReport key) {
         return key.state().equals(KeyReport.SEALED);
     }
 

@@ -3,6 +3,7 @@ package io.raftkms.signer.operator.chain;
 import io.raftkms.consensus.MemberSettings;
 import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.CommandException.Failure;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.signer.admin.api.KeyGift;
@@ -40,8 +41,12 @@ import java.util.function.Supplier;
 /**
  * Pushes keys through the member of this host: lists the receivers with their fingerprints, asks the operator, and has the
  * member send the keys. Every method fails with {@link CommandException}, and can then be repeated.
+ *
+ * @param err for the list of receivers
+ * @param yes whether the operator has confirmed in advance the receivers that the member knows
+ * @param to fingerprints of the other receivers that the operator has confirmed in advance
  */
-public final class KeyPush {
+public record KeyPush(MemberConnection connection, PrintWriter err, boolean yes, List<String> to, SecureRandom random) {
     private static final TerminalQuestion QUESTION = new TerminalQuestion(MessageCode.KEY_PUSH_NOT_CONFIRMED, "--yes");
     static final String PROMPT = "Type yes to send: ";
     private static final Duration LIMIT = Duration.ofMinutes(2);
@@ -60,16 +65,6 @@ public final class KeyPush {
                     .filter(one -> one.unreachable() != null)
                     .map(Receiver::name)
                     .toList();
-        }
-
-        /** The command with which another holder consents to a key share for this member. */
-        public Remedy consent(String name) {
-            return repair(
-                    name,
-                    members.stream()
-                            .filter(one -> one.name().equals(name) && one.hostFingerprint() != null)
-                            .map(Receiver::hostFingerprint)
-                            .findFirst());
         }
 
         public void print(PrintWriter out) {
@@ -110,25 +105,6 @@ public final class KeyPush {
 
     /** @param commands by the name of the member on which each runs; as many as the threshold are needed */
     public record Repair(String member, int threshold, Map<String, String> commands) {}
-
-    private final MemberConnection connection;
-    private final PrintWriter err;
-    private final boolean yes;
-    private final List<String> to;
-    private final SecureRandom random;
-
-    /**
-     * @param err for the list of receivers
-     * @param yes whether the operator has confirmed in advance the receivers that the member knows
-     * @param to fingerprints of the other receivers that the operator has confirmed in advance
-     */
-    public KeyPush(MemberConnection connection, PrintWriter err, boolean yes, List<String> to, SecureRandom random) {
-        this.connection = connection;
-        this.err = err;
-        this.yes = yes;
-        this.to = to;
-        this.random = random;
-    }
 
     /** Gives the members these keys. A member that is unreachable is no failure unless a key is split. */
     public Result give(List<GivenKey> keys, boolean dryRun) {
@@ -184,7 +160,8 @@ public final class KeyPush {
     }
 
     private Result complete(List<String> chains, Predicate<Holder> receives, boolean dryRun, Consumer<Result> partly) {
-        try (PushPlan plan = plan(new KeyHoldersRequest(List.of(), chains), receives)) {
+        KeyHoldersReport holders = connection.call(AdminRoute.KEY_HOLDERS, new KeyHoldersRequest(List.of(), chains));
+        try (PushPlan plan = new PushPlan(holders, receives, random)) {
             plan.report().chains().forEach(plan::add);
             plan.report().unused().forEach(plan::addUnused);
             plan.problems().addAll(refusals(plan));
@@ -204,23 +181,16 @@ public final class KeyPush {
         try {
             return push.get();
         } catch (CommandException e) {
-            throw new CommandException(e.failures().stream()
-                    .map(one -> one.code() == MessageCode.KEY_NOT_STORED
-                            ? CommandException.Failure.of(
-                                    one.code(),
-                                    one.detail(),
-                                    Advice.of(
-                                            undone + " ",
-                                            one.toDo().isPresent()
-                                                    ? one.advice()
-                                                    : "Fix this, and repeat the command."))
-                            : one)
-                    .toList());
+            throw new CommandException(
+                    e.failures().stream().map(one -> withUndone(one, undone)).toList());
         }
     }
 
-    private PushPlan plan(KeyHoldersRequest request, Predicate<Holder> receives) {
-        return new PushPlan(connection.call(AdminRoute.KEY_HOLDERS, request), receives, random);
+    private static Failure withUndone(Failure one, String undone) {
+        Object toDo = one.toDo().isPresent() ? one.advice() : "Fix this, and repeat the command.";
+        return one.code() == MessageCode.KEY_NOT_STORED
+                ? Failure.of(one.code(), one.detail(), Advice.of(undone + " ", toDo))
+                : one;
     }
 
     private static List<String> refusals(PushPlan plan) {
@@ -449,8 +419,7 @@ public final class KeyPush {
     private static void requireNone(Collection<String> problems, String toDo) {
         if (!problems.isEmpty()) {
             throw new CommandException(problems.stream()
-                    .map(why ->
-                            new CommandException.Failure(MessageCode.KEY_NOT_STORED, why, Optional.ofNullable(toDo)))
+                    .map(why -> new Failure(MessageCode.KEY_NOT_STORED, why, Optional.ofNullable(toDo)))
                     .toList());
         }
     }

@@ -44,7 +44,7 @@ import java.util.stream.IntStream;
  * All chains as a command found them at its start: those that the cluster defines, and those that are only in the files of
  * members and relays. A command that changes several chains records each with {@link #plan}, so that they cannot conflict.
  */
-public final class KnownChains {
+final class KnownChains {
     /**
      * Away from the ports near 26658. The node of a chain that has not moved yet can listen there, and a relay that dials
      * it would compete with that chain's signer.
@@ -69,12 +69,12 @@ public final class KnownChains {
     private LedgerReport ledger;
 
     /** Reads the members' keys and links only for these chains, and for the chains that the cluster does not define. */
-    public KnownChains(ChainClient cluster, Collection<String> ids) {
+    KnownChains(ChainClient cluster, Collection<String> ids) {
         this(cluster, cluster.definitions(), cluster.connection().members(ids));
     }
 
     /** For a command that needs the keys and links of every chain. */
-    public KnownChains(ChainClient cluster, ClusterReport status) {
+    KnownChains(ChainClient cluster, ClusterReport status) {
         this(cluster, cluster.definitions(), MembersReport.of(status));
     }
 
@@ -95,32 +95,32 @@ public final class KnownChains {
         }
     }
 
-    public MembersReport status() {
+    MembersReport status() {
         return status;
     }
 
-    public Path file() {
+    Path file() {
         return file.file();
     }
 
     /** The members that should have keys, ordered by name. */
-    public List<ClusterReport.Member> holders() {
+    List<ClusterReport.Member> holders() {
         return status.members().stream()
                 .filter(member -> !member.witness() && !"listener".equals(member.role()))
                 .sorted(Comparator.comparing(ClusterReport.Member::name))
                 .toList();
     }
 
-    public Path home() {
+    Path home() {
         return file.home();
     }
 
-    public HeldShares shares() {
+    HeldShares shares() {
         return shares;
     }
 
     /** Whether all members run on one host, so that a loopback address means the same for each. */
-    public boolean isOnOneHost() {
+    boolean isOnOneHost() {
         return status.members().stream()
                         .map(member -> member.address().replaceFirst(":[0-9]+$", ""))
                         .distinct()
@@ -129,17 +129,17 @@ public final class KnownChains {
     }
 
     /** Includes removed chains, and what was planned. */
-    public Optional<ChainDefinition> definition(String id) {
+    Optional<ChainDefinition> definition(String id) {
         return Optional.ofNullable(planned.get(id));
     }
 
     /** Ordered by id; includes removed chains. */
-    public Collection<ChainDefinition> definitions() {
+    Collection<ChainDefinition> definitions() {
         return planned.values();
     }
 
     /** The members that answer and have a key of this chain. */
-    public Map<String, List<MemberFacts.Key>> keys(String id) {
+    Map<String, List<MemberFacts.Key>> keys(String id) {
         Map<String, List<MemberFacts.Key>> keys = new TreeMap<>();
         for (ClusterReport.Member member : status.answering()) {
             member.facts().keys().stream()
@@ -148,13 +148,6 @@ public final class KnownChains {
                             .add(key));
         }
         return keys;
-    }
-
-    /** Whether the cluster does not define the chain, and a member's file has a key for it. */
-    boolean isOnlyInFiles(String id) {
-        return planned.containsKey(id)
-                ? hasYielded(planned.get(id))
-                : !file.keysOf(id).isEmpty() || !keys(id).isEmpty();
     }
 
     /** A member has keys for a removed chain only if its file applies again. The asked member has seen the removal. */
@@ -168,13 +161,16 @@ public final class KnownChains {
     }
 
     /** As {@link #definition}, but empty if a removed definition has yielded to the file. */
-    public Optional<ChainDefinition> inForce(String id) {
+    Optional<ChainDefinition> inForce(String id) {
         return definition(id).filter(chain -> !hasYielded(chain));
     }
 
     /** @throws CommandException if a definition would replace the settings in the members' files */
-    public void requireNotInFiles(String id) {
-        if (isOnlyInFiles(id)) {
+    void requireNotInFiles(String id) {
+        boolean onlyInFiles = planned.containsKey(id)
+                ? hasYielded(planned.get(id))
+                : !file.keysOf(id).isEmpty() || !keys(id).isEmpty();
+        if (onlyInFiles) {
             throw new CommandException(
                     MessageCode.DEFINITION_REFUSED,
                     id + " is configured in the raftkms.toml of a member",
@@ -187,7 +183,7 @@ public final class KnownChains {
     }
 
     /** @throws CommandException if the change replaces a key, or takes the node of another chain */
-    public void requireAllowed(ChainDefinition wanted) {
+    void requireAllowed(ChainDefinition wanted) {
         ChainChanges.requireAllowed(planned.values(), wanted);
         List<String> kept = definition(wanted.id()).map(ChainChanges::nodes).orElse(List.of());
         for (String node : ChainChanges.nodes(wanted)) {
@@ -199,7 +195,7 @@ public final class KnownChains {
     }
 
     /** As {@link #requireAllowed}; later checks then see the chain like this. */
-    public void plan(ChainDefinition wanted) {
+    void plan(ChainDefinition wanted) {
         requireAllowed(wanted);
         planned.put(wanted.id(), wanted);
     }
@@ -209,7 +205,7 @@ public final class KnownChains {
      * link, or else the inherited one, or else a free one. The function throws {@link CommandException} if no single port
      * stands for its links.
      */
-    public RelayPorts defaultPorts(String id) {
+    RelayPorts defaultPorts(String id) {
         Iterator<Integer> free = freePorts();
         return (relay, inherited) -> presentPort(relay, id)
                 .or(() -> formerPort(relay, id))
@@ -225,7 +221,7 @@ public final class KnownChains {
     }
 
     /** A free port for advice. No other chain of this command gets it. */
-    public int proposePort() {
+    int proposePort() {
         int port = freePorts().next();
         proposedPorts.add(port);
         return port;
@@ -291,18 +287,18 @@ public final class KnownChains {
     }
 
     /** The chain's key in the ledger; empty if it is not enrolled. The status would leave out the key of a removed chain. */
-    public Optional<KeyReport> enrolled(ChainDefinition chain) {
+    Optional<KeyReport> enrolled(ChainDefinition chain) {
         if (ledger == null) {
             ledger = connection.ledger();
         }
         return KeyHolders.find(ledger.keys(), chain.key());
     }
 
-    public ResolvedChain resolve(ChainDefinition chain) {
+    ResolvedChain resolve(ChainDefinition chain) {
         return ResolvedChain.of(file, chain);
     }
 
-    public List<NodeSteps.NodeLine> nodeLines(ChainDefinition chain) {
+    List<NodeSteps.NodeLine> nodeLines(ChainDefinition chain) {
         return new NodeSteps(resolve(chain)).lines();
     }
 
@@ -318,7 +314,7 @@ public final class KnownChains {
     }
 
     /** What is allowed in this definition, but will keep the chain from working as the operator expects. */
-    public List<String> warnings(ChainDefinition chain) {
+    List<String> warnings(ChainDefinition chain) {
         List<String> warnings = new ArrayList<>();
         chain.namedNetwork()
                 .flatMap(named ->

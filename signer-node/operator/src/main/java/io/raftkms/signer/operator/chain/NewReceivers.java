@@ -22,23 +22,14 @@ import java.util.function.BiPredicate;
 /**
  * Has the operator confirm receivers before a command needs them, and tells the member of this host. It asks at most
  * one question, and none about a known receiver. It sends no key. Every method fails with {@link CommandException}.
+ *
+ * @param to fingerprints that the operator has confirmed in advance; if there are any, nothing is asked
  */
-public final class NewReceivers {
+public record NewReceivers(MemberConnection connection, PrintWriter err, List<String> to) {
     private static final TerminalQuestion QUESTION = new TerminalQuestion(MessageCode.KEY_PUSH_NOT_CONFIRMED, "--to");
 
     /** For a new member to start its services, and to learn that it is a voter. */
     private static final Duration STARTING = Duration.ofSeconds(30);
-
-    private final MemberConnection connection;
-    private final PrintWriter err;
-    private final List<String> to;
-
-    /** @param to fingerprints that the operator has confirmed in advance; if there are any, nothing is asked */
-    public NewReceivers(MemberConnection connection, PrintWriter err, List<String> to) {
-        this.connection = connection;
-        this.err = err;
-        this.to = to;
-    }
 
     /** Confirms a running member that is not in the cluster yet. */
     void confirmJoiner(MemberSettings.Member joiner) {

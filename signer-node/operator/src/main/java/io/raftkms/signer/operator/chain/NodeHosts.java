@@ -18,7 +18,6 @@ import io.raftkms.signer.admin.report.LinkFacts;
 import io.raftkms.signer.admin.report.RelayReport;
 import io.raftkms.signer.operator.connection.MemberConnection;
 import io.raftkms.signer.operator.text.Text;
-import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -34,24 +33,7 @@ public final class NodeHosts {
      *
      * @param inFiles the chains that the relay serves from its relay.toml; they are not changed
      */
-    public record Result(boolean dryRun, List<Change> changes, List<String> inFiles) {
-        public void print(PrintWriter out) {
-            for (Change change : changes) {
-                out.println(change.chain().id());
-                ChainText.difference(change.before(), change.chain()).forEach(line -> out.println("  " + line));
-                change.nodes().forEach(node -> node.print(out));
-            }
-            if (changes.stream()
-                    .anyMatch(change ->
-                            change.chain().sharedKey() && !change.before().sharedKey())) {
-                out.println("shared_key lets several nodes request the same validator's votes. No node gets the key.");
-            }
-            if (!inFiles.isEmpty()) {
-                out.println("Configured in the relay's relay.toml, and skipped: " + String.join(", ", inFiles));
-            }
-            out.println(ChainText.summary(changes.size(), dryRun));
-        }
-    }
+    public record Result(boolean dryRun, List<Change> changes, List<String> inFiles) {}
 
     /** @param nodes the lines for the nodes that the change adds */
     public record Change(ChainDefinition before, ChainDefinition chain, List<NodeSteps.NodeLine> nodes) {}

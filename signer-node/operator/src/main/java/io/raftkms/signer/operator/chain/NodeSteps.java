@@ -4,9 +4,7 @@ import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.names.SocketAddressText;
 import io.raftkms.protocol.network.Network;
-import io.raftkms.signer.admin.api.ChainDefinition;
 import io.raftkms.signer.admin.api.ChainDefinition.RelayNode;
-import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.config.ValidatorSettings;
 import io.raftkms.signer.home.definitions.ResolvedChain;
 import io.raftkms.signer.operator.homes.KeyFileStep;
@@ -51,11 +49,6 @@ public final class NodeSteps {
     public NodeSteps(ResolvedChain chain) {
         this.chain = chain;
         this.network = chain.nodeNetwork();
-    }
-
-    /** @param file the configuration of the member that the command asks */
-    public static NodeSteps of(Configuration file, ChainDefinition chain) {
-        return new NodeSteps(ResolvedChain.of(file, chain));
     }
 
     /** One paragraph for each node, with its setting. Empty if the chain names no node. */

@@ -24,7 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Finds the chains that would lose their only working node, for every command that takes a node away. */
-public final class NodeSuccession {
+final class NodeSuccession {
     /** Long enough for the next reports of the relays, and too short for a node that lags to pass. */
     private static final Duration PATIENCE = Duration.ofSeconds(3);
 
@@ -33,7 +33,7 @@ public final class NodeSuccession {
     private final MemberConnection connection;
     private final Map<String, Boolean> following = new HashMap<>();
 
-    public NodeSuccession(MemberConnection connection) {
+    NodeSuccession(MemberConnection connection) {
         this.connection = connection;
     }
 
@@ -43,7 +43,7 @@ public final class NodeSuccession {
      *
      * @param status from a moment at which the relay still served its nodes
      */
-    public List<String> dependingOn(String relay, ClusterReport status) {
+    List<String> dependingOn(String relay, ClusterReport status) {
         Map<String, Set<String>> leaving = new HashMap<>();
         status.relays().stream()
                 .filter(heard -> heard.name().equals(relay))
@@ -53,7 +53,7 @@ public final class NodeSuccession {
     }
 
     /** A warning if a change keeps some of a chain's nodes, but not the one that works. */
-    public Optional<String> warningAbout(List<Change> changes) {
+    Optional<String> warningAbout(List<Change> changes) {
         Map<String, Set<String>> leaving = new HashMap<>();
         for (Change change : changes) {
             Set<String> names = change.expected() == null ? new HashSet<>() : names(change.expected());
@@ -65,7 +65,7 @@ public final class NodeSuccession {
     }
 
     /** For a command that takes the node away all the same. */
-    public static Optional<String> warning(List<String> chains) {
+    static Optional<String> warning(List<String> chains) {
         return chains.isEmpty()
                 ? Optional.empty()
                 : Optional.of("warning: no remaining node of " + String.join(", ", chains)

@@ -9,7 +9,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** The home of the signer from which {@code chain add --from} takes chains. Failures are {@code CommandException}s. */
-public interface OldSigner {
+interface OldSigner {
     /**
      * @param path the configuration file of tmkms or Horcrux, or its directory
      * @param threshold splits whole keys; null to keep them whole

@@ -35,12 +35,12 @@ import java.util.stream.Stream;
  * What must hold before an operator sends the transaction of a rotation, which no chain can take back. Every method fails
  * with {@link CommandException}.
  */
-public record RotationChecks(MemberConnection connection, ChainDefinition chain) {
+record RotationChecks(MemberConnection connection, ChainDefinition chain) {
     /** A new leader needs a moment for its first RPC call, and a member for opening a key. */
     private static final Duration PATIENCE = Duration.ofSeconds(10);
 
     /** Only RPC tells the cluster when to switch. The leader's view counts: this host may reach other nodes. */
-    public void requireRpc() {
+    void requireRpc() {
         Advice advice = Advice.of(
                 "Set the RPC address of a node of this chain, preferably the validator's own node"
                         + (chain.relays().isEmpty() ? ": " : ". Use --relay-rpc, or run: "),
@@ -69,7 +69,7 @@ public record RotationChecks(MemberConnection connection, ChainDefinition chain)
     }
 
     /** The cluster defines the other chains' keys only in part, so this also looks at what the members have opened. */
-    public void requireOnNoOtherChain(ConsensusPublicKey key) {
+    void requireOnNoOtherChain(ConsensusPublicKey key) {
         connection.status().answering().stream()
                 .flatMap(member -> member.facts().keys().stream())
                 .filter(held ->
@@ -81,7 +81,7 @@ public record RotationChecks(MemberConnection connection, ChainDefinition chain)
     }
 
     /** The chain can contradict the operator's word that a key has never signed. It cannot prove that word. */
-    public void requireNoSigner(ConsensusPublicKey key, Clock clock, Consumer<String> say) {
+    void requireNoSigner(ConsensusPublicKey key, Clock clock, Consumer<String> say) {
         String address = ConsensusAddress.of(key).hex();
         String present = ConsensusAddress.of(chain.key().publicKey()).hex();
         Optional<String> why;
@@ -113,7 +113,7 @@ public record RotationChecks(MemberConnection connection, ChainDefinition chain)
     }
 
     /** Ends a dry run as {@link #requireUsableEverywhere} would end the real run. */
-    public void requireAllReached(KeyPush.Result planned) {
+    void requireAllReached(KeyPush.Result planned) {
         List<String> lacking = Stream.concat(
                         planned.unreachable().stream(),
                         planned.repairs().stream().map(KeyPush.Repair::member))
@@ -135,7 +135,7 @@ public record RotationChecks(MemberConnection connection, ChainDefinition chain)
      * @param pushed the members that the push has asked
      * @throws CommandException {@code ROTATION_NOT_READY}, naming the members that cannot
      */
-    public void requireUsableEverywhere(KeyId next, KeyPush.Result pushed) {
+    void requireUsableEverywhere(KeyId next, KeyPush.Result pushed) {
         List<String> unreachable = pushed.unreachable();
         List<String> holders = pushed.members().stream()
                 .map(KeyPush.Receiver::name)

@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** The chains of a tmkms.toml, for {@code chain add --from}. It opens no device, because tmkms may be using it. */
-public final class TmkmsChains implements OldSigner {
+final class TmkmsChains implements OldSigner {
     private final TmkmsFile tmkms;
     private final Path currentDirectory;
     private final Integer threshold;
@@ -79,7 +79,7 @@ public final class TmkmsChains implements OldSigner {
     }
 
     /** How the members get access to the device. */
-    public static String deviceSetup(TmkmsFile.DeviceKey device) {
+    static String deviceSetup(TmkmsFile.DeviceKey device) {
         String table = switch (device.provider()) {
             case "fortanixdsm" -> "a [[providers.pkcs11]] table for the PKCS#11 module of Fortanix";
             case "hashicorp" -> "a [[providers.vault]] table for the same key";

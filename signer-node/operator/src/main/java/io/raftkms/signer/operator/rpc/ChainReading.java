@@ -109,20 +109,10 @@ public final class ChainReading {
         return sources;
     }
 
-    /**
-     * As {@link #read}, for a command that depends on the answer.
-     *
-     * @return empty also if there is no address
-     * @throws IOException if the chain cannot be read
-     */
-    public <T> Optional<T> require(ChainQuery<T> read) throws IOException {
-        return tryRepeatedly(read);
-    }
-
     /** Empty also if the chain cannot be read. */
     public <T> Optional<T> read(ChainQuery<T> read) {
         try {
-            return tryRepeatedly(read);
+            return require(read);
         } catch (IOException e) {
             say.accept("note: the mark could not be checked against chain "
                     + chain.orElseThrow().chainId() + ": " + e.getMessage());
@@ -130,8 +120,14 @@ public final class ChainReading {
         }
     }
 
-    /** An address may stand for several nodes, of which one fails or lags. */
-    private <T> Optional<T> tryRepeatedly(ChainQuery<T> read) throws IOException {
+    /**
+     * As {@link #read}, for a command that depends on the answer. It tries several times, because an address may stand for
+     * several nodes, of which one fails or lags.
+     *
+     * @return empty also if there is no address
+     * @throws IOException if the chain cannot be read
+     */
+    public <T> Optional<T> require(ChainQuery<T> read) throws IOException {
         for (int tried = 1; chain.isPresent(); tried++) {
             try {
                 return read.from(chain.get());
@@ -160,7 +156,7 @@ public final class ChainReading {
      */
     public Optional<String> halt() {
         try {
-            return tryRepeatedly(rpc -> {
+            return require(rpc -> {
                 try {
                     return HaltedChain.isOnTime(rpc, 0, clock)
                             ? Optional.empty()

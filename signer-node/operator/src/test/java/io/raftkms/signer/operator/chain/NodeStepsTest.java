@@ -8,6 +8,7 @@ import io.raftkms.signer.admin.api.ChainDefinition.RelayNode;
 import io.raftkms.signer.admin.api.ChainDraft;
 import io.raftkms.signer.config.ConfigurationFile;
 import io.raftkms.signer.config.ConfigurationReading;
+import io.raftkms.signer.home.definitions.ResolvedChain;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
@@ -57,7 +58,7 @@ class NodeStepsTest {
     }
 
     private static NodeSteps steps(String id, String network, int port) {
-        return NodeSteps.of(
+        return new NodeSteps(ResolvedChain.of(
                 ((ConfigurationReading.Valid) ConfigurationFile.parse("", Path.of("/home/raftkms.toml")))
                         .configuration(),
                 new ChainDraft(
@@ -70,6 +71,6 @@ class NodeStepsTest {
                         .validators(List.of("tcp://node.invalid:26659"))
                         .sharedKey(true)
                         .network(Optional.ofNullable(network).flatMap(Network::named))
-                        .definition());
+                        .definition()));
     }
 }

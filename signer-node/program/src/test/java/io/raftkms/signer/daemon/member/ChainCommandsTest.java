@@ -372,7 +372,7 @@ class ChainCommandsTest {
         PrintWriter unread = new PrintWriter(new StringWriter());
         try (MemberConnection a = new MemberConnection(scene.configuration("a"), Poller.SYSTEM, unread)) {
             new KeyPush(a, unread, true, List.of(), new SecureRandom())
-                    .give(List.of(GivenKey.whole(SEED_1), GivenKey.whole(SEED_2)), false);
+                    .give(List.of(GivenKey.whole(SEED_1, null), GivenKey.whole(SEED_2, null)), false);
         }
     }
 

@@ -127,7 +127,7 @@ class InvitedReceiversTest {
         worksSoon(on("a", "cluster add " + d.id() + "=" + address(3)));
         KeyPush.Result sent = push(a).toNewMember("d");
         assertThat(keyFiles("d")).isEqualTo(2);
-        assertThat(sent.consent("d").toString()).contains(to("d"));
+        assertThat(sent.members()).extracting(KeyPush.Receiver::hostFingerprint).containsExactly(hosts.get("d"));
 
         // The holders a and c are not compared on b, and need not be.
         String reshare = "cluster shares reshare --threshold 3 --holders a,b,c,d";
