@@ -8,12 +8,12 @@ import io.raftkms.signer.cli.console.ExitHelp;
 import io.raftkms.signer.cli.console.PublicKeyArgument;
 import io.raftkms.signer.cli.options.ChainWaitsOptions;
 import io.raftkms.signer.cli.options.ChangingCommand;
-import io.raftkms.signer.cli.options.ConfigurationOption;
 import io.raftkms.signer.cli.options.WatchOption;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.config.ConfigurationFile;
 import io.raftkms.signer.operator.chain.ChainClient;
 import io.raftkms.signer.operator.chain.TakeOver;
+import io.raftkms.signer.operator.config.ConfigurationCheck;
 import io.raftkms.signer.operator.host.Environment;
 import io.raftkms.signer.operator.state.StateImport;
 import io.raftkms.signer.operator.text.Text;
@@ -140,7 +140,7 @@ final class ChainTakeOverCommand extends ChangingCommand<TakeOver.Result> {
                 ? Optional.empty()
                 : Optional.of(new StateImport(
                         environment,
-                        ConfigurationOption.valid(own, ConfigurationFile.read(own)),
+                        ConfigurationCheck.valid(own, ConfigurationFile.read(own)),
                         id,
                         paths,
                         watch::watch));

@@ -176,7 +176,7 @@ public record ChainRenaming(CommandRun run, ChainRemoval removal, String newId, 
         EnrolmentReport report = run.connection()
                 .onLeader(
                         AdminRoute.INIT,
-                        new EnrolRequest(key.chainId(), key.publicKey().hex(), first, null, null, null),
+                        EnrolRequest.newChain(key.chainId(), key.publicKey().hex(), first),
                         removal.command());
         Optional.ofNullable(report.note()).ifPresent(note -> run.say("note: " + note));
         return report.mark();
