@@ -100,6 +100,16 @@ public final class PlainCause {
                 && message(connect).toLowerCase(Locale.ROOT).startsWith(REFUSED);
     }
 
+    /** True if the failure or any of its causes has this type. */
+    public static boolean hasCause(Throwable failure, Class<? extends Throwable> type) {
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (type.isInstance(cause)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     private static String of(FileSystemException file) {
         if (file.getReason() != null) {
             return file.getReason();

@@ -14,11 +14,7 @@ public sealed interface GroupChange {
      * @param whyUnfit checks the new member's answer to a status call; returns the reason why it must not be added, or
      *     empty
      */
-    record Add(MemberSettings.Member member, Function<byte[], Optional<String>> whyUnfit) implements GroupChange {
-        public Add(MemberSettings.Member member) {
-            this(member, answer -> Optional.empty());
-        }
-    }
+    record Add(MemberSettings.Member member, Function<byte[], Optional<String>> whyUnfit) implements GroupChange {}
 
     /** Removes a member permanently: its id can never be used again. */
     record Remove(MemberId member) implements GroupChange {}

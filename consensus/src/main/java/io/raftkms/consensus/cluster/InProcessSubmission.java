@@ -118,11 +118,7 @@ final class InProcessSubmission {
         return submit(CommandCodec.encode(new Entry(now, command)), forSignature);
     }
 
-    CompletableFuture<Submission> submit(byte[] entry) {
-        return submit(entry, false);
-    }
-
-    private CompletableFuture<Submission> submit(byte[] entry, boolean onApplyingThread) {
+    CompletableFuture<Submission> submit(byte[] entry, boolean onApplyingThread) {
         if (!stateMachine.hasReplayed()) {
             return CompletableFuture.completedFuture(BEHIND);
         }

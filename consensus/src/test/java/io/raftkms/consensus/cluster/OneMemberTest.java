@@ -40,7 +40,7 @@ class OneMemberTest {
         byte[] before = member.ledger().hash();
 
         Submission submission =
-                member.running().submission.submit(new byte[] {1, 2, 3}).join();
+                member.running().submission.submit(new byte[] {1, 2, 3}, false).join();
 
         assertThat(submission).isInstanceOf(Submission.NoOutcome.class);
         RecordedFailStop recorded = cluster.faults.get(member.self());

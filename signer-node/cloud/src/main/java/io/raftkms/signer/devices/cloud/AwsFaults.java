@@ -172,19 +172,19 @@ final class AwsFaults {
     }
 
     private String unanswered(SdkException failure) {
-        if (has(failure, UnknownHostException.class)) {
+        if (PlainCause.hasCause(failure, UnknownHostException.class)) {
             return "is unreachable: cannot resolve the host " + host + "; check the region and DNS";
         }
         if (failure instanceof ApiCallTimeoutException
                 || failure instanceof ApiCallAttemptTimeoutException
                 || failure instanceof AbortedException
-                || has(failure, SocketTimeoutException.class)) {
+                || PlainCause.hasCause(failure, SocketTimeoutException.class)) {
             return "did not answer in time; check the connection from this host to " + host;
         }
-        if (has(failure, ConnectException.class)) {
+        if (PlainCause.hasCause(failure, ConnectException.class)) {
             return "is unreachable: cannot connect to " + host + "; check the network, firewall and endpoint";
         }
-        if (has(failure, SSLException.class)) {
+        if (PlainCause.hasCause(failure, SSLException.class)) {
             return "is unreachable: "
                     + NoTrustStoreException.reasonOf(failure)
                             .orElse(host + " has no TLS certificate that this host trusts");
@@ -200,15 +200,6 @@ final class AwsFaults {
         return Optional.ofNullable(root.getMessage())
                 .map(text -> PrintableText.quote(text, LONGEST_TEXT))
                 .orElseGet(() -> PlainCause.of(failure));
-    }
-
-    private static boolean has(Throwable failure, Class<? extends Throwable> kind) {
-        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            if (kind.isInstance(cause)) {
-                return true;
-            }
-        }
-        return false;
     }
 
     /**

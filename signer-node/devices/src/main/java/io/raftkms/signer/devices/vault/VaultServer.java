@@ -168,10 +168,10 @@ final class VaultServer {
 
     private KeyUnusableException unreachable(Throwable failure) {
         String host = settings.address().getHost();
-        if (has(failure, UnresolvedAddressException.class)) {
+        if (PlainCause.hasCause(failure, UnresolvedAddressException.class)) {
             return new KeyUnusableException(this + ": cannot resolve the host name " + host, failure);
         }
-        if (has(failure, SSLException.class)) {
+        if (PlainCause.hasCause(failure, SSLException.class)) {
             return new KeyUnusableException(noTls(rootOf(failure)), failure);
         }
         return new KeyUnusableException(
@@ -210,15 +210,6 @@ final class VaultServer {
                         + " be issued by a CA that the server trusts, and match client_key")
                 .orElse("if Vault requires a client certificate, set client_cert and client_key in"
                         + " [[providers.vault]]");
-    }
-
-    private static boolean has(Throwable failure, Class<? extends Throwable> type) {
-        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            if (type.isInstance(cause)) {
-                return true;
-            }
-        }
-        return false;
     }
 
     private static Throwable rootOf(Throwable failure) {

@@ -23,8 +23,8 @@ import io.raftkms.signer.admin.report.ChainState;
 import io.raftkms.signer.admin.report.ChainStatus;
 import io.raftkms.signer.admin.report.ClusterReport;
 import io.raftkms.signer.home.keys.PushedKeys;
-import io.raftkms.signer.operator.host.Environment;
 import io.raftkms.signer.program.Program;
+import io.raftkms.signer.program.TestEnvironment;
 import io.raftkms.signer.signing.keys.ProcessGroups;
 import io.raftkms.signer.signing.keys.SecretFile;
 import io.raftkms.signer.signing.keys.SoftsignKeyFile;
@@ -430,7 +430,7 @@ class DefinedChainsTest {
 
     private int run(String member, String line) {
         String[] arguments = (line + " -c " + file(member)).split(" ", -1);
-        return Program.commandLine(new Environment(Clock.systemUTC(), random, Map.of(), directory), arguments)
+        return Program.commandLine(TestEnvironment.of(Clock.systemUTC(), random, Map.of(), directory), arguments)
                 .execute(arguments);
     }
 
@@ -502,7 +502,7 @@ class DefinedChainsTest {
         String[] arguments = (StatusScene.commands(advice).get(0) + " --yes").split(" ", -1);
         StringWriter output = new StringWriter();
         CommandLine commandLine =
-                Program.commandLine(new Environment(Clock.systemUTC(), random, Map.of(), directory), arguments);
+                Program.commandLine(TestEnvironment.of(Clock.systemUTC(), random, Map.of(), directory), arguments);
         commandLine.setOut(new PrintWriter(output));
         commandLine.setErr(new PrintWriter(output));
         int exitCode = commandLine.execute(arguments);

@@ -92,7 +92,7 @@ class KeyPushTest {
     @Test
     void wholeKeysReachOnlyConfirmedMembersAndARepeatedPushCompletes() throws Exception {
         SecretSeed key = SecretSeed.random(random);
-        GivenKey given = GivenKey.whole(key.duplicate());
+        GivenKey given = GivenKey.whole(key.duplicate(), null);
 
         // Nothing is sent in a dry run, to another certificate, or with the secret of another key.
         Holder b = holders(key).holders().get(1);
@@ -155,7 +155,7 @@ class KeyPushTest {
                 .map(type -> SecretSeed.random(type, random))
                 .toList();
         GivenKey[] all =
-                many.stream().map(one -> GivenKey.whole(one.duplicate())).toArray(GivenKey[]::new);
+                many.stream().map(one -> GivenKey.whole(one.duplicate(), null)).toArray(GivenKey[]::new);
         assertThatThrownBy(() -> give(false, all))
                 .hasMessageContainingAll("b refuses", "[pushed_keys]", "pushed-keys.pass");
         assertThat(file("a", many.get(0), ".key")).doesNotExist();
@@ -176,7 +176,7 @@ class KeyPushTest {
             awaitUsable("chain-" + type, ALL);
         }
         secret("pass", "another\n");
-        assertThatThrownBy(() -> give(false, GivenKey.whole(SecretSeed.random(random))))
+        assertThatThrownBy(() -> give(false, GivenKey.whole(SecretSeed.random(random), null)))
                 .hasMessageContainingAll("b refuses", "wrong passphrase");
     }
 
@@ -239,7 +239,7 @@ class KeyPushTest {
 
         // The key of chain-1 is in the members' own files, and that of chain-2 was pushed.
         SecretSeed whole = SecretSeed.random(random);
-        give(false, GivenKey.whole(whole.duplicate()));
+        give(false, GivenKey.whole(whole.duplicate(), null));
         define("chain-2", whole, null);
         define(
                 StatusScene.CHAIN,

@@ -18,8 +18,8 @@ import io.raftkms.signer.admin.api.ChainDraft;
 import io.raftkms.signer.daemon.definitions.Definitions;
 import io.raftkms.signer.home.definitions.DefinitionStatement;
 import io.raftkms.signer.home.definitions.SignedDefinition;
-import io.raftkms.signer.operator.host.Environment;
 import io.raftkms.signer.program.Program;
+import io.raftkms.signer.program.TestEnvironment;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
@@ -203,7 +203,7 @@ class ReplicatedDefinitionsTest {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
         int exitCode = Program.commandLine(
-                        new Environment(Clock.systemUTC(), new SecureRandom(), Map.of(), directory), words)
+                        TestEnvironment.of(Clock.systemUTC(), new SecureRandom(), Map.of(), directory), words)
                 .setOut(new PrintWriter(out))
                 .setErr(new PrintWriter(err))
                 .execute(words);

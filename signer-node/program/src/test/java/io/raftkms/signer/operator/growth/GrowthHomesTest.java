@@ -9,14 +9,15 @@ import io.raftkms.consensus.storage.Identity;
 import io.raftkms.signer.admin.report.ClusterReport;
 import io.raftkms.signer.admin.report.MemberFacts;
 import io.raftkms.signer.admin.report.MemberFactsBuilder;
-import io.raftkms.signer.cli.options.MemberPlans;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.config.ConfigurationFile;
 import io.raftkms.signer.config.ConfigurationReading;
 import io.raftkms.signer.operator.homes.ClusterHomes.MemberPlan;
 import io.raftkms.signer.operator.host.Environment;
 import io.raftkms.signer.operator.init.MemberArgument;
+import io.raftkms.signer.operator.init.MemberPlans;
 import io.raftkms.signer.program.CommandRun;
+import io.raftkms.signer.program.TestEnvironment;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -45,7 +46,7 @@ class GrowthHomesTest {
 
     @BeforeEach
     void makeAClusterOfOne() throws Exception {
-        environment = new Environment(
+        environment = TestEnvironment.of(
                 Clock.fixed(Instant.parse("2026-11-22T12:00:00Z"), ZoneOffset.UTC),
                 new SecureRandom(),
                 Map.of(),
@@ -86,7 +87,7 @@ class GrowthHomesTest {
         GrowthHomes homes = homes(Map.of(LOCAL, "tcp://10.0.0.8:26658"), "10.0.0.1", "10.0.0.2", "10.0.0.3");
         Path out = directory.resolve("out");
 
-        Growth written = homes.write(homes.plan(old()), out);
+        Growth written = homes.write(homes.plan(old()), out, List.of());
 
         assertThat(Growth.in(out)).contains(written);
         assertThat(written.keysElsewhere()).containsExactly("/etc/keys/c-2.key", "/etc/keys/kms-identity.key");
@@ -123,7 +124,7 @@ class GrowthHomesTest {
                 configuration, Files.readString(configuration).replace("secrets/kms-identity.key", "secrets/c-1.key"));
         GrowthHomes homes = homes(Map.of(), "127.0.0.1", "127.0.0.1", "127.0.0.1");
 
-        homes.write(homes.plan(old()), directory.resolve("out"));
+        homes.write(homes.plan(old()), directory.resolve("out"), List.of());
 
         assertThat(directory.resolve("out/b/secrets/c-1.key")).hasContent(KEY);
     }
@@ -157,7 +158,7 @@ class GrowthHomesTest {
                 Map.of(LOCAL, "noise://" + "ab".repeat(20) + "@10.0.0.8:26658"), "10.0.0.1", "10.0.0.2", "10.0.0.3");
         Path out = directory.resolve("out");
 
-        homes.write(homes.plan(old()), out);
+        homes.write(homes.plan(old()), out, List.of());
 
         for (String name : List.of("a", "b", "c")) {
             assertThat(out.resolve(name + "/secrets/kms-identity.key"))
@@ -169,7 +170,7 @@ class GrowthHomesTest {
     void homesOfOthersAreNotTaken() throws Exception {
         GrowthHomes homes = homes(Map.of(), "127.0.0.1", "127.0.0.1", "127.0.0.1");
         Path out = directory.resolve("out");
-        Growth written = homes.write(homes.plan(old()), out);
+        Growth written = homes.write(homes.plan(old()), out, List.of());
 
         written.requireMembers(out, plans("127.0.0.1", "127.0.0.1", "127.0.0.1"));
         written.requireMadeFor(out, "single-1", "one#0101010101010101");
