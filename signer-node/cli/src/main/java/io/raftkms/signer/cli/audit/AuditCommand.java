@@ -1,6 +1,5 @@
 package io.raftkms.signer.cli.audit;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.CommandException.Failure;
 import io.raftkms.consensus.message.ExitCode;
@@ -15,32 +14,22 @@ import io.raftkms.signer.cli.console.ExitHelp;
 import io.raftkms.signer.cli.console.ResultOption;
 import io.raftkms.signer.cli.options.ConfigurationOption;
 import io.raftkms.signer.config.AuditSettings;
-import io.raftkms.signer.home.audit.AuditAnchor;
-import io.raftkms.signer.home.audit.AuditHead;
-import io.raftkms.signer.home.audit.AuditLine;
-import io.raftkms.signer.home.audit.AuditReader;
-import io.raftkms.signer.home.audit.AuditVerification;
 import io.raftkms.signer.home.audit.AuditVerification.AuditFinding;
 import io.raftkms.signer.home.audit.AuditVerification.AuditVerdict;
+import io.raftkms.signer.operator.audit.AuditFiles;
+import io.raftkms.signer.operator.audit.AuditFiles.Conflicts;
+import io.raftkms.signer.operator.audit.AuditFiles.Found;
+import io.raftkms.signer.operator.audit.AuditFiles.Payload;
 import io.raftkms.signer.operator.host.Environment;
 import io.raftkms.signer.operator.text.Text;
-import io.raftkms.signer.signing.reason.ReasonCode;
-import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -72,28 +61,12 @@ public final class AuditCommand extends CommandGroup {
             super(environment);
         }
 
-        /** @param anchor the file with the head of the chain; empty if only a directory was named */
-        record Place(Path directory, Optional<Path> anchor) {}
-
-        /** Finds the directory and makes sure that it has at least one audit file. */
-        final Place place() {
+        final AuditFiles files() {
             Optional<AuditSettings> settings = directory != null && config == null
                     ? Optional.empty()
                     : Optional.of(ConfigurationOption.read(environment, config).audit());
             Path files = directory == null ? settings.orElseThrow().directory() : environment.path(directory);
-            try {
-                if (!Files.isDirectory(files) || !AuditReader.hasFiles(files)) {
-                    throw new CommandException(MessageCode.AUDIT_MISSING, "there are no audit log files in " + files);
-                }
-            } catch (IOException e) {
-                throw unreadable(files, e);
-            }
-            return new Place(files, settings.map(AuditSettings::anchor));
-        }
-
-        static CommandException unreadable(Path directory, IOException failure) {
-            return new CommandException(
-                    MessageCode.AUDIT_UNREADABLE, directory + " cannot be read: " + Text.reason(failure), failure);
+            return AuditFiles.in(files, settings.map(AuditSettings::anchor));
         }
     }
 
@@ -140,8 +113,7 @@ public final class AuditCommand extends CommandGroup {
 
         @Override
         public Integer call() {
-            Place place = place();
-            AuditVerdict verdict = verdict(place);
+            AuditVerdict verdict = files().verify(given, Optional.ofNullable(environment.path(anchor)), this::usage);
             if (!verdict.intact() && !result.asJson()) {
                 throw new CommandException(verdict.findings().stream()
                         .map(finding -> Failure.of(MessageCode.AUDIT_DAMAGED, verdict.directory() + "/" + finding))
@@ -149,32 +121,6 @@ public final class AuditCommand extends CommandGroup {
             }
             result.print(verdict, out -> print(verdict, out));
             return verdict.intact() ? ExitCode.OK.code() : ExitCode.REFUSED.code();
-        }
-
-        private AuditVerdict verdict(Place place) {
-            try {
-                // Read the heads before the chain: the chain may be growing, and is never behind its head.
-                List<AuditHead> heads = heads(place);
-                return AuditVerification.of(place.directory(), heads);
-            } catch (IOException e) {
-                throw unreadable(place.directory(), e);
-            }
-        }
-
-        private List<AuditHead> heads(Place place) throws IOException {
-            List<AuditHead> heads = new ArrayList<>();
-            try {
-                for (String text : given) {
-                    heads.add(AuditHead.parse(text));
-                }
-                Optional<Path> kept = anchor == null ? place.anchor() : Optional.of(environment.path(anchor));
-                if (kept.isPresent()) {
-                    AuditAnchor.read(kept.get()).ifPresent(heads::add);
-                }
-            } catch (IllegalArgumentException e) {
-                throw usage(e.getMessage());
-            }
-            return heads;
         }
 
         private static void print(AuditVerdict verdict, PrintWriter out) {
@@ -230,21 +176,16 @@ public final class AuditCommand extends CommandGroup {
         public Integer call() {
             Instant first = instant(from, Instant.MIN);
             Instant end = instant(to, Instant.MAX);
-            Place place = place();
             PrintWriter out = out();
-            try {
-                long unreadable = AuditReader.read(place.directory(), line -> {
-                    if (!line.time().isBefore(first)
-                            && line.time().isBefore(end)
-                            && (kind == null || kind.equals(line.kind()))) {
-                        out.println(asJson ? line.text() : line.summary());
-                    }
-                });
-                if (unreadable > 0) {
-                    err().println(unreadable + " lines cannot be read; run " + Remedy.named("audit verify"));
+            long unreadable = files().read(line -> {
+                if (!line.time().isBefore(first)
+                        && line.time().isBefore(end)
+                        && (kind == null || kind.equals(line.kind()))) {
+                    out.println(asJson ? line.text() : line.summary());
                 }
-            } catch (IOException e) {
-                throw unreadable(place.directory(), e);
+            });
+            if (unreadable > 0) {
+                err().println(unreadable + " lines cannot be read; run " + Remedy.named("audit verify"));
             }
             out.flush();
             return ExitCode.OK.code();
@@ -288,117 +229,11 @@ public final class AuditCommand extends CommandGroup {
             super(environment);
         }
 
-        /** What {@code --json} prints. */
-        record Result(String directory, List<Found> conflicts, long unreadable) {}
-
-        /**
-         * One conflicting request.
-         *
-         * @param validator the link that asked; null if only the log knows of the request
-         * @param index of the log entry with the request; null if the leader answered from its state
-         * @param reserved the reserved payload; null if it was no longer kept
-         * @param askedBy the links and copies of relays that this member refused at that position; empty if the node asked another member
-         */
-        record Found(
-                long seq,
-                String time,
-                String chain,
-                String key,
-                String validator,
-                Long index,
-                long height,
-                long round,
-                String step,
-                Payload asked,
-                Payload reserved,
-                List<String> askedBy) {}
-
-        /**
-         * @param block upper-case hash, or nil
-         * @param time the signed time; null in lines of versions that did not record it
-         * @param polRound proof-of-lock round of a proposal; null for votes
-         * @param signBytes lower-case hex
-         */
-        record Payload(String block, String time, Long polRound, String signBytes) {
-            static Payload of(JsonNode node) {
-                return node.isObject()
-                        ? new Payload(
-                                node.path("block").asText(),
-                                node.path("time").asText(null),
-                                node.has("pol_round") ? node.path("pol_round").asLong() : null,
-                                node.path("sign_bytes").asText())
-                        : null;
-            }
-
-            String what() {
-                return "block " + block
-                        + (polRound == null ? "" : ", POL round " + polRound)
-                        + (time == null ? "" : ", time " + time);
-            }
-        }
-
         @Override
         public Integer call() {
-            Place place = place();
-            List<AuditLine> conflicts = new ArrayList<>();
-            Map<List<String>, Set<String>> askers = new HashMap<>();
-            try {
-                long unreadable = AuditReader.read(place.directory(), line -> {
-                    if (line.kind().equals("conflict")) {
-                        conflicts.add(line);
-                    } else if (line.kind().equals("answer")
-                            && ReasonCode.ofWord(line.fields().path("code").asText()) == ReasonCode.CONFLICT) {
-                        askers.computeIfAbsent(position(line), first -> new TreeSet<>())
-                                .add(asker(line.fields()));
-                    }
-                });
-                List<Found> found = conflicts.stream()
-                        .map(line -> of(line, askers.getOrDefault(position(line), Set.of())))
-                        .toList();
-                result.print(
-                        new Result(place.directory().toString(), found, unreadable),
-                        out -> print(found, unreadable, out));
-            } catch (IOException e) {
-                throw unreadable(place.directory(), e);
-            }
+            Conflicts found = files().conflicts();
+            result.print(found, out -> print(found.conflicts(), found.unreadable(), out));
             return ExitCode.OK.code();
-        }
-
-        private static List<String> position(AuditLine line) {
-            return Stream.of("chain", "height", "round", "step")
-                    .map(name -> line.fields().path(name).asText())
-                    .toList();
-        }
-
-        /** As {@code relay:node at 10.0.0.5 (val-1:26679), node tcp://127.0.0.1:26658}. A relay chooses some of the texts. */
-        private static String asker(JsonNode fields) {
-            String link = fields.path("validator").asText();
-            if (!fields.has("relay_address")) {
-                return link;
-            }
-            String instance = fields.has("relay_instance")
-                    ? " (" + fields.path("relay_instance").asText() + ")"
-                    : "";
-            return (link + " at " + fields.path("relay_address").asText() + instance + ", node "
-                            + fields.path("relay_node").asText())
-                    .replaceAll("\\p{C}", "?");
-        }
-
-        private static Found of(AuditLine line, Set<String> askedBy) {
-            JsonNode fields = line.fields();
-            return new Found(
-                    line.head().seq(),
-                    line.time().toString(),
-                    fields.path("chain").asText(),
-                    fields.path("key").asText(),
-                    fields.path("validator").asText(null),
-                    fields.has("index") ? fields.path("index").asLong() : null,
-                    fields.path("height").asLong(),
-                    fields.path("round").asLong(),
-                    fields.path("step").asText(),
-                    Payload.of(fields.path("asked")),
-                    Payload.of(fields.path("reserved")),
-                    List.copyOf(askedBy));
         }
 
         private static void print(List<Found> conflicts, long unreadable, PrintWriter out) {

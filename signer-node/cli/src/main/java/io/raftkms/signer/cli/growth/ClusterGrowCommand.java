@@ -10,13 +10,11 @@ import io.raftkms.signer.cli.console.BaseCommand;
 import io.raftkms.signer.cli.console.ExitHelp;
 import io.raftkms.signer.cli.console.ResultOption;
 import io.raftkms.signer.cli.options.ConfigurationOption;
-import io.raftkms.signer.cli.options.MemberPlans;
+import io.raftkms.signer.cli.options.NewClusterCommand;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.config.ValidatorSettings;
-import io.raftkms.signer.operator.connection.MemberConnection;
+import io.raftkms.signer.operator.growth.ClusterGrowth;
 import io.raftkms.signer.operator.growth.Growth;
-import io.raftkms.signer.operator.growth.GrowthHomes;
-import io.raftkms.signer.operator.growth.GrowthSeal;
 import io.raftkms.signer.operator.growth.Handover;
 import io.raftkms.signer.operator.growth.HandoverKeys;
 import io.raftkms.signer.operator.homes.ClusterHomes.MemberPlan;
@@ -27,17 +25,13 @@ import io.raftkms.signer.operator.init.MemberArgument;
 import io.raftkms.signer.operator.init.NewClusterReport;
 import io.raftkms.signer.operator.text.Text;
 import io.raftkms.signer.signing.link.ValidatorAddress;
-import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.channels.FileChannel;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import picocli.CommandLine.Command;
@@ -123,7 +117,7 @@ public final class ClusterGrowCommand extends BaseCommand {
         require(
                 members.size() >= MIN_MEMBERS && members.size() <= MAX_MEMBERS && members.size() % 2 == 1,
                 "--member must be given 3, 5, 7 or 9 times, not " + members.size());
-        List<MemberPlan> plans = MemberPlans.of(members, this);
+        List<MemberPlan> plans = NewClusterCommand.memberPlans(this, members, false);
         Configuration configuration = config.configuration();
         if (!configuration.shareFiles().isEmpty()) {
             throw new CommandException(
@@ -131,17 +125,11 @@ public final class ClusterGrowCommand extends BaseCommand {
                     configuration.file() + " configures a key share, and a share is never copied to other members",
                     "To add members to this cluster, use `" + Remedy.named("cluster add") + "`.");
         }
-        GrowthHomes homes = new GrowthHomes(environment, configuration, plans, newAddresses());
         Path directory = environment.path(out);
-        Handover handover = new Handover(directory);
-        Optional<Growth> before = Growth.in(directory);
-        before.ifPresent(growth -> growth.requireMembers(directory, plans));
-        Optional<HandoverKeys> done = before.isPresent() ? done(handover) : Optional.empty();
-        done.ifPresent(keys -> requireUnchangedSinceHandover(configuration, directory, before.get(), keys));
-        done.ifPresent(keys -> keys.requireFresh(environment.clock().instant()));
-        GrowReport report = done.isPresent()
-                ? new GrowReport(before.get(), directory, done)
-                : advance(configuration, directory, homes, before, handover);
+        ClusterGrowth.Request request =
+                new ClusterGrowth.Request(directory, plans, newAddresses(), prepare, neverUsedElsewhere);
+        ClusterGrowth.Grown grown = new ClusterGrowth(environment, configuration, request).run(this::confirm, err());
+        GrowReport report = new GrowReport(grown.growth(), directory, grown.sealed());
         result.print(report.json(), report::print);
         return ExitCode.OK.code();
     }
@@ -162,108 +150,20 @@ public final class ClusterGrowCommand extends BaseCommand {
         return addresses;
     }
 
-    private static Optional<HandoverKeys> done(Handover handover) {
-        try {
-            return handover.handedOver();
-        } catch (IOException | IllegalArgumentException e) {
-            throw new CommandException(
-                    MessageCode.GROWTH_OTHER_DIRECTORY, "the handover record cannot be read: " + e.getMessage(), e);
-        }
-    }
-
-    /** Checks this with the old member if it still runs, as it does until the operator has read the next steps. */
-    private void requireUnchangedSinceHandover(
-            Configuration configuration, Path directory, Growth growth, HandoverKeys keys) {
-        try (MemberConnection connection = new MemberConnection(configuration, environment.poller(), err())) {
-            ClusterReport old = connection.status();
-            growth.requireMadeFor(directory, old.clusterId(), name(old));
-            new GrowthSeal(connection, new Handover(directory)).requireStillSealed(keys);
-        } catch (CommandException e) {
-            if (e.failures().get(0).code() != MessageCode.MEMBER_NOT_RUNNING) {
-                throw e;
-            }
-        }
-    }
-
-    private GrowReport advance(
-            Configuration configuration,
-            Path directory,
-            GrowthHomes homes,
-            Optional<Growth> before,
-            Handover handover) {
-        try (MemberConnection connection = new MemberConnection(configuration, environment.poller(), err())) {
-            ClusterReport old = connection.awaitLeader();
-            requireAlone(old);
-            Growth planned = before.orElseGet(() -> homes.plan(old));
-            planned.requireMadeFor(directory, old.clusterId(), name(old));
-            GrowthSeal seal = new GrowthSeal(connection, handover);
-            List<KeyReport> keys = seal.plan(planned, neverUsedElsewhere).moved();
-            if (prepare) {
-                Growth growth = before.orElseGet(() ->
-                        homes.write(planned, directory, connection.ledger().keys()));
-                return alone(directory, () -> {
-                    homes.copyPushedKeys(growth, directory, this::say);
-                    return new GrowReport(growth, directory, Optional.empty());
-                });
-            }
-            announce(old, keys, directory);
-            if (!yes) {
-                new TerminalQuestion(MessageCode.EXPORT_NOT_CONFIRMED, "--yes")
-                        .require(old.clusterId(), "Type the old cluster's id to continue: ", "the cluster's id");
-            }
-            Growth growth = before.orElseGet(
-                    () -> homes.write(planned, directory, connection.ledger().keys()));
-            return alone(directory, () -> {
-                homes.copyPushedKeys(growth, directory, this::say);
-                return new GrowReport(
-                        growth,
-                        directory,
-                        done(handover)
-                                .or(() -> Optional.of(seal.run(growth, neverUsedElsewhere, homes.definitions()))));
-            });
-        }
-    }
-
-    /** Waits for any other run on this directory, which writes the same temporary files. */
-    private static GrowReport alone(Path directory, Supplier<GrowReport> step) {
-        Path record = directory.resolve(Growth.FILE);
-        try (FileChannel channel = FileChannel.open(record, StandardOpenOption.WRITE)) {
-            channel.lock();
-            return step.get();
-        } catch (IOException e) {
-            throw new CommandException(
-                    MessageCode.FILE_NOT_WRITTEN, record + " cannot be locked: " + Text.reason(e), e);
-        }
-    }
-
-    private static void requireAlone(ClusterReport old) {
-        if (old.members().size() != 1) {
-            throw new CommandException(
-                    MessageCode.GROWTH_REFUSED,
-                    "cluster " + old.clusterId() + " already has "
-                            + old.members().size() + " members; to add a member, use `" + Remedy.named("cluster add")
-                            + "`");
-        }
-        if (old.members().get(0).facts() == null) {
-            throw new CommandException(MessageCode.GROWTH_REFUSED, "the member does not report its keys");
-        }
-    }
-
-    private static String name(ClusterReport old) {
-        ClusterReport.Member self = old.members().get(0);
-        return self.name() + "#" + self.nonce();
-    }
-
-    private void announce(ClusterReport old, List<KeyReport> keys, Path directory) {
+    private void confirm(ClusterReport old, List<KeyReport> keys) {
         say("Member " + old.self() + " of cluster " + old.clusterId() + " signs with:");
         keys.forEach(key -> say("  " + key.chainId() + "  " + key.address() + "  last at " + Text.mark(key.mark())
                 + (key.state().equals("sealed") ? ", sealed" : "")));
         say("This command:");
-        say("  1. creates the new members' home directories with these keys in " + directory
+        say("  1. creates the new members' home directories with these keys in " + environment.path(out)
                 + ", unless they already exist;");
         say("  2. seals each key, so that member " + old.self() + " can no longer sign with it;");
         say("  3. exports the state for the new cluster to the same directory.");
         say("Signing stops at step 2, and resumes when the new cluster has imported the state.");
+        if (!yes) {
+            new TerminalQuestion(MessageCode.EXPORT_NOT_CONFIRMED, "--yes")
+                    .require(old.clusterId(), "Type the old cluster's id to continue: ", "the cluster's id");
+        }
     }
 
     /**

@@ -8,7 +8,9 @@ import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.ExitCode;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.consensus.rule.Reservation;
 import io.raftkms.consensus.storage.LogInspection;
+import io.raftkms.consensus.storage.LogInspection.LoggedEntry;
 import io.raftkms.consensus.storage.LogPosition;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.cli.console.BaseCommand;
@@ -169,7 +171,7 @@ public final class LogCommand extends CommandGroup {
                 String step,
                 String signBytes,
                 String detail) {
-            static Entry of(LogInspection.LoggedEntry entry) {
+            static Entry of(LoggedEntry entry) {
                 if (entry.entry().isEmpty()) {
                     String kind = entry.unknown().isPresent() ? "unknown" : entry.kind();
                     return plain(entry.at(), kind, null, entry.unknown().orElse(null));
@@ -177,35 +179,16 @@ public final class LogCommand extends CommandGroup {
                 int version = entry.entry().get().version();
                 Object command = entry.entry().get().command();
                 if (command instanceof Reserve reserve) {
-                    return of(
-                            entry.at(),
-                            "reserve",
-                            version,
-                            reserve.key(),
-                            reserve.reservation().at(),
-                            hex(reserve.reservation().signBytes()),
-                            null);
+                    Reservation reserved = reserve.reservation();
+                    return of(entry, "reserve", reserve.key(), reserved.at(), hex(reserved.signBytes()), null);
                 }
                 if (command instanceof Guess guess) {
-                    return of(
-                            entry.at(),
-                            "guess",
-                            version,
-                            guess.key(),
-                            guess.guess().at(),
-                            hex(guess.signBytes()),
-                            "made by " + guess.guess().member());
+                    String detail = "made by " + guess.guess().member();
+                    return of(entry, "guess", guess.key(), guess.guess().at(), hex(guess.signBytes()), detail);
                 }
                 if (command instanceof Enrol enrol) {
-                    HeightRoundStep mark = enrol.enrolment().mark();
-                    return of(
-                            entry.at(),
-                            "enrol",
-                            version,
-                            enrol.key(),
-                            mark,
-                            null,
-                            enrol.enrolment() + (enrol.paused() ? ", paused" : ""));
+                    String detail = enrol.enrolment() + (enrol.paused() ? ", paused" : "");
+                    return of(entry, "enrol", enrol.key(), enrol.enrolment().mark(), null, detail);
                 }
                 String kind = command.getClass().getSimpleName().toLowerCase(Locale.ROOT);
                 return plain(entry.at(), kind, version, kind.equals("noop") ? null : command.toString());
@@ -216,18 +199,17 @@ public final class LogCommand extends CommandGroup {
             }
 
             private static Entry of(
-                    LogPosition at,
+                    LoggedEntry entry,
                     String kind,
-                    int version,
                     KeyId key,
                     HeightRoundStep position,
                     String signBytes,
                     String detail) {
                 return new Entry(
-                        at.index(),
-                        at.term(),
+                        entry.at().index(),
+                        entry.at().term(),
                         kind,
-                        version,
+                        entry.entry().orElseThrow().version(),
                         key.chainId(),
                         key.publicKey().type().wireName() + ":"
                                 + hex(key.publicKey().bytes()),
@@ -243,17 +225,11 @@ public final class LogCommand extends CommandGroup {
             }
 
             String line() {
-                StringBuilder line = new StringBuilder(index + " (term " + term + ") " + kind);
-                if (chainId != null) {
-                    line.append(" chain ").append(chainId).append(" key ").append(key, 0, Math.min(key.length(), 24));
-                    line.append(" h/r/s ")
-                            .append(height)
-                            .append('/')
-                            .append(round)
-                            .append('/')
-                            .append(step);
-                }
-                return detail == null ? line.toString() : line + " " + detail;
+                String position = chainId == null
+                        ? ""
+                        : " chain " + chainId + " key " + key.substring(0, Math.min(key.length(), 24)) + " h/r/s "
+                                + height + "/" + round + "/" + step;
+                return index + " (term " + term + ") " + kind + position + (detail == null ? "" : " " + detail);
             }
         }
 

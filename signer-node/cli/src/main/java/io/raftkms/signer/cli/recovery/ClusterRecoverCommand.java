@@ -1,54 +1,33 @@
 package io.raftkms.signer.cli.recovery;
 
-import com.google.protobuf.ByteString;
-import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.CommandException.Failure;
 import io.raftkms.consensus.message.ExitCode;
 import io.raftkms.consensus.message.MessageCode;
-import io.raftkms.consensus.rule.KeyId;
-import io.raftkms.consensus.tls.PemFiles;
-import io.raftkms.protocol.files.ConsensusAddress;
-import io.raftkms.signer.admin.api.ChainDefinition;
-import io.raftkms.signer.admin.api.ChainKey;
-import io.raftkms.signer.admin.api.RecoveryFile;
-import io.raftkms.signer.admin.api.RecoveryRecord;
+import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.signer.cli.console.ExitHelp;
 import io.raftkms.signer.cli.options.NewClusterCommand;
 import io.raftkms.signer.cli.options.WatchOption;
-import io.raftkms.signer.home.definitions.SalvagedDefinitions;
-import io.raftkms.signer.home.definitions.SignedDefinition;
-import io.raftkms.signer.marks.origin.HomeOrigin;
-import io.raftkms.signer.marks.rpc.HaltedChain;
-import io.raftkms.signer.operator.homes.AuthorityDirectory;
 import io.raftkms.signer.operator.homes.ClusterPlan;
 import io.raftkms.signer.operator.host.Environment;
 import io.raftkms.signer.operator.init.MemberArgument;
-import io.raftkms.signer.operator.init.NewClusterReport;
+import io.raftkms.signer.operator.recovery.CarryOver;
+import io.raftkms.signer.operator.recovery.ClusterRecovery;
 import io.raftkms.signer.operator.recovery.Floors;
-import io.raftkms.signer.operator.recovery.Floors.RecoveredKey;
-import io.raftkms.signer.operator.recovery.OfflineGuards;
 import io.raftkms.signer.operator.recovery.OldMember;
-import io.raftkms.signer.operator.recovery.OldMember.EarlierRecovery;
-import io.raftkms.signer.operator.recovery.RecoverySource;
+import io.raftkms.signer.operator.recovery.RecoveryDialogue;
 import io.raftkms.signer.operator.recovery.RecoverySteps;
+import io.raftkms.signer.operator.recovery.Remains;
 import io.raftkms.signer.operator.recovery.Survivor;
-import io.raftkms.signer.operator.rpc.ChainReading;
 import java.io.Console;
 import java.nio.file.Path;
-import java.security.cert.X509Certificate;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.function.Function;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -80,11 +59,9 @@ import picocli.CommandLine.Option;
                     + " --sealed-since is missing, or another signer was detected",
             ExitHelp.UNSAFE + "an old member is still running"
         })
-public final class ClusterRecoverCommand extends NewClusterCommand {
+public final class ClusterRecoverCommand extends NewClusterCommand implements RecoveryDialogue {
     private static final String FENCING_HELP = "No old member may ever run again. Describe what you did to each, such"
             + " as \"disk destroyed\".%nIf --survivor names the member's only home, answer \"retired by this command\".%n";
-    private static final Duration PROBE = Duration.ofSeconds(2);
-    private static final String NONE = "none";
 
     /** Of how an old member was fenced. */
     private static final int MIN_CHARACTERS = 10;
@@ -174,8 +151,27 @@ public final class ClusterRecoverCommand extends NewClusterCommand {
     @Mixin
     private WatchOption watch;
 
-    @Mixin
-    private CarryOver carryOver;
+    @Option(
+            names = "--survivor",
+            paramLabel = "HOME",
+            description = "Read this home directory of a stopped old member, and carry its keys and settings over. The"
+                    + " home can never start again, but keeps its key files. Give the home itself, not a copy. Repeat"
+                    + " for every member that is left.")
+    private List<Path> homes = List.of();
+
+    @Option(
+            names = "--keys",
+            paramLabel = "DIR",
+            description =
+                    "Take missing keys from the backups in this directory: whole keys, or enough shares or Horcrux"
+                            + " shards of one generation. File names do not matter. A threshold key is split again.")
+    private Path backupDirectory;
+
+    @Option(
+            names = "--keys-passphrase-file",
+            paramLabel = "FILE",
+            description = "Open encrypted backups with the passphrase in this file, and encrypt new key files with it.")
+    private Path passphraseFile;
 
     ClusterRecoverCommand(Environment environment) {
         super(environment);
@@ -204,117 +200,31 @@ public final class ClusterRecoverCommand extends NewClusterCommand {
         require(
                 chainId != null || (chainHeight == null && watch.addresses().isEmpty()),
                 "--rpc and --chain-height need --chain-id");
-        List<Survivor> survivors = carryOver.survivors(environment);
-        boolean hasSettings = !CarryOver.withKeys(survivors).isEmpty();
-        require(chainId == null || !hasSettings, "omit --chain-id: the chains come from the home of --survivor");
-        List<RecoverySource> sources = sources(survivors);
-        Set<String> sealed = new TreeSet<>(sealedSince);
-        sealed.remove(NONE);
-        SalvagedDefinitions defined = definitions(sources);
-        // A damaged log can lack the seals that came before the removal.
-        List<ChainDefinition> removed =
-                defined.chains().stream().filter(ChainDefinition::removed).toList();
-        if (sources.stream().anyMatch(source -> !source.damages().isEmpty())) {
-            removed.forEach(chain -> sealed.add(chain.id()));
-        }
-        // A removed definition yields to a chain in raftkms.toml that has a second key. Then both keys may be in use.
-        List<RecoveredKey> known = Floors.lowerBounds(sources).keys();
-        List<KeyId> movedOut = removed.stream()
-                .map(ChainDefinition::key)
-                .filter(key -> known.stream()
-                        .noneMatch(other -> !other.sealed()
-                                && other.key().chainId().equals(key.chainId())
-                                && !other.key().equals(key)))
-                .toList();
-        Floors withMargin = (margin == null ? Floors.lowerBounds(sources) : Floors.of(sources, margin))
-                .sealing(key -> sealed.contains(key.chainId()) || movedOut.contains(key));
-        if (chainId != null) {
-            requireChain(withMargin, chainId);
-        }
-        Floors floors = (chainId == null ? withMargin : forHalt(withMargin, chainId))
-                .comparedWithChains(sources, environment.clock().instant(), chainId, height(chainId));
-
-        List<OldMember> members =
-                OldMember.of(sources, withEarlier(named, sources.get(0).clusterId()));
-        OldMember.requireNoAnswer(members, PROBE);
-        Map<OldMember, String> fates = fates(members, System.console());
-        // Probe again: the operator may have taken some time to answer.
-        Map<OldMember, List<String>> silence = OldMember.requireNoAnswer(members, PROBE);
-        // Only the chain of the given node can be watched. Another signer may rightly use a sealed key.
-        List<RecoveredKey> signing = floors.keys().stream()
-                .filter(key -> !key.sealed() && key.key().chainId().equals(chainId))
-                .toList();
-        if (watch.watches()) {
-            signing.forEach(key -> watch.watch(chainId, key.key().publicKey()));
-        }
-        signing.stream()
-                .filter(key -> !key.lowerBound())
-                .forEach(key -> guards().requireAbove(
-                                key.key(), key.floor(), "set a --margin that reaches the chain's height"));
-
-        RecoveryRecord record = new RecoveryRecord(
-                RecoveryRecord.STORED_WARNING,
-                sources.get(0).clusterId(),
-                plan.clusterId(),
-                environment.clock().instant().toString(),
-                operator(),
-                margin == null ? 0 : margin,
-                acceptDamage,
-                sources.stream().map(RecoverySource::used).toList(),
-                members.stream()
-                        .map(member -> new RecoveryRecord.Fenced(member.name(), fates.get(member), silence.get(member)))
-                        .toList(),
-                floors.keys().stream()
-                        .map(key -> key.recorded(Floors.lacksStateFile(sources, key.key())))
-                        .toList(),
-                floors.unnamed().stream()
-                        .map(mark -> new RecoveryRecord.LostMark(
-                                mark.name(), mark.at().toString()))
-                        .toList(),
-                defined.chains().stream().map(floors::inEffect).toList(),
-                defined.relays().stream()
-                        .filter(relay ->
-                                margin == null && sources.stream().noneMatch(source -> source.hasRevoked(relay.name())))
-                        .toList());
-        if (margin != null) {
-            defined.relays().forEach(relay -> say("relay " + relay.name() + " must be admitted again"));
-        }
-        try (CarryOver.Carried carried =
-                carryOver.collect(environment, plan, invites(), survivors, floors, record.definitions(), this::say)) {
-            write(plan, record, survivors, carried);
-        }
-        return ExitCode.OK.code();
-    }
-
-    /** Retires the survivors after the last check, and before a new home exists. */
-    private void write(ClusterPlan plan, RecoveryRecord record, List<Survivor> survivors, CarryOver.Carried carried) {
-        HomeOrigin origin = HomeOrigin.of(HomeOrigin.RECOVER, plan.clusterId(), usedKeys(record));
-        Map<Path, byte[]> files = new LinkedHashMap<>(carried.files());
-        byte[] content = RecoveryFile.encode(record);
-        files.put(Path.of(RecoveryFile.NAME), content);
-        plan.members().forEach(member -> files.put(Path.of(member.id().name(), RecoveryFile.NAME), content));
-        NewClusterReport homes = write(plan, Optional.of(origin), () -> {
-            survivors.forEach(Survivor::retire);
-            return files;
-        });
-        Path file = directory().resolve(RecoveryFile.NAME);
-        RecoverySteps steps = new RecoverySteps(
-                record, file, homes, survivors, carried.missingKeys(), chainWaits ? watch.firstNodeArguments() : "");
-        result.print(
-                new Result(file.toString(), record, homes.json(), steps.relayCommands(), carried.missingKeys()),
-                steps::print);
-    }
-
-    /** The lost cluster may also have signed with the new key of a rotation that its data shows as pending. */
-    private static List<ChainKey> usedKeys(RecoveryRecord record) {
-        return Stream.concat(
-                        record.keys().stream().map(key -> new ChainKey(key.chainId(), key.publicKey())),
-                        record.definitions().stream()
-                                .filter(chain -> chain.next() != null)
-                                .map(chain ->
-                                        new ChainKey(chain.id(), chain.next().publicKey())))
+        List<Survivor> survivors = homes.stream()
+                .map(environment::path)
                 .distinct()
+                .map(Survivor::at)
                 .toList();
+        Remains remains =
+                new Remains(survivors, directories, bundles, authority, sealedSince, acceptDamage, withoutDefinitions);
+        require(
+                chainId == null || remains.withKeys().isEmpty(),
+                "omit --chain-id: the chains come from the home of --survivor");
+        require(
+                !survivors.isEmpty() || !directories.isEmpty() || !bundles.isEmpty(),
+                "specify every remaining source with --survivor, --from or --bundle");
+        require(bundles.isEmpty() || authority != null, "--bundle requires --bundle-ca");
+
+        ClusterRecovery.Chain chain = new ClusterRecovery.Chain(
+                watch.addresses(), watch.watches(), chainWaits ? watch.firstNodeArguments() : "");
+        CarryOver carryOver = new CarryOver(
+                Optional.ofNullable(environment.path(backupDirectory)),
+                Optional.ofNullable(environment.path(passphraseFile)));
+        RecoverySteps steps = new ClusterRecovery(environment, remains, margin, named, chain, this, this::say)
+                .run(plan, newCluster(), carryOver);
+
+        result.print(steps.json(), steps::print);
+        return ExitCode.OK.code();
     }
 
     /** The chains come from the lost cluster, or are added to the new homes later. */
@@ -329,11 +239,7 @@ public final class ClusterRecoverCommand extends NewClusterCommand {
         for (String text : oldMembers) {
             try {
                 MemberArgument one = MemberArgument.parse(text);
-                named.add(new OldMember(
-                        one.name(),
-                        List.of(
-                                new OldMember.PeerAddress(one.host(), one.peerPort()),
-                                new OldMember.PeerAddress(one.host(), one.raftPort()))));
+                named.add(OldMember.at(one.name(), one.host(), one.peerPort(), one.raftPort()));
             } catch (IllegalArgumentException e) {
                 throw usage("--old-member: " + e.getMessage());
             }
@@ -341,182 +247,21 @@ public final class ClusterRecoverCommand extends NewClusterCommand {
         return named;
     }
 
-    /**
-     * Reads all sources before it reports an error, so that one run names all errors.
-     *
-     * @throws CommandException if a source is unusable, or damaged while damage is not accepted
-     */
-    private List<RecoverySource> sources(List<Survivor> survivors) {
-        List<Path> data = new ArrayList<>(directories);
-        survivors.forEach(survivor -> data.add(survivor.configuration().dataDirectory()));
-        require(
-                !data.isEmpty() || !bundles.isEmpty(),
-                "specify every remaining source with --survivor, --from or --bundle");
-        require(bundles.isEmpty() || authority != null, "--bundle requires --bundle-ca");
-        List<RecoverySource> sources = new ArrayList<>();
-        List<Failure> failures = new ArrayList<>();
-        readEach(data, RecoverySource::ofDirectory, sources, failures);
-        if (!bundles.isEmpty()) {
-            X509Certificate ca = AuthorityDirectory.readCertificate(environment.path(authority));
-            readEach(bundles, bundle -> RecoverySource.ofBundle(bundle, ca), sources, failures);
-        }
-        for (RecoverySource source : sources) {
-            for (String damage : source.damages()) {
-                if (acceptDamage) {
-                    err().println(MessageCode.RECOVERY_SOURCE_DAMAGED.code() + " " + damage);
-                } else {
-                    failures.add(Failure.of(MessageCode.RECOVERY_SOURCE_DAMAGED, damage));
-                }
-            }
-        }
-        if (data.isEmpty() && sealedSince.isEmpty() && failures.isEmpty()) {
-            failures.add(Failure.of(
-                    MessageCode.RECOVERY_SEALS_UNKNOWN,
-                    "all sources are bundles: "
-                            + sources.stream()
-                                    .map(source -> source.path() + ", " + source.upTo())
-                                    .collect(Collectors.joining("; "))));
-        }
-        if (!failures.isEmpty()) {
-            throw new CommandException(failures);
-        }
-        return sources;
-    }
-
-    private void readEach(
-            List<Path> paths,
-            Function<Path, RecoverySource> read,
-            List<RecoverySource> sources,
-            List<Failure> failures) {
-        for (Path path : paths) {
-            try {
-                sources.add(read.apply(environment.path(path)));
-            } catch (CommandException e) {
-                failures.addAll(e.failures());
-            }
-        }
-    }
-
-    /** The newest definitions in the sources that the lost cluster's CA vouches for. */
-    private SalvagedDefinitions definitions(List<RecoverySource> sources) {
-        List<ByteString> offered = sources.stream()
-                .flatMap(source -> source.definitions().stream())
-                .distinct()
-                .toList();
-        if (offered.isEmpty() || withoutDefinitions) {
-            return SalvagedDefinitions.NONE;
-        }
-        String next = "Pass your own copy of the lost cluster's CA certificate with --old-ca. To recover only"
-                + " the marks, add --without-definitions.";
-        if (authority == null) {
-            throw new CommandException(
-                    MessageCode.RECOVERY_SOURCE_UNUSABLE,
-                    "the sources contain chain definitions, which must be verified",
-                    next);
-        }
-        SalvagedDefinitions found = SalvagedDefinitions.of(
-                offered, sources.get(0).clusterId(), RecoverySource.newestMembers(sources), authorities());
-        for (SignedDefinition one : found.taken()) {
-            say("the definition of " + one.statement().chain().id() + " was signed by "
-                    + one.statement().member() + ", and is in "
-                    + sources.stream()
-                            .filter(source -> source.definitions().contains(one.bytes()))
-                            .map(source -> source.path().toString())
-                            .collect(Collectors.joining(", ")));
-        }
-        found.refused().forEach(why -> say("warning: " + why));
-        if (found.chains().isEmpty() && !found.refused().isEmpty()) {
-            throw new CommandException(
-                    MessageCode.RECOVERY_SOURCE_UNUSABLE,
-                    "no chain definition could be verified with " + authority,
-                    next);
-        }
-        return found;
-    }
-
-    /** While a cluster changes its CA, the file has both certificates. */
-    private List<X509Certificate> authorities() {
-        try {
-            return PemFiles.certificates(environment.path(authority));
-        } catch (MemberFaultException e) {
-            throw new CommandException(MessageCode.TLS_INVALID, e.getMessage(), e);
-        }
-    }
-
-    private static void requireChain(Floors floors, String chainId) {
-        List<String> known = floors.keys().stream()
-                .map(key -> key.key().chainId())
-                .distinct()
-                .toList();
-        if (!known.contains(chainId)) {
-            throw new CommandException(
-                    MessageCode.RECOVERY_NOTHING_FOUND,
-                    "no source contains a key for chain " + chainId,
-                    "Check --chain-id. The sources contain these chains: " + String.join(", ", known));
-        }
-    }
-
-    /** Takes the margin away if the operator says that the chain waits; otherwise warns if it would keep a chain halted. */
-    private Floors forHalt(Floors floors, String chainId) {
-        ChainReading chain = new ChainReading(chainId, watch.addresses(), environment.clock(), this::say);
-        if (chainWaits) {
-            HaltedChain halted = chain.haltedUpTo(Long.MAX_VALUE)
-                    .orElseThrow(() -> new CommandException(
-                            MessageCode.CHAIN_NOT_WAITING,
-                            "the RPC node does not show chain " + chainId + " as halted, or its votes cannot be read",
-                            "If the chain is producing blocks, omit --chain-waits. If it is halted, pass"
-                                    + " a different node to --rpc. The validator's own node does not report votes"
-                                    + " while it waits for its signer."));
-            say("RPC shows chain " + chainId + " halted at height " + halted.waitsAt() + ".");
-            return floors.waiting(
-                    chainId, halted.waitsAt(), key -> halted.votes().votesOf(address(key)));
-        }
-        // A watch of new blocks fails on a halted chain.
-        floors.keys().stream()
-                .filter(key ->
-                        !watch.watches() && !key.sealed() && key.key().chainId().equals(chainId))
-                .forEach(key -> guards().warnIfHaltedBelow(
-                                key.key(),
-                                key.floor(),
-                                "In that case, delete the files that this command creates, and run it again with"
-                                        + " --chain-waits."));
-        return floors;
-    }
-
-    private OfflineGuards guards() {
-        return new OfflineGuards(watch.addresses(), environment.clock(), this::say);
-    }
-
-    private static String address(KeyId key) {
-        return ConsensusAddress.of(key.publicKey()).hex();
-    }
-
-    /** The chain's height, if the operator or a node knows it: the higher one. */
-    private OptionalLong height(String chainId) {
+    @Override
+    public OptionalLong height(String chainId) {
         OptionalLong newest = watch.newest(chainId);
         return chainHeight == null ? newest : OptionalLong.of(Math.max(chainHeight, newest.orElse(0)));
     }
 
-    /** Adds the members of clusters that were recovered from the lost one before: they have the key, too. */
-    private List<OldMember> withEarlier(List<OldMember> named, String lost) {
-        List<OldMember> all = new ArrayList<>(named);
-        for (EarlierRecovery earlier : EarlierRecovery.findNextTo(directory(), lost)) {
-            err().println("warning: according to " + earlier.record() + ", cluster " + earlier.clusterId()
-                    + " was already recovered from the same lost cluster. That earlier replacement also holds the"
-                    + " key. Do not continue if it was ever started. Its members count as old members, so you must"
-                    + " fence them too.");
-            all.addAll(earlier.members());
-        }
-        return all;
+    @Override
+    public void watch(String chainId, ConsensusPublicKey key) {
+        watch.watch(chainId, key);
     }
 
-    /**
-     * Collects how each of these members was destroyed or fenced.
-     *
-     * @param console null if there is no terminal
-     * @throws CommandException {@code RECOVERY_NOT_FENCED}, naming the members without such a statement
-     */
-    private Map<OldMember, String> fates(List<OldMember> old, Console console) {
+    /** @throws CommandException {@code RECOVERY_NOT_FENCED}, naming the members without such a statement */
+    @Override
+    public Map<OldMember, String> fates(List<OldMember> old) {
+        Console console = System.console();
         Map<String, String> given = new LinkedHashMap<>();
         for (String text : fenced) {
             int equals = text.indexOf('=');
@@ -533,6 +278,7 @@ public final class ClusterRecoverCommand extends NewClusterCommand {
                             .filter(other -> other.shortName().equals(member.shortName()))
                             .count()
                     == 1;
+            String argument = only ? member.shortName() : member.name();
             if (fate == null && only) {
                 fate = given.remove(member.shortName());
             }
@@ -541,11 +287,10 @@ public final class ClusterRecoverCommand extends NewClusterCommand {
                     console.printf(FENCING_HELP);
                     explained = true;
                 }
-                fate = console.readLine(
-                        "How was old member %s destroyed or fenced? ", only ? member.shortName() : member.name());
+                fate = console.readLine("How was old member %s destroyed or fenced? ", argument);
             }
             if (fate == null || !accepted(fate)) {
-                String argument = only ? member.shortName() : member.name();
+
                 missing.add(Failure.of(
                         MessageCode.RECOVERY_NOT_FENCED,
                         "old member " + member.name()
@@ -573,19 +318,4 @@ public final class ClusterRecoverCommand extends NewClusterCommand {
                 && text.length() <= MAX_CHARACTERS
                 && text.chars().noneMatch(Character::isISOControl);
     }
-
-    /** The user who ran the command; under sudo that is the person, not root. */
-    private String operator() {
-        return Optional.ofNullable(environment.variables().get("SUDO_USER"))
-                .or(() -> Optional.ofNullable(environment.variables().get("USER")))
-                .orElse("unknown");
-    }
-
-    /** What {@code --json} prints. */
-    record Result(
-            String file,
-            RecoveryRecord recovery,
-            NewClusterReport.Json cluster,
-            Map<String, String> relayCommands,
-            List<String> missingKeys) {}
 }

@@ -5,7 +5,6 @@ import io.raftkms.signer.admin.api.PauseReport;
 import io.raftkms.signer.admin.api.PauseRequest;
 import io.raftkms.signer.admin.calls.AdminRoute;
 import io.raftkms.signer.cli.console.ExitHelp;
-import io.raftkms.signer.cli.state.PauseCommands.KeysCommand;
 import io.raftkms.signer.operator.connection.MemberConnection;
 import io.raftkms.signer.operator.host.Environment;
 import picocli.CommandLine.Command;
@@ -28,7 +27,7 @@ import picocli.CommandLine.Option;
             ExitHelp.REFUSED + "no enrolled key matches",
             ExitHelp.NO_LEADER_IN_TIME
         })
-public final class PauseCommand extends KeysCommand {
+public final class PauseCommand extends KeySelectionCommand {
     @Option(
             names = "--at-height",
             paramLabel = "H",

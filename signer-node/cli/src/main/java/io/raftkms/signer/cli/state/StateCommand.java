@@ -16,7 +16,6 @@ import io.raftkms.signer.admin.api.MarkReport;
 import io.raftkms.signer.admin.api.PlanReport;
 import io.raftkms.signer.admin.api.PlanRequest;
 import io.raftkms.signer.admin.api.RpcAddresses;
-import io.raftkms.signer.admin.calls.AdminRoute;
 import io.raftkms.signer.cli.console.CommandGroup;
 import io.raftkms.signer.cli.console.ExitHelp;
 import io.raftkms.signer.cli.console.PublicKeyArgument;
@@ -29,7 +28,6 @@ import io.raftkms.signer.cli.state.StateExportCommand.StateVerifyCommand;
 import io.raftkms.signer.config.AddressPrefix;
 import io.raftkms.signer.config.ChainSettings;
 import io.raftkms.signer.config.Configuration;
-import io.raftkms.signer.home.definitions.DefinedChains;
 import io.raftkms.signer.operator.connection.MemberConnection;
 import io.raftkms.signer.operator.host.Environment;
 import io.raftkms.signer.operator.host.TerminalQuestion;
@@ -258,9 +256,10 @@ public final class StateCommand extends CommandGroup {
 
         @Override
         protected MarkReport ask(MemberConnection connection) {
-            connection.requireLeader(sameCommand());
-            connection.onLeader(AdminRoute.CHECK_LOWER, request(null), sameCommand());
-            return connection.onLeader(AdminRoute.LOWER, request(confirm()), sameCommand());
+            Remedy same = Remedy.run("state lower")
+                    .with(key.words(), position.words())
+                    .withIf(forgetRecent, "--forget-recent");
+            return new MarkChange(connection, same, this::say).lower(this::request, this::confirm);
         }
 
         private LowerRequest request(String reason) {
@@ -272,12 +271,6 @@ public final class StateCommand extends CommandGroup {
                     position.step(),
                     forgetRecent,
                     reason);
-        }
-
-        private Remedy sameCommand() {
-            return Remedy.run("state lower")
-                    .with(key.words(), position.words())
-                    .withIf(forgetRecent, "--forget-recent");
         }
 
         @Override
@@ -393,18 +386,8 @@ public final class StateCommand extends CommandGroup {
             return chainId;
         }
 
-        /** Fails if the configuration has no such chain, naming those that it has. */
         void requireConfigured(Configuration configuration) {
-            List<String> chains = DefinedChains.addTo(configuration).chains().stream()
-                    .map(ChainSettings::id)
-                    .toList();
-            if (!chains.contains(chainId)) {
-                throw new CommandException(
-                        MessageCode.CHAIN_NOT_CONFIGURED,
-                        configuration.file() + " has no chain " + chainId
-                                + (chains.isEmpty() ? "" : "; its chains are " + String.join(", ", chains))
-                                + Text.meant(chainId, chains));
-            }
+            MarkChange.requireChain(configuration, chainId);
         }
 
         /** Null if the option was not given, which is enough for a chain with one key. */

@@ -1,11 +1,8 @@
 package io.raftkms.signer.cli.state;
 
-import io.raftkms.consensus.message.CommandException;
-import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.signer.admin.api.ConfirmReport;
 import io.raftkms.signer.admin.api.ConfirmRequest;
-import io.raftkms.signer.admin.calls.AdminRoute;
 import io.raftkms.signer.cli.console.ExitHelp;
 import io.raftkms.signer.cli.options.MemberCommand;
 import io.raftkms.signer.cli.options.RpcCaOption;
@@ -13,6 +10,7 @@ import io.raftkms.signer.cli.state.StateCommand.KeyOption;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.operator.connection.MemberConnection;
 import io.raftkms.signer.operator.host.Environment;
+import io.raftkms.signer.operator.state.MarkChange;
 import io.raftkms.signer.operator.text.Text;
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -67,41 +65,16 @@ final class StateConfirmCommand extends MemberCommand<ConfirmReport> {
         key.requireConfigured(configuration);
     }
 
-    /** Each call waits a few seconds on the leader, and gives the addresses to a new leader too. */
     @Override
     protected ConfirmReport ask(MemberConnection connection) {
-        long deadline = System.nanoTime() + Duration.ofSeconds(seconds).toNanos();
-        String said = "";
-        while (true) {
-            ConfirmReport report = connection.onLeader(
-                    AdminRoute.CONFIRM,
-                    new ConfirmRequest(
-                            key.chainId(),
-                            key.publicKey(),
-                            rpc,
-                            rpcCa.authorities().pem()),
-                    sameCommand());
-            if (report.confirmed()) {
-                return report;
-            }
-            if (System.nanoTime() - deadline >= 0) {
-                throw new CommandException(
-                        MessageCode.NOT_CONFIRMED_IN_TIME,
-                        "chain " + key.chainId() + " has not confirmed the high-water mark yet: " + report.waiting());
-            }
-            if (!said.equals(report.waiting())) {
-                said = report.waiting();
-                say("waiting: " + said);
-            }
-        }
-    }
-
-    private Remedy sameCommand() {
-        return Remedy.run("state confirm")
+        ConfirmRequest request = new ConfirmRequest(
+                key.chainId(), key.publicKey(), rpc, rpcCa.authorities().pem());
+        Remedy same = Remedy.run("state confirm")
                 .with(
                         key.words(),
                         rpc.stream().flatMap(url -> Stream.of("--rpc", url)).toList(),
                         rpcCa.words());
+        return new MarkChange(connection, same, this::say).awaitConfirmation(request, Duration.ofSeconds(seconds));
     }
 
     @Override

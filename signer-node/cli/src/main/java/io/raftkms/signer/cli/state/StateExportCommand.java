@@ -5,12 +5,8 @@ import io.raftkms.consensus.message.ExitCode;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.protocol.ConsensusPublicKey;
-import io.raftkms.signer.admin.api.ExitReport;
 import io.raftkms.signer.admin.api.ExitRequest;
-import io.raftkms.signer.admin.api.ExportReport;
 import io.raftkms.signer.admin.api.ExportRequest;
-import io.raftkms.signer.admin.api.LedgerReport;
-import io.raftkms.signer.admin.calls.AdminRoute;
 import io.raftkms.signer.cli.console.BaseCommand;
 import io.raftkms.signer.cli.console.ExitHelp;
 import io.raftkms.signer.cli.console.ResultOption;
@@ -26,6 +22,8 @@ import io.raftkms.signer.operator.homes.AuthorityDirectory;
 import io.raftkms.signer.operator.host.Environment;
 import io.raftkms.signer.operator.host.TerminalQuestion;
 import io.raftkms.signer.operator.state.ExportFile;
+import io.raftkms.signer.operator.state.StateExport;
+import io.raftkms.signer.operator.state.StateExport.Written;
 import io.raftkms.signer.operator.text.Text;
 import java.io.Console;
 import java.io.IOException;
@@ -36,7 +34,6 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.util.List;
-import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -111,75 +108,18 @@ final class StateExportCommand extends BaseCommand {
         ExportFile file = new ExportFile(environment.path(out), form);
         file.check(form.readByOtherSigners());
         try (MemberConnection connection = new MemberConnection(configuration, environment.poller(), err())) {
-            Written written = plan(connection, file)
-                    .map(planned -> leave(connection, planned, file))
-                    .orElseGet(() -> export(connection, file));
+            ExportRequest request =
+                    new ExportRequest(key.chainId(), key.publicKey(), form.toString(), last, exit.acceptsUnconfirmed());
+            Written written = new StateExport(
+                            connection, file, environment.random(), sameCommand(), this::confirm, this::say)
+                    .run(
+                            request,
+                            () -> exit.request(
+                                    environment, key.chainId(), key.publicKey(), form.toString(), ExitRequest.FILE));
             connection.bundleNote(environment.clock().instant()).ifPresent(result::note);
             result.print(written, to -> print(written, to));
         }
         return ExitCode.OK.code();
-    }
-
-    /** Empty for a bundle, and if the member runs an older release. */
-    private Optional<ExitReport> plan(MemberConnection connection, ExportFile file) {
-        if (!file.format().readByOtherSigners()) {
-            return Optional.empty();
-        }
-        try {
-            return Optional.of(connection.onLeader(AdminRoute.EXIT, request(), sameCommand()));
-        } catch (CommandException failed) {
-            if (exit.hasFiles() || failed.failures().get(0).code() != MessageCode.MEMBER_TOO_OLD) {
-                throw failed;
-            }
-            return Optional.empty();
-        }
-    }
-
-    private ExitRequest request() {
-        return exit.request(environment, key.chainId(), key.publicKey(), form().toString(), ExitRequest.FILE);
-    }
-
-    private Written leave(MemberConnection connection, ExitReport planned, ExportFile file) {
-        file.check(planned.already());
-        if (planned.already()) {
-            say("warning: the key is already sealed, at " + Text.mark(planned.mark())
-                    + ". Never give its exported state to more than one signer");
-        }
-        confirm();
-        ExitReport left = connection.onLeader(AdminRoute.EXIT, request().forReal(), sameCommand());
-        file.write(left, environment.random());
-        return new Written(
-                file.path().toString(),
-                file.format().toString(),
-                key.chainId(),
-                left.publicKey(),
-                left.state(),
-                true,
-                left.already(),
-                left.warnings().isEmpty() ? null : String.join("; ", left.warnings()));
-    }
-
-    private Written export(MemberConnection connection, ExportFile file) {
-        file.check(false);
-        connection.awaitLeader();
-        if (last) {
-            confirm();
-        }
-        ExportReport report = connection.onLeader(
-                AdminRoute.EXPORT,
-                new ExportRequest(
-                        key.chainId(), key.publicKey(), file.format().toString(), last, exit.acceptsUnconfirmed()),
-                sameCommand());
-        file.write(report, environment.random());
-        return new Written(
-                file.path().toString(),
-                report.format(),
-                report.chainId(),
-                report.publicKey(),
-                report.mark(),
-                report.sealed(),
-                report.already(),
-                report.note());
     }
 
     /** Accepts a chain that is no longer in the configuration if its key is still enrolled. */
@@ -259,17 +199,6 @@ final class StateExportCommand extends BaseCommand {
             to.println("note: " + report.note());
         }
     }
-
-    /** The report, without the file's content. */
-    record Written(
-            String file,
-            String format,
-            String chainId,
-            String publicKey,
-            LedgerReport.Mark mark,
-            boolean sealed,
-            boolean already,
-            String note) {}
 
     /** {@code raftkms state verify}. */
     @Command(

@@ -1,15 +1,11 @@
 package io.raftkms.signer.cli.state;
 
-import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.ExitCode;
 import io.raftkms.consensus.message.Remedy;
-import io.raftkms.signer.admin.api.ConfirmReport;
-import io.raftkms.signer.admin.api.ConfirmRequest;
 import io.raftkms.signer.admin.api.EnrolmentReport;
 import io.raftkms.signer.admin.api.PlanRequest;
 import io.raftkms.signer.admin.api.RpcAddresses;
 import io.raftkms.signer.admin.api.Statement;
-import io.raftkms.signer.admin.calls.AdminRoute;
 import io.raftkms.signer.cli.console.BaseCommand;
 import io.raftkms.signer.cli.console.ExitHelp;
 import io.raftkms.signer.cli.console.ResultOption;
@@ -20,12 +16,9 @@ import io.raftkms.signer.cli.state.StateCommand.KeyOption;
 import io.raftkms.signer.config.ConfigurationReading;
 import io.raftkms.signer.operator.connection.MemberConnection;
 import io.raftkms.signer.operator.host.Environment;
-import io.raftkms.signer.operator.state.InheritedChains;
-import io.raftkms.signer.operator.state.MarkChange;
 import io.raftkms.signer.operator.state.StateImport;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -112,26 +105,13 @@ final class StateImportCommand extends BaseCommand {
         List<Path> files = given.stream().map(environment::path).toList();
         StateImport importing = new StateImport(environment, read, key.chainId(), files, watch::watch);
         try (MemberConnection connection = new MemberConnection(read.configuration(), environment.poller(), err())) {
-            Optional<String> pending = Optional.empty();
-            if (dryRun) {
-                pending = InheritedChains.pendingKey(connection, files, key.chainId())
-                        .filter(hex -> key.publicKey() == null || hex.equalsIgnoreCase(key.publicKey()));
-            } else {
-                InheritedChains.ofGrowth(connection, files, environment.clock(), this::say);
-            }
-            if (pending.isEmpty()) {
-                key.requireConfigured(read.configuration());
-            }
-            PlanRequest request = PlanRequest.of(
-                            key.chainId(), pending.orElse(key.publicKey()), importing.wanted(raise), watch.addresses())
-                    .statingIf(oldSignerStopped, Statement.OLD_SIGNER_STOPPED)
-                    .statingIf(neverUsedElsewhere, Statement.NEVER_USED_ELSEWHERE)
-                    .statingIf(watch.watches(), Statement.WATCH_BLOCKS)
-                    .dryRunIf(dryRun);
-            EnrolmentReport imported = new MarkChange(connection, sameCommand(files), this::say)
-                    .from(importing)
-                    .run(chainWaits.addTo(request));
-            EnrolmentReport report = !dryRun && !chainWaits.given() ? confirmed(connection, imported) : imported;
+            RpcAddresses nodes = chainWaits.given() ? RpcAddresses.NONE : watch.addresses();
+            EnrolmentReport report = importing.run(
+                    connection,
+                    new StateImport.Request(key.publicKey(), dryRun, nodes),
+                    publicKey -> request(publicKey, importing),
+                    sameCommand(files),
+                    this::say);
             connection.bundleNote(environment.clock().instant()).ifPresent(result::note);
             result.print(report, out -> {
                 importing.takeDescription().ifPresent(out::println);
@@ -144,29 +124,11 @@ final class StateImportCommand extends BaseCommand {
         return ExitCode.OK.code();
     }
 
-    /** Gives the addresses of {@code --rpc} to the leader. The import is done, whatever becomes of that. */
-    private EnrolmentReport confirmed(MemberConnection connection, EnrolmentReport report) {
-        if (watch.addresses().isEmpty()) {
-            return report;
-        }
-        RpcAddresses given = watch.addresses();
-        try {
-            ConfirmReport answer = connection.call(
-                    AdminRoute.CONFIRM,
-                    new ConfirmRequest(
-                            report.chainId(),
-                            report.publicKey(),
-                            given.texts(),
-                            given.authorities().pem()));
-            say(
-                    answer.confirmed()
-                            ? "The chain has confirmed the mark."
-                            : "The leader is waiting to confirm the mark: " + answer.waiting());
-        } catch (CommandException refused) {
-            say("note: the mark cannot be confirmed through --rpc: "
-                    + refused.failures().get(0).detail());
-        }
-        return report;
+    private PlanRequest request(String publicKey, StateImport importing) {
+        return chainWaits.addTo(PlanRequest.of(key.chainId(), publicKey, importing.wanted(raise), watch.addresses())
+                .statingIf(oldSignerStopped, Statement.OLD_SIGNER_STOPPED)
+                .statingIf(neverUsedElsewhere, Statement.NEVER_USED_ELSEWHERE)
+                .statingIf(watch.watches(), Statement.WATCH_BLOCKS));
     }
 
     /** Contains whole paths: with a name alone, the operator could import an older copy from another directory. */

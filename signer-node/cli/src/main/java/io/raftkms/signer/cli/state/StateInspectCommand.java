@@ -7,7 +7,7 @@ import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.consensus.storage.LogPosition;
 import io.raftkms.consensus.storage.StateInspection;
 import io.raftkms.consensus.storage.StateInspection.Found;
-import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.signer.admin.api.LedgerReport;
 import io.raftkms.signer.cli.console.BaseCommand;
 import io.raftkms.signer.cli.console.ExitHelp;
 import io.raftkms.signer.cli.console.ResultOption;
@@ -18,7 +18,6 @@ import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import picocli.CommandLine.Command;
@@ -100,9 +99,7 @@ public final class StateInspectCommand extends BaseCommand {
                     group.vote(),
                     out,
                     (vote, to) -> to.println("vote         term " + vote.term() + ", for "
-                            + Optional.of(vote.votedFor())
-                                    .filter(name -> !name.isEmpty())
-                                    .orElse("nobody")));
+                            + (vote.votedFor().isEmpty() ? "nobody" : vote.votedFor())));
             print("snapshot", group.snapshot(), out, StateInspectCommand::print);
         }
     }
@@ -151,21 +148,19 @@ public final class StateInspectCommand extends BaseCommand {
             }
         }
 
-        record Hrs(long height, int round, String step) {
-            static Hrs of(HeightRoundStep at) {
-                return new Hrs(at.height(), at.round(), at.step().toString());
-            }
-        }
+        record Mark(String name, String chainId, LedgerReport.Mark mark, String signBytesSha256, Position entry) {}
 
-        record Mark(String name, String chainId, Hrs mark, String signBytesSha256, Position entry) {}
-
-        record Group(String name, Vote vote, Snapshot snapshot) {}
-
-        record Vote(long term, String votedFor) {}
+        record Group(String name, StateInspection.Vote vote, Snapshot snapshot) {}
 
         record Snapshot(String file, Position last, String hash, List<Key> keys) {}
 
-        record Key(String chainId, String keyType, String publicKey, Hrs mark, int reservations, String state) {}
+        record Key(
+                String chainId,
+                String keyType,
+                String publicKey,
+                LedgerReport.Mark mark,
+                int reservations,
+                String state) {}
 
         static StateReport of(StateInspection found) {
             return new StateReport(
@@ -201,16 +196,14 @@ public final class StateInspectCommand extends BaseCommand {
             return new Mark(
                     mark.name(),
                     mark.chainId().orElse(null),
-                    Hrs.of(mark.at()),
+                    LedgerReport.Mark.of(mark.at()),
                     mark.signBytesSha256(),
                     Position.of(mark.entry()));
         }
 
         private static Group group(StateInspection.Group group) {
             return new Group(
-                    group.name(),
-                    value(group.vote(), vote -> new Vote(vote.term(), vote.votedFor())),
-                    value(group.snapshot(), StateReport::snapshot));
+                    group.name(), group.vote().value().orElse(null), value(group.snapshot(), StateReport::snapshot));
         }
 
         private static Snapshot snapshot(StateInspection.SnapshotView view) {
@@ -228,7 +221,7 @@ public final class StateInspectCommand extends BaseCommand {
                     key.key().chainId(),
                     key.key().publicKey().type().wireName(),
                     key.key().publicKey().hex(),
-                    Hrs.of(key.mark()),
+                    LedgerReport.Mark.of(key.mark()),
                     key.reservations().size(),
                     state(key));
         }

@@ -8,13 +8,11 @@ import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.signer.admin.api.ChainDefinition;
 import io.raftkms.signer.admin.api.KeyFloor;
 import io.raftkms.signer.admin.api.RecoverReport;
-import io.raftkms.signer.admin.api.RecoverRequest;
 import io.raftkms.signer.admin.api.RecoveryFile;
 import io.raftkms.signer.admin.api.RecoveryRecord;
 import io.raftkms.signer.admin.api.RemedyReport;
 import io.raftkms.signer.admin.api.ReturnReport;
 import io.raftkms.signer.admin.api.ReturnRequest;
-import io.raftkms.signer.admin.calls.AdminRoute;
 import io.raftkms.signer.cli.console.BaseCommand;
 import io.raftkms.signer.cli.console.ExitHelp;
 import io.raftkms.signer.cli.console.ResultOption;
@@ -23,15 +21,13 @@ import io.raftkms.signer.cli.options.RpcCaOption;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.operator.connection.MemberConnection;
 import io.raftkms.signer.operator.host.Environment;
-import io.raftkms.signer.operator.state.ChainReturn;
-import io.raftkms.signer.operator.state.InheritedChains;
+import io.raftkms.signer.operator.state.StateRecovery;
+import io.raftkms.signer.operator.text.Table;
 import io.raftkms.signer.operator.text.Text;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.URI;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -64,10 +60,6 @@ import picocli.CommandLine.Parameters;
             ExitHelp.NO_LEADER_IN_TIME
         })
 final class StateRecoverCommand extends BaseCommand {
-    private static final Duration LIMIT = Duration.ofSeconds(60);
-    /** Number of keys in one call, well below the limit for its body. */
-    private static final int AT_ONCE = 200;
-
     @Mixin
     private ConfigurationOption config;
 
@@ -109,12 +101,7 @@ final class StateRecoverCommand extends BaseCommand {
     @Mixin
     private ResultOption result;
 
-    /**
-     * What {@code --json} prints.
-     *
-     * @param keys those with a margin
-     * @param chains the others
-     */
+    /** What {@code --json} prints. */
     record Result(List<RecoverReport.Key> keys, List<ReturnReport.Chain> chains) {}
 
     StateRecoverCommand(Environment environment) {
@@ -122,7 +109,7 @@ final class StateRecoverCommand extends BaseCommand {
     }
 
     @Override
-    public Integer call() throws InterruptedException {
+    public Integer call() {
         require(chainId != null || (!chainWaits && rpc.isEmpty()), "--chain-waits and --rpc need --chain-id");
         rpcCa.readFor(this, rpc);
         Configuration configuration = config.configuration();
@@ -132,36 +119,19 @@ final class StateRecoverCommand extends BaseCommand {
                 .filter(key -> chainId == null || chainId.equals(key.chainId()))
                 .toList();
         require(chainId == null || !selected.isEmpty(), file + " has no key of chain " + chainId);
-        List<KeyFloor> withMargin =
-                selected.stream().filter(key -> key.takeOver() == null).toList();
         ReturnRequest request = request(selected);
-        List<RecoverReport.Key> keys = new ArrayList<>();
-        List<ReturnReport.Chain> chains;
-        boolean defined;
+
+        StateRecovery.Outcome done;
         try (MemberConnection connection = new MemberConnection(configuration, environment.poller(), err())) {
-            if (withMargin.isEmpty()) {
-                record.requireFor(connection.awaitLeader().clusterId());
-            } else {
-                // Without keys, this call only checks that the record is for this cluster, and that its leader is
-                // reached.
-                enrol(connection, record, List.of(), file);
-            }
-            defined = (record.definitions().isEmpty() && request.chains().isEmpty())
-                    || InheritedChains.ofRecovery(connection, record, this::say);
-            for (int from = 0; from < withMargin.size(); from += AT_ONCE) {
-                keys.addAll(enrol(
-                        connection,
-                        record,
-                        withMargin.subList(from, Math.min(from + AT_ONCE, withMargin.size())),
-                        file));
-            }
-            chains = new ChainReturn(connection, record, request, yes, err()).run();
+            done = new StateRecovery(connection, record, request, yes, err()).run(selected, file);
             connection.bundleNote(environment.clock().instant()).ifPresent(result::note);
         }
+        List<RecoverReport.Key> keys = done.keys();
+        List<ReturnReport.Chain> chains = done.chains();
         chains.stream().filter(chain -> chainId != null && chain.code() != null).forEach(StateRecoverCommand::fail);
         result.print(new Result(keys, chains), out -> {
             if (!chains.isEmpty()) {
-                ChainReturn.print(chains, out);
+                print(chains, out);
             }
             if (!keys.isEmpty()) {
                 print(keys, configuration, out);
@@ -170,7 +140,7 @@ final class StateRecoverCommand extends BaseCommand {
         List<RecoverReport.Key> leftOut =
                 keys.stream().filter(key -> key.leftOut() != null).toList();
         leftOut.forEach(key -> sayLeftOut(key, record, configuration));
-        return (leftOut.isEmpty() && (defined || keys.isEmpty()) ? ExitCode.OK : ExitCode.CONFIGURATION).code();
+        return (leftOut.isEmpty() && (done.defined() || keys.isEmpty()) ? ExitCode.OK : ExitCode.CONFIGURATION).code();
     }
 
     private ReturnRequest request(List<KeyFloor> selected) {
@@ -219,19 +189,6 @@ final class StateRecoverCommand extends BaseCommand {
         throw new CommandException(code, chain.reason(), RemedyReport.advice(chain.next(), chain.remedies()));
     }
 
-    private static List<RecoverReport.Key> enrol(
-            MemberConnection connection, RecoveryRecord record, List<KeyFloor> keys, Path file) {
-        return connection
-                .onLeader(
-                        AdminRoute.RECOVER,
-                        new RecoverRequest(
-                                record.newClusterId(),
-                                keys.stream().map(KeyFloor::enrolment).toList()),
-                        LIMIT,
-                        Remedy.run("state recover").with(file))
-                .keys();
-    }
-
     private void sayLeftOut(RecoverReport.Key key, RecoveryRecord record, Configuration configuration) {
         say(MessageCode.CONFIGURATION_NO_KEY.code() + " key " + ConsensusPublicKey.brief(key.publicKey()) + " of chain "
                 + key.chainId() + " is not enrolled: " + key.leftOut());
@@ -267,5 +224,23 @@ final class StateRecoverCommand extends BaseCommand {
                 .distinct()
                 .forEach(chain ->
                         out.println("  " + Remedy.run("resume").chain(chain).at(configuration.file())));
+    }
+
+    private static void print(List<ReturnReport.Chain> chains, PrintWriter out) {
+        Table table = new Table("%-5s  %8s  %5s  %s", "chain", "old data", "floor", "key");
+        chains.forEach(chain -> table.row(chain.chainId(), chain.oldHeight(), chain.height(), chain.outcome()));
+        table.print(out);
+        chains.stream()
+                .filter(chain -> chain.reason() != null)
+                .forEach(chain -> out.println((chain.code() == null ? "" : chain.code() + " ") + chain.chainId() + ": "
+                        + chain.reason() + "." + (chain.next() == null ? "" : " " + chain.next())));
+        if (chains.stream().anyMatch(chain -> chain.outcome().equals(ReturnReport.RESUMED))) {
+            out.println("A resumed key signs after about three new blocks.");
+        }
+        if (chains.stream()
+                .anyMatch(
+                        chain -> List.of(ReturnReport.DOWN, ReturnReport.ASKED).contains(chain.outcome()))) {
+            out.println("Not every chain has returned. You can repeat this command at any time.");
+        }
     }
 }

@@ -3,6 +3,7 @@ package io.raftkms.signer.marks.evidence;
 import io.raftkms.consensus.chain.RpcEvidence;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.signer.admin.calls.Poller;
 import io.raftkms.signer.marks.plan.SecondSignerRule;
 import io.raftkms.signer.marks.rpc.Commit;
 import io.raftkms.signer.marks.rpc.NodeRpc;
@@ -15,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.stream.LongStream;
@@ -29,28 +29,34 @@ public final class BlockWatch {
     /** All nodes may be unreachable at once for this long, for example while the only node restarts. */
     private static final Duration PATIENCE = Duration.ofMinutes(1);
 
-    private final List<NodeRpc> nodes;
+    private final List<NodeRpc> given;
     private final String chainId;
     private final Duration between;
     private final Duration patience;
-    private final LongSupplier nanoTime;
+    private final Poller poller;
 
     /**
      * @param nodes one or more nodes of the chain; the watch goes on as long as one of them answers
      * @param between pause between two checks
-     * @param nanoTime as {@link System#nanoTime}
      */
+    public BlockWatch(List<NodeRpc> nodes, String chainId, Duration between, Poller poller) {
+        this(nodes, chainId, between, PATIENCE, poller);
+    }
+
     public BlockWatch(List<NodeRpc> nodes, String chainId, Duration between, LongSupplier nanoTime) {
         this(nodes, chainId, between, PATIENCE, nanoTime);
     }
 
-    /** @param patience how long all nodes may fail to answer */
     BlockWatch(List<NodeRpc> nodes, String chainId, Duration between, Duration patience, LongSupplier nanoTime) {
-        this.nodes = List.copyOf(nodes);
+        this(nodes, chainId, between, patience, new Poller(nanoTime, Poller.SYSTEM.sleep()));
+    }
+
+    private BlockWatch(List<NodeRpc> nodes, String chainId, Duration between, Duration patience, Poller poller) {
+        this.given = List.copyOf(nodes);
         this.chainId = chainId;
         this.between = between;
         this.patience = patience;
-        this.nanoTime = nanoTime;
+        this.poller = poller;
     }
 
     /**
@@ -63,19 +69,19 @@ public final class BlockWatch {
      *     node answers for a minute, or when the time limit is over
      */
     public void watch(String address, int blocks, Duration limit, WatchProgress progress) {
-        WatchedNodes watched = new WatchedNodes(nodes, chainId, patience, nanoTime, progress::trouble);
-        long began = nanoTime.getAsLong();
+        WatchedNodes watched = new WatchedNodes(progress::trouble);
+        Poller.Wait wait = poller.start(limit);
         try {
             long next = firstTelling(watched.newest());
             long end = next + blocks;
             while (next < end) {
-                if (nanoTime.getAsLong() - began > limit.toNanos()) {
+                if (wait.isOver()) {
                     throw notDone("after " + limit.toSeconds() + " s, " + (end - next) + " blocks were still missing");
                 }
                 switch (watched.check(address, next)) {
                     case SIGNED -> throw foreign(address, next);
                     case ABSENT -> progress.noSignature(next++);
-                    case NOT_KNOWN_YET -> TimeUnit.NANOSECONDS.sleep(between.toNanos());
+                    case NOT_KNOWN_YET -> poller.sleep().sleep(between);
                 }
             }
         } catch (IOException e) {
@@ -110,41 +116,24 @@ public final class BlockWatch {
      * address may stand for several nodes, so one answer may be older than the one before it. A problem with a node is
      * reported once, when it begins.
      */
-    static final class WatchedNodes {
+    private final class WatchedNodes {
         /** A healthy node may be this many blocks below the height in question. */
         private static final long USUAL_DISTANCE = 5;
 
-        private final String chainId;
-        private final Duration patience;
-        private final LongSupplier nanoTime;
         private final Consumer<String> trouble;
         /** The node that answered last is asked first, since a node that hangs costs its whole timeout each time. */
-        private final List<NodeRpc> nodes;
+        private final List<NodeRpc> nodes = new ArrayList<>(given);
 
         /** For a node that has failed, and that is only needed as a further witness. */
         private final Map<NodeRpc, RetryPause> pauses = new HashMap<>();
 
         private final Set<NodeRpc> failing = new HashSet<>();
         private final Set<NodeRpc> behind = new HashSet<>();
-        private long answered;
+        private Poller.Wait silence = poller.start(patience);
 
-        /**
-         * @param patience how long all nodes may fail at the same time
-         * @param nanoTime as {@link System#nanoTime}
-         * @param trouble receives a line about each node that begins to fail or falls behind
-         */
-        WatchedNodes(
-                List<NodeRpc> nodes,
-                String chainId,
-                Duration patience,
-                LongSupplier nanoTime,
-                Consumer<String> trouble) {
-            this.nodes = new ArrayList<>(nodes);
-            this.chainId = chainId;
-            this.patience = patience;
-            this.nanoTime = nanoTime;
+        /** @param trouble receives a line about each node that begins to fail or falls behind */
+        WatchedNodes(Consumer<String> trouble) {
             this.trouble = trouble;
-            this.answered = nanoTime.getAsLong();
         }
 
         /**
@@ -168,7 +157,7 @@ public final class BlockWatch {
                 throw new IOException(String.join("; ", reasons));
             }
             reasons.forEach(trouble);
-            answered = nanoTime.getAsLong();
+            silence = poller.start(patience);
             return newest.getAsLong();
         }
 
@@ -196,7 +185,7 @@ public final class BlockWatch {
                 }
                 try {
                     Sighting sighting = check(node, address, height);
-                    answered = nanoTime.getAsLong();
+                    silence = poller.start(patience);
                     if (sighting != Sighting.NOT_KNOWN_YET) {
                         failing.remove(node);
                         behind.remove(node);
@@ -213,7 +202,7 @@ public final class BlockWatch {
                     }
                 }
             }
-            if (reasons.size() == nodes.size() && nanoTime.getAsLong() - answered > patience.toNanos()) {
+            if (reasons.size() == nodes.size() && silence.isOver()) {
                 throw new IOException(
                         "no node has answered for " + patience.toSeconds() + " s; " + String.join("; ", reasons));
             }
@@ -221,7 +210,7 @@ public final class BlockWatch {
         }
 
         private RetryPause pause(NodeRpc node) {
-            return pauses.computeIfAbsent(node, added -> new RetryPause(nanoTime));
+            return pauses.computeIfAbsent(node, added -> new RetryPause(poller.nanoTime()));
         }
 
         private Sighting check(NodeRpc node, String address, long height) throws IOException, InterruptedException {

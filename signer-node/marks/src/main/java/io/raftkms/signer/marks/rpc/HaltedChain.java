@@ -1,10 +1,10 @@
 package io.raftkms.signer.marks.rpc;
 
+import io.raftkms.signer.admin.calls.Poller;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 
 /**
  * A chain that makes no blocks, as a command finds it before it sets a mark. A mark at or above {@link #waitsAt} keeps
@@ -55,15 +55,16 @@ public record HaltedChain(String chainId, long waitsAt, ValidatorSet validators,
         Duration left = HaltRule.overdueAfter(interval).minus(Duration.between(newest.time(), clock.instant()));
         long watch = Math.min(
                 LONGEST_WATCH.toMillis(), Math.max(SHORTEST_WATCH.plus(interval).toMillis(), left.toMillis()));
-        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(watch);
+        Poller.Wait wait = Poller.SYSTEM.start(Duration.ofMillis(watch));
         boolean last = false;
         while (!last) {
-            last = System.nanoTime() - deadline >= 0;
+            last = wait.isOver();
             if (chain.current().height() > newest.height()) {
                 return Optional.empty();
             }
             if (!last) {
-                TimeUnit.MILLISECONDS.sleep(BETWEEN_READS.toMillis());
+                // Not a pause: the member must see an interruption as such.
+                wait.poller().sleep().sleep(BETWEEN_READS);
             }
         }
         ValidatorSet validators = chain.validators();

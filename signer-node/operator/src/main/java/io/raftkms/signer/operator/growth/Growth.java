@@ -4,6 +4,7 @@ import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.signer.admin.api.AdminJson;
+import io.raftkms.signer.admin.report.ClusterReport;
 import io.raftkms.signer.operator.homes.ClusterHomes.MemberPlan;
 import io.raftkms.signer.operator.homes.ClusterPlan;
 import java.io.IOException;
@@ -153,13 +154,19 @@ public record Growth(
     }
 
     /** @throws CommandException {@code GROWTH_OTHER_DIRECTORY} if the homes were made for the keys of another member */
-    public void requireMadeFor(Path directory, String cluster, String member) {
+    void requireMadeFor(Path directory, String cluster, String member) {
         if (!fromCluster.equals(cluster) || !fromMember.equals(member)) {
             throw other(
                     directory + " is for member " + fromMember + " of cluster " + fromCluster + ", not for " + member
                             + " of " + cluster,
                     null);
         }
+    }
+
+    /** The only member of the old cluster, as {@code name#nonce}. */
+    static String ownerIn(ClusterReport old) {
+        ClusterReport.Member self = old.members().get(0);
+        return self.name() + "#" + self.nonce();
     }
 
     /** The plan of the new cluster, as far as its homes need it. */

@@ -43,7 +43,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The homes of the new cluster that replaces a cluster of one. */
-public final class GrowthHomes {
+final class GrowthHomes {
     private final Environment environment;
     private final Configuration like;
     private final Map<String, String> validators;
@@ -55,8 +55,7 @@ public final class GrowthHomes {
      * @param members members of the new cluster
      * @param validators addresses of validator nodes that differ for the new members
      */
-    public GrowthHomes(
-            Environment environment, Configuration like, List<MemberPlan> members, Map<String, String> validators) {
+    GrowthHomes(Environment environment, Configuration like, List<MemberPlan> members, Map<String, String> validators) {
         this.environment = environment;
         this.like = like;
         this.validators = validators;
@@ -82,8 +81,8 @@ public final class GrowthHomes {
      * @param old status report of the cluster of one
      * @throws CommandException if homes with these values could not work
      */
-    public Growth plan(ClusterReport old) {
-        ClusterReport.Member self = old.members().get(0);
+    Growth plan(ClusterReport old) {
+
         try {
             requireReachable(DefinedChains.addTo(
                     ClusterHomes.configuration(plan, like, validators),
@@ -91,7 +90,7 @@ public final class GrowthHomes {
             return new Growth(
                     Growth.FORM,
                     old.clusterId(),
-                    self.name() + "#" + self.nonce(),
+                    Growth.ownerIn(old),
                     environment.clock().instant().toString(),
                     plan.clusterId(),
                     "",
@@ -99,24 +98,19 @@ public final class GrowthHomes {
                     ClusterHomes.keysOutsideHome(plan, like).stream()
                             .map(Path::toString)
                             .toList(),
-                    keys(self.facts(), old.keys()));
+                    keys(old.members().get(0).facts(), old.keys()));
         } catch (IOException e) {
             throw new CommandException(MessageCode.GROWTH_REFUSED, like.file() + ": " + Text.reason(e), e);
         }
     }
 
-    /** Writes all homes, or nothing; returns the record with the new CA's fingerprint. */
-    Growth write(Growth planned, Path directory) {
-        return write(planned, directory, List.of());
-    }
-
     /**
-     * As the other method. The homes' origin also lists the sealed keys of defined chains, so that none of them can be
-     * enrolled as new before its seal has arrived.
+     * Writes all homes, or nothing, and returns the record with the new CA's fingerprint. The homes' origin also lists the
+     * sealed keys of defined chains, so that none of them can be enrolled as new before its seal has arrived.
      *
      * @param enrolled the keys in the old ledger
      */
-    public Growth write(Growth planned, Path directory, List<KeyReport> enrolled) {
+    Growth write(Growth planned, Path directory, List<KeyReport> enrolled) {
         Stream<Growth.Key> sealed = enrolled.stream()
                 .filter(key -> key.state().equals(KeyReport.SEALED))
                 .filter(key -> defined.stream().anyMatch(chain -> chain.id().equals(key.chainId())))
@@ -148,8 +142,12 @@ public final class GrowthHomes {
         }
     }
 
+    Growth write(Growth planned, Path directory) {
+        return write(planned, directory, List.of());
+    }
+
     /** The chains that the old cluster defines, with the addresses at which the new members reach their nodes. */
-    public List<ChainDefinition> definitions() {
+    List<ChainDefinition> definitions() {
         return defined.stream()
                 .map(chain -> Arguments.usage(() -> new ChainDraft(chain)
                         .validators(chain.validators().stream()
@@ -163,7 +161,7 @@ public final class GrowthHomes {
      * Copies the pushed keys and their passphrase file into the homes, as they are, and the identity that noise links of defined chains show. It is
      * repeated by every run, before anything is sealed.
      */
-    public void copyPushedKeys(Growth growth, Path directory, Consumer<String> say) {
+    void copyPushedKeys(Growth growth, Path directory, Consumer<String> say) {
         try {
             List<Path> files = new ArrayList<>();
             for (StoredKey key :

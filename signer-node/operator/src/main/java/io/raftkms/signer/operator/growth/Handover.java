@@ -1,5 +1,7 @@
 package io.raftkms.signer.operator.growth;
 
+import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.storage.DurableFiles;
 import io.raftkms.protocol.Sha256;
 import io.raftkms.signer.admin.api.AdminJson;
@@ -43,7 +45,7 @@ public final class Handover {
     private final Path directory;
 
     /** @param homes the directory with the homes of the new cluster */
-    public Handover(Path homes) {
+    Handover(Path homes) {
         this.directory = homes.resolve(DIRECTORY);
     }
 
@@ -76,20 +78,25 @@ public final class Handover {
     }
 
     /** The keys that were handed over; empty until every key is sealed and its state is written. */
-    public Optional<HandoverKeys> handedOver() throws IOException {
+    Optional<HandoverKeys> handedOver() {
         Path file = directory.resolve(DONE);
-        return Files.exists(file)
-                ? Optional.of(AdminJson.read(Files.readAllBytes(file), HandoverKeys.class))
-                : Optional.empty();
+        try {
+            return Files.exists(file)
+                    ? Optional.of(AdminJson.read(Files.readAllBytes(file), HandoverKeys.class))
+                    : Optional.empty();
+        } catch (IOException | IllegalArgumentException e) {
+            throw new CommandException(
+                    MessageCode.GROWTH_OTHER_DIRECTORY, "the handover record cannot be read: " + e.getMessage(), e);
+        }
     }
 
     /** Whether this growth has recorded that it will seal the key. */
-    public boolean intendedToSeal(KeyReport key) {
+    boolean intendedToSeal(KeyReport key) {
         return Files.exists(file(key, INTENT));
     }
 
     /** Records that this growth will seal the key. The record is durable before the seal is requested. */
-    public void recordIntentToSeal(KeyReport key) throws IOException {
+    void recordIntentToSeal(KeyReport key) throws IOException {
         if (!Files.exists(directory)) {
             DurableFiles.createDirectory(directory);
         }
@@ -105,7 +112,7 @@ public final class Handover {
      *
      * @return path of the file, relative to the homes' directory
      */
-    public Path write(KeyReport key, byte[] state) throws IOException {
+    Path write(KeyReport key, byte[] state) throws IOException {
         Path file = file(key, ".json");
         DurableFiles.replace(file, state);
         return directory.getParent().relativize(file);
@@ -118,8 +125,7 @@ public final class Handover {
      * @param chains as in {@link HandoverKeys}, or empty
      * @param sealed as in {@link HandoverKeys}
      */
-    public HandoverKeys finish(
-            String clusterId, List<Key> keys, List<ChainDefinition> chains, List<RecoverRequest.Key> sealed)
+    HandoverKeys finish(String clusterId, List<Key> keys, List<ChainDefinition> chains, List<RecoverRequest.Key> sealed)
             throws IOException {
         FileTime first = null;
         try (DirectoryStream<Path> intents = Files.newDirectoryStream(directory, "*" + INTENT)) {

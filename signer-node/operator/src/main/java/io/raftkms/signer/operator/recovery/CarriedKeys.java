@@ -49,7 +49,7 @@ import java.util.function.Consumer;
  * <tr><td>any other<td>nothing; a single share would only be in the way of a later split
  * </table>
  */
-public final class CarriedKeys implements AutoCloseable {
+final class CarriedKeys implements AutoCloseable {
     /** A survivor's file. An encrypted key may not show its public key. */
     private record OldFile(
             byte[] content, Optional<ConsensusPublicKey> key, Optional<ShareFile> share, boolean encrypted) {}
@@ -69,7 +69,7 @@ public final class CarriedKeys implements AutoCloseable {
      * @param survivors those with keys; the new homes get the settings of the first
      * @param members the number of new members with keys
      */
-    public CarriedKeys(List<Configuration> survivors, KeyBackups backups, int members, Consumer<String> say) {
+    CarriedKeys(List<Configuration> survivors, KeyBackups backups, int members, Consumer<String> say) {
         this.survivors = survivors;
         this.backups = backups;
         this.members = members;
@@ -80,7 +80,7 @@ public final class CarriedKeys implements AutoCloseable {
      * @param signing the keys that are not sealed
      * @param givenSeparately keys that the new homes get in another way
      */
-    public void find(List<KeyId> signing, List<ChainDefinition> chains, Set<ConsensusPublicKey> givenSeparately)
+    void find(List<KeyId> signing, List<ChainDefinition> chains, Set<ConsensusPublicKey> givenSeparately)
             throws KeyFaultException {
         for (KeySettings provider : providers()) {
             List<ConsensusPublicKey> candidates = signing.stream()
@@ -112,17 +112,17 @@ public final class CarriedKeys implements AutoCloseable {
     }
 
     /** By its path in a home, the content of a file for each member with keys. */
-    public Map<Path, List<byte[]>> files() {
+    Map<Path, List<byte[]>> files() {
         return files;
     }
 
     /** The chains for which the new homes have no key. */
-    public Set<String> missing() {
+    Set<String> missing() {
         return missing;
     }
 
     /** The tables under {@code [providers]} whose file the new homes lack. */
-    public List<KeySettings> unusable() {
+    List<KeySettings> unusable() {
         return unusable;
     }
 

@@ -229,7 +229,7 @@ public record Floors(List<RecoveredKey> keys, List<RecoverySource.UnnamedMark> u
             for (RecoverySource source : sources) {
                 for (RecoverySource.UnnamedMark mark : source.marks()) {
                     if (mark.name().equals(name)) {
-                        SeenKey seen = new SeenKey(entry.getKey(), mark.at(), false, false);
+                        SeenKey seen = SeenKey.at(entry.getKey(), mark.at());
                         entry.setValue(entry.getValue().and(seen, source.path()));
                     }
                 }

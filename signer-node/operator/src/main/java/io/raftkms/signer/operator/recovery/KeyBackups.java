@@ -40,7 +40,7 @@ import java.util.stream.Stream;
  * The keys in a directory of backups, found by their public keys. A backup is a whole key, an expanded key, or enough
  * shares or Horcrux shards of one generation. Closing wipes the keys.
  */
-public final class KeyBackups implements AutoCloseable {
+final class KeyBackups implements AutoCloseable {
     /** Enough for {@code CHAIN/config/priv_validator_key.json}. */
     private static final int DEPTH = 3;
 
@@ -55,13 +55,13 @@ public final class KeyBackups implements AutoCloseable {
     private final Map<String, ShareLock> locks = new HashMap<>();
 
     /** @param passphraseFile opens encrypted backups, and encrypts every file that is made from a backup */
-    public KeyBackups(Optional<Path> passphraseFile, SecureRandom random) {
+    KeyBackups(Optional<Path> passphraseFile, SecureRandom random) {
         this.passphraseFile = passphraseFile;
         this.random = random;
     }
 
     /** @param say is told of each file that is not a key */
-    public void read(Path directory, Consumer<String> say) {
+    void read(Path directory, Consumer<String> say) {
         SoftsignKeyFile reader = new SoftsignKeyFile(
                 SecretFile.ofThisProcess(), (file, key, none) -> passphrases.open(file, key, passphraseFile));
         ShareBackups shares = new ShareBackups(passphrases, passphraseFile);
@@ -136,7 +136,7 @@ public final class KeyBackups implements AutoCloseable {
         return keys.containsKey(key) || scalars.containsKey(key);
     }
 
-    public boolean encrypts() {
+    boolean encrypts() {
         return passphraseFile.isPresent();
     }
 

@@ -1,5 +1,7 @@
 package io.raftkms.signer.operator.recovery;
 
+import static io.raftkms.signer.operator.recovery.RecoverySource.SeenKey.at;
+
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.ledger.Answer;
 import io.raftkms.consensus.ledger.Command;
@@ -100,7 +102,7 @@ final class LedgerWalk {
             votes.add(guess.signBytes());
         }
         positionOf(entry.command()).ifPresent(this::see);
-        transition.moved().ifPresent(move -> see(new SeenKey(move.key(), move.at(), false, false)));
+        transition.moved().ifPresent(move -> see(at(move.key(), move.at())));
         if (!whole) {
             stopped(entry.command());
         }
@@ -109,12 +111,12 @@ final class LedgerWalk {
     /** Also notes seals, rotations and pauses. Called after a gap, when the ledger may not know their keys. */
     private void stopped(Command command) {
         if (command instanceof Command.Seal seal) {
-            see(new SeenKey(seal.key(), HeightRoundStep.ZERO, true, false));
+            see(new SeenKey(seal.key(), HeightRoundStep.ZERO, true, Optional.empty()));
         }
         if (command instanceof Command.Rotate rotate) {
             HeightRoundStep reached =
                     seen.containsKey(rotate.key()) ? seen.get(rotate.key()).highest() : HeightRoundStep.ZERO;
-            see(new SeenKey(rotate.key(), reached, true, false));
+            see(new SeenKey(rotate.key(), reached, true, Optional.empty()));
             see(at(rotate.successorId(), reached));
         }
         if (command instanceof Command.Pause pause) {
@@ -158,10 +160,6 @@ final class LedgerWalk {
             return Optional.of(at(unseal.key(), unseal.floor().at()));
         }
         return Optional.empty();
-    }
-
-    private static SeenKey at(KeyId key, HeightRoundStep at) {
-        return new SeenKey(key, at, false, false);
     }
 
     /** Includes signatures above a mark that was lowered later. */

@@ -41,6 +41,10 @@ public record OldMember(String name, List<PeerAddress> addresses) {
         addresses = List.copyOf(addresses);
     }
 
+    public static OldMember at(String name, String host, int peerPort, int raftPort) {
+        return new OldMember(name, List.of(new PeerAddress(host, peerPort), new PeerAddress(host, raftPort)));
+    }
+
     public String shortName() {
         int hash = name.indexOf('#');
         return hash < 0 ? name : name.substring(0, hash);
@@ -51,7 +55,7 @@ public record OldMember(String name, List<PeerAddress> addresses) {
      *
      * @param added members named by the operator; if a source has a member of the same name, it gets their addresses
      */
-    public static List<OldMember> of(List<RecoverySource> sources, List<OldMember> added) {
+    static List<OldMember> of(List<RecoverySource> sources, List<OldMember> added) {
         Map<String, Set<PeerAddress>> all = new LinkedHashMap<>();
         for (RecoverySource source : sources) {
             all.computeIfAbsent(source.member(), name -> new LinkedHashSet<>());
@@ -89,7 +93,7 @@ public record OldMember(String name, List<PeerAddress> addresses) {
      * @return the result for each address, for the record
      * @throws CommandException {@code RECOVERY_MEMBER_ANSWERS}, naming each member that answers
      */
-    public static Map<OldMember, List<String>> requireNoAnswer(List<OldMember> members, Duration limit) {
+    static Map<OldMember, List<String>> requireNoAnswer(List<OldMember> members, Duration limit) {
         Map<OldMember, List<String>> results = new LinkedHashMap<>();
         List<Failure> answering = new ArrayList<>();
         for (OldMember member : members) {
@@ -129,10 +133,7 @@ public record OldMember(String name, List<PeerAddress> addresses) {
      *
      * @param record the file that tells of it
      */
-    public record EarlierRecovery(Path record, String clusterId, List<OldMember> members) {
-        public EarlierRecovery {
-            members = List.copyOf(members);
-        }
+    record EarlierRecovery(Path record, String clusterId, List<OldMember> members) {
 
         /**
          * Looks for earlier recoveries in the directories beside the new one. Whatever cannot be read is passed over: an
@@ -140,7 +141,7 @@ public record OldMember(String name, List<PeerAddress> addresses) {
          *
          * @param lost id of the lost cluster
          */
-        public static List<EarlierRecovery> findNextTo(Path directory, String lost) {
+        static List<EarlierRecovery> findNextTo(Path directory, String lost) {
             List<EarlierRecovery> found = new ArrayList<>();
             for (Path place : directories(directory.toAbsolutePath().getParent())) {
                 Path file = place.resolve(RecoveryFile.NAME);
@@ -181,11 +182,7 @@ public record OldMember(String name, List<PeerAddress> addresses) {
 
         private static List<OldMember> members(ClusterSettings cluster) {
             return cluster.members().stream()
-                    .map(member -> new OldMember(
-                            member.id().toString(),
-                            List.of(
-                                    new OldMember.PeerAddress(member.host(), member.peerPort()),
-                                    new OldMember.PeerAddress(member.host(), member.raftPort()))))
+                    .map(member -> at(member.id().toString(), member.host(), member.peerPort(), member.raftPort()))
                     .toList();
         }
     }

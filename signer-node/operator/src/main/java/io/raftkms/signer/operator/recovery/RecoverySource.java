@@ -36,7 +36,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -84,12 +83,12 @@ public record RecoverySource(
         return outdated ? key.stopped(false, Optional.empty()) : key;
     }
 
-    public RecoveryRecord.SourceUsed used() {
+    RecoveryRecord.SourceUsed used() {
         return new RecoveryRecord.SourceUsed(path.toString(), kind.toString(), member, sha256, upTo, damages);
     }
 
     /** A revocation needs no leader, so the log may lack it. */
-    public boolean hasRevoked(String relay) {
+    boolean hasRevoked(String relay) {
         Path file = new DataDirectory(path).revokedRelays();
         try {
             return Files.exists(file) && Files.readAllLines(file).contains(relay);
@@ -99,7 +98,7 @@ public record RecoverySource(
     }
 
     /** The members in the newest source that names any. An older source still names members that were removed since. */
-    public static Set<MemberId> newestMembers(List<RecoverySource> sources) {
+    static Set<MemberId> newestMembers(List<RecoverySource> sources) {
         return sources.stream()
                 .filter(source -> !source.members().isEmpty())
                 .max(Comparator.comparingLong(RecoverySource::lastIndex))
@@ -110,7 +109,7 @@ public record RecoverySource(
     }
 
     /** The kinds of source. */
-    public enum Kind {
+    enum Kind {
         DATA_DIRECTORY,
         BUNDLE;
 
@@ -121,7 +120,7 @@ public record RecoverySource(
     }
 
     /** @param name hash of chain and key, in hex */
-    public record UnnamedMark(String name, HeightRoundStep at) {}
+    record UnnamedMark(String name, HeightRoundStep at) {}
 
     public RecoverySource {
         keys = List.copyOf(keys);
@@ -140,22 +139,19 @@ public record RecoverySource(
      * @param pause its pause, from any height on
      * @param signBytes what is reserved at the highest position; logs that have diverged can have different bytes
      */
-    public record SeenKey(
+    record SeenKey(
             KeyId key, HeightRoundStep highest, boolean sealed, Optional<Pause> pause, Set<ByteString> signBytes) {
         SeenKey(KeyId key, HeightRoundStep highest, boolean sealed, Optional<Pause> pause) {
             this(key, highest, sealed, pause, Set.of());
         }
 
-        SeenKey(KeyId key, HeightRoundStep highest, boolean sealed, boolean paused) {
-            this(key, highest, sealed, paused ? Optional.of(new Pause(OptionalLong.empty())) : Optional.empty());
+        /** A key that is neither sealed nor paused. */
+        static SeenKey at(KeyId key, HeightRoundStep highest) {
+            return new SeenKey(key, highest, false, Optional.empty());
         }
 
         SeenKey stopped(boolean isSealed, Optional<Pause> itsPause) {
             return new SeenKey(key, highest, isSealed, itsPause, signBytes);
-        }
-
-        boolean paused() {
-            return pause.isPresent();
         }
 
         public SeenKey {
@@ -185,7 +181,7 @@ public record RecoverySource(
      * @throws CommandException {@code RECOVERY_SOURCE_UNUSABLE} if the file is not a bundle of that cluster, or was
      *     changed
      */
-    public static RecoverySource ofBundle(Path file, X509Certificate ca) {
+    static RecoverySource ofBundle(Path file, X509Certificate ca) {
         try (InputStream in = Files.newInputStream(file)) {
             byte[] content = in.readNBytes(SignedBundle.MAX_BYTES + 1);
             Bundle bundle = SignedBundle.verify(content, ca);

@@ -33,8 +33,20 @@ public record RecoverySteps(
         List<String> missingKeys,
         String waitingRpc) {
 
+    /** What {@code --json} prints. */
+    public record Json(
+            String file,
+            RecoveryRecord recovery,
+            NewClusterReport.Json cluster,
+            Map<String, String> relayCommands,
+            List<String> missingKeys) {}
+
+    public Json json() {
+        return new Json(file.toString(), record, homes.json(), relayCommands(), missingKeys);
+    }
+
     /** By the relay's name, the command that moves it to the new cluster. */
-    public Map<String, String> relayCommands() {
+    private Map<String, String> relayCommands() {
         Map<String, String> commands = new TreeMap<>();
         record.admissions()
                 .forEach(relay -> commands.put(relay.name(), move(relay.name()).toString()));

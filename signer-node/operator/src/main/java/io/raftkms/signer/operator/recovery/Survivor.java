@@ -35,7 +35,7 @@ public record Survivor(Configuration configuration) {
     }
 
     /** This home and one member that comes back would be a majority of the lost cluster. The key files stay. */
-    public void retire() {
+    void retire() {
         DataDirectory data = new DataDirectory(configuration.dataDirectory());
         try {
             Identity.retire(data);

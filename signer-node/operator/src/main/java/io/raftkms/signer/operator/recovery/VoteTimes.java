@@ -18,7 +18,7 @@ import java.util.TreeMap;
  * When a validator voted at which height, on each chain. That gives the time from block to block, and so the height at
  * which a chain probably is by now. Mutable; not thread-safe.
  */
-public final class VoteTimes {
+final class VoteTimes {
     /** Enough for some hours of a fast chain; a snapshot has about ten heights. */
     private static final int MOST_HEIGHTS = 20_000;
     /** No chain makes blocks faster for long; a validator that catches up votes faster. */
@@ -40,7 +40,7 @@ public final class VoteTimes {
      * @param at time of the newest vote
      * @param block time from block to block
      */
-    public record Estimate(long height, long last, Instant at, Duration block) {
+    record Estimate(long height, long last, Instant at, Duration block) {
         /** As {@code the newest vote is from 2026-01-05T10:00:00Z at height 90, and blocks take 5.8 s}. */
         @Override
         public String toString() {

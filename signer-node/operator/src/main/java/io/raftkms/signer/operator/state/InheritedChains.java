@@ -17,14 +17,11 @@ import io.raftkms.signer.admin.calls.AdminRoute;
 import io.raftkms.signer.admin.report.DefinedChain;
 import io.raftkms.signer.admin.report.MemberFacts;
 import io.raftkms.signer.operator.connection.MemberConnection;
-import io.raftkms.signer.operator.growth.Handover;
 import io.raftkms.signer.operator.growth.HandoverKeys;
-import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -34,7 +31,7 @@ import java.util.stream.Stream;
  * the old cluster, so the asked member signs each definition again. A chain that the new cluster has defined stays as it
  * is, so repeating this undoes no later change.
  */
-public final class InheritedChains {
+final class InheritedChains {
     private static final Duration PATIENCE = Duration.ofSeconds(10);
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(50);
 
@@ -43,9 +40,9 @@ public final class InheritedChains {
 
     private InheritedChains() {}
 
-    /** If one of the files was handed to this cluster by {@code cluster grow}: defines what was handed over with it. */
-    public static void ofGrowth(MemberConnection connection, List<Path> files, Clock clock, Consumer<String> say) {
-        HandoverKeys handedOver = handover(connection, files).orElse(null);
+    /** If the file was handed to this cluster by {@code cluster grow}: defines what was handed over with it. */
+    static void ofGrowth(MemberConnection connection, GivenStateFile file, Clock clock, Consumer<String> say) {
+        HandoverKeys handedOver = handover(connection, file).orElse(null);
         if (handedOver == null) {
             return;
         }
@@ -76,27 +73,29 @@ public final class InheritedChains {
         }
         define(connection, handedOver.chains(), say);
         // The leader opens the keys a moment after it has accepted their definitions.
-        await(() -> connection.status().answering().stream()
-                .filter(member -> member.facts().leads(member.name()))
-                .anyMatch(leader -> handedOver.keys().stream()
-                        .allMatch(key -> leader.facts()
-                                .keys()
-                                .contains(new MemberFacts.Key(key.chainId(), key.publicKey(), true)))));
+        await(
+                connection,
+                () -> connection.status().answering().stream()
+                        .filter(member -> member.facts().leads(member.name()))
+                        .anyMatch(leader -> handedOver.keys().stream()
+                                .allMatch(key -> leader.facts()
+                                        .keys()
+                                        .contains(new MemberFacts.Key(key.chainId(), key.publicKey(), true)))));
     }
 
     /** The public key of a chain that {@link #ofGrowth} has yet to define. A dry run defines nothing, so it names the key. */
-    public static Optional<String> pendingKey(MemberConnection connection, List<Path> files, String chainId) {
-        return handover(connection, files).stream()
+    static Optional<String> pendingKey(MemberConnection connection, GivenStateFile file, String chainId) {
+        return handover(connection, file).stream()
                 .flatMap(handedOver -> missing(connection, handedOver.chains()).stream())
                 .filter(chain -> chain.id().equals(chainId) && !chain.removed())
                 .map(ChainDefinition::publicKey)
                 .findFirst();
     }
 
-    /** Empty unless the files came with definitions, and for this cluster. */
-    private static Optional<HandoverKeys> handover(MemberConnection connection, List<Path> files) {
-        GivenStateFiles.Given file = new GivenStateFiles(files).highest();
-        return Handover.containing(file.path(), file.content())
+    /** Empty unless the file came with definitions, and for this cluster. */
+    private static Optional<HandoverKeys> handover(MemberConnection connection, GivenStateFile file) {
+
+        return file.handover()
                 .filter(keys -> keys.chains() != null
                         && connection.awaitLeader().clusterId().equals(keys.clusterId()));
     }
@@ -106,7 +105,7 @@ public final class InheritedChains {
      *
      * @return whether the cluster has a definition of each chain now
      */
-    public static boolean ofRecovery(MemberConnection connection, RecoveryRecord record, Consumer<String> say) {
+    static boolean ofRecovery(MemberConnection connection, RecoveryRecord record, Consumer<String> say) {
         boolean all = define(connection, record.definitions(), say);
         for (RelayDefinition relay : record.admissions()) {
             if (!connection.get(AdminRoute.RELAYS).admits(relay.name())) {
@@ -118,12 +117,14 @@ public final class InheritedChains {
                 .filter(chain -> !chain.removed())
                 .map(ChainDefinition::id)
                 .toList();
-        await(() -> connection.members(defined).members().stream()
-                .filter(member -> member.reachable() && member.facts().leads(member.name()))
-                .anyMatch(leader -> leader.facts().chains().defined().stream()
-                        .map(DefinedChain::chainId)
-                        .toList()
-                        .containsAll(defined)));
+        await(
+                connection,
+                () -> connection.members(defined).members().stream()
+                        .filter(member -> member.reachable() && member.facts().leads(member.name()))
+                        .anyMatch(leader -> leader.facts().chains().defined().stream()
+                                .map(DefinedChain::chainId)
+                                .toList()
+                                .containsAll(defined)));
         return all;
     }
 
@@ -174,20 +175,12 @@ public final class InheritedChains {
     private static void upgradeIfDue(MemberConnection connection) {
         if (connection.get(AdminRoute.DEFINITIONS).upgradeDue()) {
             connection.onLeader(AdminRoute.FIRST_UPGRADE, new UpgradeRequest(), Remedy.run("cluster finalize-upgrade"));
-            await(() -> !connection.get(AdminRoute.DEFINITIONS).upgradeDue());
+            await(connection, () -> !connection.get(AdminRoute.DEFINITIONS).upgradeDue());
         }
     }
 
     /** Returns also when the time is over: the next call then says what is missing. */
-    private static void await(BooleanSupplier condition) {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
-        try {
-            while (!condition.getAsBoolean() && System.nanoTime() - deadline < 0) {
-                TimeUnit.NANOSECONDS.sleep(CHECK_INTERVAL.toNanos());
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new CommandException(MessageCode.OUTCOME_UNKNOWN, "the command was interrupted", e);
-        }
+    private static void await(MemberConnection connection, BooleanSupplier condition) {
+        connection.poller().start(PATIENCE, CHECK_INTERVAL).until(condition);
     }
 }

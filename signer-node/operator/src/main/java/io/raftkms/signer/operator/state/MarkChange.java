@@ -3,13 +3,21 @@ package io.raftkms.signer.operator.state;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.message.Remedy;
+import io.raftkms.signer.admin.api.ConfirmReport;
+import io.raftkms.signer.admin.api.ConfirmRequest;
 import io.raftkms.signer.admin.api.EnrolmentReport;
+import io.raftkms.signer.admin.api.LowerRequest;
 import io.raftkms.signer.admin.api.MarkReport;
 import io.raftkms.signer.admin.api.PlanReport;
 import io.raftkms.signer.admin.api.PlanRequest;
+import io.raftkms.signer.admin.api.RpcAddresses;
 import io.raftkms.signer.admin.api.Statement;
 import io.raftkms.signer.admin.calls.AdminRoute;
+import io.raftkms.signer.admin.calls.Poller;
 import io.raftkms.signer.admin.report.ConfigurationPaths;
+import io.raftkms.signer.config.ChainSettings;
+import io.raftkms.signer.config.Configuration;
+import io.raftkms.signer.home.definitions.DefinedChains;
 import io.raftkms.signer.io.EnvironmentAuthorities;
 import io.raftkms.signer.operator.connection.MemberConnection;
 import io.raftkms.signer.operator.host.TerminalQuestion;
@@ -19,9 +27,12 @@ import java.io.Console;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** Connects the {@link PlanLoop} to the running member and the terminal. Every command that sets a mark uses it. */
 public final class MarkChange {
@@ -49,6 +60,20 @@ public final class MarkChange {
         this.say = say;
     }
 
+    /** Fails if the configuration has no such chain, naming those that it has. */
+    public static void requireChain(Configuration configuration, String chainId) {
+        List<String> chains = DefinedChains.addTo(configuration).chains().stream()
+                .map(ChainSettings::id)
+                .toList();
+        if (!chains.contains(chainId)) {
+            throw new CommandException(
+                    MessageCode.CHAIN_NOT_CONFIGURED,
+                    configuration.file() + " has no chain " + chainId
+                            + (chains.isEmpty() ? "" : "; its chains are " + String.join(", ", chains))
+                            + Text.meant(chainId, chains));
+        }
+    }
+
     /** The mark comes from these files. */
     public MarkChange from(StateImport given) {
         files = Optional.of(given);
@@ -64,7 +89,7 @@ public final class MarkChange {
     /** @throws CommandException if the plan is refused, or the operator does not confirm */
     public EnrolmentReport run(PlanRequest request) {
         // A script is only warned of a halt.
-        return new PlanLoop(new Session(), System::nanoTime)
+        return new PlanLoop(new Session(), connection.poller())
                 .run(request.statingIf(System.console() == null, Statement.ACCEPT_HALT)
                         .trusting(EnvironmentAuthorities.of(System.getenv())));
     }
@@ -81,6 +106,55 @@ public final class MarkChange {
                 throw failed;
             }
             return send(call);
+        }
+    }
+
+    /** Asks for the reason only if this member leads, and would accept the new mark. */
+    public MarkReport lower(Function<String, LowerRequest> withReason, Supplier<String> askForReason) {
+        connection.requireLeader(command);
+        connection.onLeader(AdminRoute.CHECK_LOWER, withReason.apply(null), command);
+        return connection.onLeader(AdminRoute.LOWER, withReason.apply(askForReason.get()), command);
+    }
+
+    /** Waits for the chain to confirm a mark. Each call waits on the leader, and gives the addresses to a new leader too. */
+    public ConfirmReport awaitConfirmation(ConfirmRequest request, Duration limit) {
+        Poller.Wait wait = connection.poller().start(limit);
+        String shown = "";
+        while (true) {
+            ConfirmReport report = connection.onLeader(AdminRoute.CONFIRM, request, command);
+            if (report.confirmed()) {
+                return report;
+            }
+            if (wait.isOver()) {
+                throw new CommandException(
+                        MessageCode.NOT_CONFIRMED_IN_TIME,
+                        "chain " + request.chainId() + " has not confirmed the high-water mark yet: "
+                                + report.waiting());
+            }
+            if (!shown.equals(report.waiting())) {
+                shown = report.waiting();
+                say.accept("waiting: " + shown);
+            }
+        }
+    }
+
+    /** Gives the addresses of {@code --rpc} to the leader. The enrollment is done, whatever becomes of that. */
+    void offerNodes(EnrolmentReport enrolled, RpcAddresses nodes) {
+        try {
+            ConfirmReport answer = connection.call(
+                    AdminRoute.CONFIRM,
+                    new ConfirmRequest(
+                            enrolled.chainId(),
+                            enrolled.publicKey(),
+                            nodes.texts(),
+                            nodes.authorities().pem()));
+            say.accept(
+                    answer.confirmed()
+                            ? "The chain has confirmed the mark."
+                            : "The leader is waiting to confirm the mark: " + answer.waiting());
+        } catch (CommandException refused) {
+            say.accept("note: the mark cannot be confirmed through --rpc: "
+                    + refused.failures().get(0).detail());
         }
     }
 
@@ -205,11 +279,6 @@ public final class MarkChange {
         public EnrolmentReport submit(PlanReport.Call call, EnrolmentReport before) {
             EnrolmentReport report = send(call);
             return call.raise() != null && files.isPresent() ? before.at(report.mark()) : report;
-        }
-
-        @Override
-        public void pause() {
-            MemberConnection.pause();
         }
     }
 }

@@ -7,8 +7,8 @@ import io.raftkms.signer.admin.api.PlanReport;
 import io.raftkms.signer.admin.api.PlanRequest;
 import io.raftkms.signer.admin.api.Stage;
 import io.raftkms.signer.admin.api.Statement;
+import io.raftkms.signer.admin.calls.Poller;
 import java.time.Duration;
-import java.util.function.LongSupplier;
 
 /** Carries out the member's plan: call, ask, submit, and repeat. It decides nothing about a mark. */
 final class PlanLoop {
@@ -19,7 +19,7 @@ final class PlanLoop {
     private static final Duration NEXT_LEADER = Duration.ofSeconds(5);
 
     private final Surroundings surroundings;
-    private final LongSupplier nanoTime;
+    private final Poller poller;
 
     /** The member and the operator. Each method can fail with {@link CommandException}. */
     interface Surroundings {
@@ -30,13 +30,11 @@ final class PlanLoop {
 
         /** Returns the result so far. */
         EnrolmentReport submit(PlanReport.Call call, EnrolmentReport before);
-
-        void pause();
     }
 
-    PlanLoop(Surroundings surroundings, LongSupplier nanoTime) {
+    PlanLoop(Surroundings surroundings, Poller poller) {
         this.surroundings = surroundings;
-        this.nanoTime = nanoTime;
+        this.poller = poller;
     }
 
     /**
@@ -67,9 +65,8 @@ final class PlanLoop {
 
     /** A refusal is not final now: the first attempt may have had an effect that this member does not show yet. */
     private EnrolmentReport repeat(PlanRequest request, CommandException first) {
-        long began = nanoTime.getAsLong();
-        do {
-            surroundings.pause();
+        Poller.Wait wait = poller.start(NEXT_LEADER);
+        while (wait.again()) {
             try {
                 PlanReport plan = answered(request).plan();
                 EnrolmentReport result = plan.result();
@@ -80,13 +77,15 @@ final class PlanLoop {
             } catch (CommandException again) {
                 first.addSuppressed(again);
             }
-        } while (nanoTime.getAsLong() - began < NEXT_LEADER.toNanos());
+        }
         throw first;
     }
 
-    /** A relay that has just got the chain reads its node a moment later. */
-    private static boolean asksBecauseRpcFails(PlanReport plan) {
-        return plan.question() != null && plan.question().statement().equals(Statement.ALREADY_STOPPED.name());
+    /** One question counts as an obstacle too: it is asked because RPC fails, but a relay may have only just got the chain. */
+    private static boolean mayPass(PlanReport plan) {
+        return plan.question() == null
+                ? plan.waits()
+                : plan.question().statement().equals(Statement.ALREADY_STOPPED.name());
     }
 
     private record Answered(PlanRequest request, PlanReport plan) {}
@@ -94,21 +93,19 @@ final class PlanLoop {
     /** Plans until no question and no obstacle is left. */
     private Answered answered(PlanRequest first) {
         PlanRequest request = first;
-        long began = nanoTime.getAsLong();
+        Poller.Wait wait = poller.start(PATIENCE);
         while (true) {
             PlanReport plan = surroundings.plan(request);
-            boolean isPatient = nanoTime.getAsLong() - began < PATIENCE.toNanos();
-            if (isPatient && asksBecauseRpcFails(plan)) {
-                surroundings.pause();
-            } else if (plan.question() != null) {
-                request = request.answering(plan.question(), surroundings.ask(plan));
-            } else if (plan.failure() == null) {
+            if (plan.question() == null && plan.failure() == null) {
                 return new Answered(request, plan);
-            } else if (plan.waits() && isPatient) {
-                surroundings.pause();
-            } else {
+            }
+            if (mayPass(plan) && wait.again()) {
+                continue;
+            }
+            if (plan.question() == null) {
                 throw plan.failure().toException();
             }
+            request = request.answering(plan.question(), surroundings.ask(plan));
         }
     }
 }

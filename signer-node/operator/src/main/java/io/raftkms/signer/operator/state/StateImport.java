@@ -2,6 +2,7 @@ package io.raftkms.signer.operator.state;
 
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.files.FileFormatException;
 import io.raftkms.protocol.files.StateFile;
@@ -12,22 +13,26 @@ import io.raftkms.protocol.signbytes.GoTime;
 import io.raftkms.signer.admin.api.EnrolmentReport;
 import io.raftkms.signer.admin.api.PlanReport;
 import io.raftkms.signer.admin.api.PlanRequest;
+import io.raftkms.signer.admin.api.RpcAddresses;
 import io.raftkms.signer.admin.api.SignerFile;
 import io.raftkms.signer.config.ConfigurationReading;
+import io.raftkms.signer.operator.connection.MemberConnection;
 import io.raftkms.signer.operator.connection.TmkmsStateFiles;
-import io.raftkms.signer.operator.growth.Handover;
 import io.raftkms.signer.operator.growth.HandoverKeys;
 import io.raftkms.signer.operator.host.Environment;
-import io.raftkms.signer.operator.state.GivenStateFiles.Given;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
 
 /** Reads the state files of another signer for a {@link MarkChange}, and describes the one that the planner has chosen. */
 public final class StateImport {
@@ -37,7 +42,8 @@ public final class StateImport {
     private final Environment environment;
     private final String chainId;
     private final BiConsumer<String, ConsensusPublicKey> watch;
-    private final GivenStateFiles files;
+    private final List<GivenStateFile> files;
+    private final GivenStateFile highest;
 
     private boolean described;
     private Optional<String> description = Optional.empty();
@@ -52,33 +58,73 @@ public final class StateImport {
         this.environment = environment;
         this.chainId = chainId;
         this.watch = watch;
-        this.files = new GivenStateFiles(given, chainId);
-        Given highest = files.highest();
+        this.files = given.stream()
+                .distinct()
+                .map(path -> GivenStateFile.read(path, chainId))
+                .toList();
+        // A single file is not parsed here: the member does that.
+        this.highest = Collections.max(files, Comparator.comparing(GivenStateFile::at));
         new TmkmsStateFiles(read, environment.directory()).requireNewest(chainId, highest.path(), highest.content());
+    }
+
+    /**
+     * The options of {@code state import}.
+     *
+     * @param publicKey null for the only key of the chain
+     * @param nodes for the leader to confirm the mark with; empty if it is not to be confirmed now
+     */
+    public record Request(String publicKey, boolean dryRun, RpcAddresses nodes) {}
+
+    /**
+     * Imports the files, after it has defined the chains that {@code cluster grow} handed over with them.
+     *
+     * @param planFor the request to the planner for a public key
+     */
+    public EnrolmentReport run(
+            MemberConnection connection,
+            Request request,
+            Function<String, PlanRequest> planFor,
+            Remedy command,
+            Consumer<String> say) {
+        Optional<String> pending = Optional.empty();
+        if (request.dryRun()) {
+            pending = InheritedChains.pendingKey(connection, highest, chainId)
+                    .filter(hex -> request.publicKey() == null || hex.equalsIgnoreCase(request.publicKey()));
+        } else {
+            InheritedChains.ofGrowth(connection, highest, environment.clock(), say);
+        }
+        if (pending.isEmpty()) {
+            MarkChange.requireChain(connection.configuration(), chainId);
+        }
+        MarkChange change = new MarkChange(connection, command, say).from(this);
+        EnrolmentReport imported =
+                change.run(planFor.apply(pending.orElse(request.publicKey())).dryRunIf(request.dryRun()));
+        if (!request.dryRun() && !request.nodes().isEmpty()) {
+            change.offerNodes(imported, request.nodes());
+        }
+        return imported;
     }
 
     /** @param mayRaise whether the files may raise the mark of a key that already signs here */
     public PlanRequest.Wanted wanted(boolean mayRaise) {
         return PlanRequest.Wanted.fromFiles(
-                files.all().stream()
+                files.stream()
                         .map(file -> new SignerFile(
                                 file.path().toString(),
                                 file.content(),
-                                Handover.containing(file.path(), file.content())
-                                        .map(HandoverKeys::clusterId)
-                                        .orElse(null)))
+                                file.handover().map(HandoverKeys::clusterId).orElse(null)))
                         .toList(),
                 mayRaise);
     }
 
     /** Learns which file counts. Returns a warning if its last signature is old: a copy looks new, but a signature does not. */
     Optional<String> chosen(PlanReport plan) {
-        Given file = files.all().stream()
+        GivenStateFile file = files.stream()
                 .filter(one -> one.path().toString().equals(plan.file()))
                 .findFirst()
                 .orElseThrow();
         if (!plan.result().already()) {
-            Handover.containing(file.path(), file.content())
+            file.handover()
                     .ifPresent(keys -> keys.requireFresh(environment.clock().instant()));
         }
         Optional<Duration> age = age(file.content());
@@ -98,13 +144,11 @@ public final class StateImport {
 
     /** The operator may have stopped the old signer, or copied its file, only when the command asked. */
     void requireUnchanged() {
-        for (Given file : files.all()) {
+        for (GivenStateFile file : files) {
             if (Files.isRegularFile(file.path())
                     && !Arrays.equals(
                             file.content(),
-                            new GivenStateFiles(List.of(file.path()), chainId)
-                                    .highest()
-                                    .content())) {
+                            GivenStateFile.read(file.path(), chainId).content())) {
                 throw new CommandException(
                         MessageCode.IMPORT_REFUSED,
                         file.path() + " has changed since this command read it",

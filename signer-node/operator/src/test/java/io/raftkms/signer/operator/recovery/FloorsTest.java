@@ -9,6 +9,7 @@ import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.names.HostPort;
 import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.consensus.rule.Pause;
 import io.raftkms.consensus.storage.LogInspection;
 import io.raftkms.consensus.storage.StateInspection;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
@@ -18,6 +19,8 @@ import io.raftkms.signer.admin.api.ChainDraft;
 import io.raftkms.signer.operator.recovery.RecoverySource.SeenKey;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -230,7 +233,11 @@ class FloorsTest {
     }
 
     private static SeenKey seen(KeyId key, long height, boolean sealed, boolean paused) {
-        return new SeenKey(key, HeightRoundStep.endOf(height), sealed, paused);
+        return new SeenKey(
+                key,
+                HeightRoundStep.endOf(height),
+                sealed,
+                paused ? Optional.of(new Pause(OptionalLong.empty())) : Optional.empty());
     }
 
     private static RecoverySource source(String path, SeenKey... keys) {

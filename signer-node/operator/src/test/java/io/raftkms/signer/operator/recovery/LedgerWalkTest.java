@@ -74,7 +74,7 @@ class LedgerWalkTest {
 
         assertThat(only(walk).highest().height()).isEqualTo(70);
         assertThat(only(walk).sealed()).isTrue();
-        assertThat(only(walk).paused()).isTrue();
+        assertThat(only(walk).pause()).isPresent();
         assertThat(walk.damages()).singleElement().asString().contains("entries 0 to 39");
     }
 
@@ -89,7 +89,7 @@ class LedgerWalkTest {
                 new Command.Lower(KEY, HeightRoundStep.endOf(2), true, "restarted"));
 
         assertThat(only(walk).highest().height()).isEqualTo(8);
-        assertThat(only(walk).paused()).isTrue();
+        assertThat(only(walk).pause()).isPresent();
     }
 
     @Test
@@ -116,7 +116,9 @@ class LedgerWalkTest {
                 new Command.Unseal(KEY, new Enrolment.Floor(HeightRoundStep.endOf(20), Optional.empty()), false),
                 new Command.Resume(new KeySelection.Every()));
 
-        assertThat(only(walk)).isEqualTo(new SeenKey(KEY, HeightRoundStep.endOf(20), true, true));
+        assertThat(only(walk))
+                .isEqualTo(new SeenKey(
+                        KEY, HeightRoundStep.endOf(20), true, Optional.of(new Pause(OptionalLong.empty()))));
     }
 
     /** The refused precommits are what lets the later votes be reserved. */

@@ -108,7 +108,7 @@ class VoteTimesTest {
                 "a#0123456789abcdef",
                 "00",
                 "entry 1",
-                List.of(new SeenKey(KEY, HeightRoundStep.endOf(90), sealed, false)),
+                List.of(new SeenKey(KEY, HeightRoundStep.endOf(90), sealed, Optional.empty())),
                 List.of(),
                 List.of(),
                 List.of(),

@@ -12,6 +12,8 @@ import io.raftkms.signer.admin.api.PlanReport;
 import io.raftkms.signer.admin.api.PlanRequest;
 import io.raftkms.signer.admin.api.RpcAddresses;
 import io.raftkms.signer.admin.api.Stage;
+import io.raftkms.signer.admin.api.Statement;
+import io.raftkms.signer.admin.calls.Poller;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -81,6 +83,19 @@ class PlanLoopTest {
         assertFails(MessageCode.TAKE_OVER_REFUSED, obstacle());
     }
 
+    @Test
+    void questionThatFailingRpcCausesIsAskedOnlyAfterAWait() {
+        PlanReport.Question question = new PlanReport.Question(Statement.ALREADY_STOPPED.name(), 0L);
+        PlanReport asks = new PlanReport(List.of(), RESULT, null, null, false, question, List.of());
+
+        assertThat(run(REQUEST, asks, asks, submit(1))).isEqualTo(RESULT);
+
+        stages.clear();
+        nanos = 0;
+        assertThatThrownBy(() -> run(REQUEST, asks)).isInstanceOf(UnsupportedOperationException.class);
+        assertThat(Duration.ofNanos(nanos)).isEqualTo(Duration.ofSeconds(3));
+    }
+
     private void assertFails(MessageCode code, PlanReport... plans) {
         assertThatThrownBy(() -> run(REQUEST, plans))
                 .isInstanceOfSatisfying(
@@ -114,7 +129,7 @@ class PlanLoopTest {
 
             @Override
             public String ask(PlanReport plan) {
-                throw new AssertionError("no plan has a question");
+                throw new UnsupportedOperationException("the script answers no question");
             }
 
             @Override
@@ -124,12 +139,7 @@ class PlanLoopTest {
                 }
                 return before;
             }
-
-            @Override
-            public void pause() {
-                nanos += Duration.ofSeconds(1).toNanos();
-            }
         };
-        return new PlanLoop(script, () -> nanos).run(first);
+        return new PlanLoop(script, new Poller(() -> nanos, time -> nanos += time.toNanos())).run(first);
     }
 }

@@ -71,7 +71,8 @@ class ClusterRecoverCommandTest {
                 .doesNotHaveDuplicates();
         assertThat(directory.resolve("new/x/raftkms.toml")).exists();
         assertThat(directory.resolve("new/x/secrets/chain-1-consensus.key")).doesNotExist();
-        assertThat(FirstMarks.of(directory.resolve("new/x")).command(KEY)).startsWith("raftkms state recover ");
+        assertThat(FirstMarks.of(directory.resolve("new/x")).advice(KEY).sentence())
+                .startsWith("raftkms state recover ");
     }
 
     @Test

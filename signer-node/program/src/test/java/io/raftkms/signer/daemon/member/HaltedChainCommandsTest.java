@@ -17,8 +17,8 @@ import io.raftkms.protocol.signbytes.CanonicalMessage.CanonicalVote;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.signer.marks.rpc.FakeNode;
-import io.raftkms.signer.operator.host.Environment;
 import io.raftkms.signer.program.Program;
+import io.raftkms.signer.program.TestEnvironment;
 import io.raftkms.signer.signing.leader.Requests;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -295,7 +295,7 @@ class HaltedChainCommandsTest {
         String[] arguments = (line + " -c " + members.configuration(name).file()).split(" ");
         StringWriter printed = new StringWriter();
         CommandLine command = Program.commandLine(
-                new Environment(Clock.systemUTC(), new SecureRandom(), Map.of(), directory), arguments);
+                TestEnvironment.of(Clock.systemUTC(), new SecureRandom(), Map.of(), directory), arguments);
         command.setOut(new PrintWriter(printed));
         command.setErr(new PrintWriter(printed));
         assertThat(command.execute(arguments)).as(printed::toString).isEqualTo(exitCode);

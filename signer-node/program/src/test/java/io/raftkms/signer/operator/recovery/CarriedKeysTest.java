@@ -15,9 +15,9 @@ import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.protocol.threshold.KeyShare;
 import io.raftkms.protocol.threshold.Shares;
 import io.raftkms.signer.FakeMember;
-import io.raftkms.signer.cli.options.NewClusterCommand;
 import io.raftkms.signer.home.keys.KeyInventory;
 import io.raftkms.signer.home.keys.PushedKeys;
+import io.raftkms.signer.operator.init.NewCluster;
 import io.raftkms.signer.program.CommandRun;
 import io.raftkms.signer.signing.keys.SecretFile;
 import java.io.IOException;
@@ -48,7 +48,7 @@ class CarriedKeysTest {
         works("softsign keygen " + directory.resolve("key"));
         works("cluster init --out old --chain-id chain-1 --validator tcp://127.0.0.1:26658 --key key" + MEMBERS);
         FakeMember member = new FakeMember();
-        try (SecretSeed key = NewClusterCommand.consensusKey(directory.resolve("key"))) {
+        try (SecretSeed key = NewCluster.consensusKey(directory.resolve("key"))) {
             member.commit(new Command.Enrol(
                     new KeyId("chain-1", key.publicKey()),
                     new Enrolment.Floor(HeightRoundStep.endOf(90), Optional.empty())));

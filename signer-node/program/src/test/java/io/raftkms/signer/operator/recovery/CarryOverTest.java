@@ -18,10 +18,10 @@ import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.FakeMember;
 import io.raftkms.signer.admin.api.KeyFloor;
 import io.raftkms.signer.admin.api.RecoveryFile;
-import io.raftkms.signer.cli.options.NewClusterCommand;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.operator.homes.InvitationText;
 import io.raftkms.signer.operator.homes.NewFiles;
+import io.raftkms.signer.operator.init.NewCluster;
 import io.raftkms.signer.program.CommandRun;
 import java.io.IOException;
 import java.io.InputStream;
@@ -191,7 +191,7 @@ class CarryOverTest {
         works("cluster init --out old --chain-id chain-1 --validator tcp://127.0.0.1:26658 --key backups/key" + MEMBERS
                 + options);
         FakeMember member = new FakeMember();
-        try (SecretSeed key = NewClusterCommand.consensusKey(at("backups/key"))) {
+        try (SecretSeed key = NewCluster.consensusKey(at("backups/key"))) {
             member.commit(new Command.Enrol(
                     new KeyId("chain-1", key.publicKey()),
                     new Enrolment.Floor(HeightRoundStep.endOf(90), Optional.empty())));

@@ -1,4 +1,4 @@
-package io.raftkms.signer.cli.recovery;
+package io.raftkms.signer.operator.recovery;
 
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
@@ -9,16 +9,12 @@ import io.raftkms.signer.operator.homes.CarriedSettings;
 import io.raftkms.signer.operator.homes.ClusterHomes.MemberPlan;
 import io.raftkms.signer.operator.homes.ClusterPlan;
 import io.raftkms.signer.operator.homes.FirstMembers;
-import io.raftkms.signer.operator.host.Environment;
-import io.raftkms.signer.operator.recovery.CarriedKeys;
-import io.raftkms.signer.operator.recovery.Floors;
 import io.raftkms.signer.operator.recovery.Floors.RecoveredKey;
-import io.raftkms.signer.operator.recovery.KeyBackups;
-import io.raftkms.signer.operator.recovery.Survivor;
 import io.raftkms.signer.operator.text.Text;
 import io.raftkms.signer.signing.keys.KeyFaultException;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -26,32 +22,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import picocli.CommandLine.Option;
+import org.jspecify.annotations.NullMarked;
 
-/** The options of {@code cluster recover} that bring keys and settings into the new homes. */
-final class CarryOver {
-    @Option(
-            names = "--survivor",
-            paramLabel = "HOME",
-            description = "Read this home directory of a stopped old member, and carry its keys and settings over. The"
-                    + " home can never start again, but keeps its key files. Give the home itself, not a copy. Repeat"
-                    + " for every member that is left.")
-    private List<Path> homes = List.of();
-
-    @Option(
-            names = "--keys",
-            paramLabel = "DIR",
-            description =
-                    "Take missing keys from the backups in this directory: whole keys, or enough shares or Horcrux"
-                            + " shards of one generation. File names do not matter. A threshold key is split again.")
-    private Path backupDirectory;
-
-    @Option(
-            names = "--keys-passphrase-file",
-            paramLabel = "FILE",
-            description = "Open encrypted backups with the passphrase in this file, and encrypt new key files with it.")
-    private Path passphraseFile;
-
+/**
+ * Brings keys and settings into the new homes, from the survivors and from backups.
+ *
+ * @param passphraseFile opens encrypted backups, and encrypts the new key files
+ */
+@NullMarked
+public record CarryOver(Optional<Path> backupDirectory, Optional<Path> passphraseFile) {
     /**
      * What the new homes get. Closing wipes the files.
      *
@@ -65,42 +44,25 @@ final class CarryOver {
         }
     }
 
-    List<Survivor> survivors(Environment environment) {
-        return homes.stream()
-                .map(environment::path)
-                .distinct()
-                .map(Survivor::at)
-                .toList();
-    }
-
-    static List<Configuration> withKeys(List<Survivor> survivors) {
-        return survivors.stream()
-                .map(Survivor::configuration)
-                .filter(old -> !old.isKeyless())
-                .toList();
-    }
-
     /**
      * Reads everything, and writes nothing.
      *
      * @param invited whether the members get invitations, which must not contain the keys
+     * @param old the survivors with keys
      */
     Carried collect(
-            Environment environment,
+            SecureRandom random,
             ClusterPlan plan,
             boolean invited,
-            List<Survivor> survivors,
+            List<Configuration> old,
             Floors floors,
             List<ChainDefinition> chains,
             Consumer<String> say) {
-        List<Configuration> old = withKeys(survivors);
+
         Map<Path, byte[]> files = new LinkedHashMap<>();
-        try (KeyBackups backups =
-                        new KeyBackups(Optional.ofNullable(environment.path(passphraseFile)), environment.random());
+        try (KeyBackups backups = new KeyBackups(passphraseFile, random);
                 CarriedKeys keys = new CarriedKeys(old, backups, plan.withKeys().size(), say)) {
-            if (backupDirectory != null) {
-                backups.read(environment.path(backupDirectory), say);
-            }
+            backupDirectory.ifPresent(directory -> backups.read(directory, say));
             // The options that come with --chain-id give that chain its key.
             keys.find(
                     floors.keys().stream()

@@ -1,0 +1,106 @@
+package io.raftkms.signer.operator.state;
+
+import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Remedy;
+import io.raftkms.signer.admin.api.ExitReport;
+import io.raftkms.signer.admin.api.ExitRequest;
+import io.raftkms.signer.admin.api.ExportReport;
+import io.raftkms.signer.admin.api.ExportRequest;
+import io.raftkms.signer.admin.api.LedgerReport;
+import io.raftkms.signer.admin.calls.AdminRoute;
+import io.raftkms.signer.operator.connection.MemberConnection;
+import io.raftkms.signer.operator.text.Text;
+import java.security.SecureRandom;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes a bundle, or seals a key and writes its state for the next signer.
+ *
+ * @param command the running command, for the advice to run it on the leader
+ * @param confirm fails unless the operator agrees to the seal
+ */
+@NullMarked
+public record StateExport(
+        MemberConnection connection,
+        ExportFile file,
+        SecureRandom random,
+        Remedy command,
+        Runnable confirm,
+        Consumer<String> say) {
+    /** The report, without the file's content. */
+    public record Written(
+            String file,
+            String format,
+            String chainId,
+            String publicKey,
+            LedgerReport.@Nullable Mark mark,
+            boolean sealed,
+            boolean already,
+            @Nullable String note) {}
+
+    /** @param exit the dry run for a state file. It is called again after the question, and reads the other signers' files each time */
+    public Written run(ExportRequest request, Supplier<ExitRequest> exit) {
+        Optional<ExitReport> planned = file.format().readByOtherSigners() ? plan(exit.get()) : Optional.empty();
+        if (planned.isEmpty()) {
+            return export(request);
+        }
+        file.check(planned.get().already());
+        if (planned.get().already()) {
+            say.accept("warning: the key is already sealed, at "
+                    + Text.mark(planned.get().mark()) + ". Never give its exported state to more than one signer");
+        }
+        confirm.run();
+        ExitReport left = connection.onLeader(AdminRoute.EXIT, exit.get().forReal(), command);
+        file.write(left, random);
+        String note = left.warnings().isEmpty() ? null : String.join("; ", left.warnings());
+        return new Written(
+                path(),
+                request.format(),
+                request.chainId(),
+                left.publicKey(),
+                left.state(),
+                true,
+                left.already(),
+                note);
+    }
+
+    /** Empty if the member runs an older release. */
+    private Optional<ExitReport> plan(ExitRequest dryRun) {
+        try {
+            return Optional.of(connection.onLeader(AdminRoute.EXIT, dryRun, command));
+        } catch (CommandException failed) {
+            if (!dryRun.files().isEmpty() || failed.failures().get(0).code() != MessageCode.MEMBER_TOO_OLD) {
+                throw failed;
+            }
+            return Optional.empty();
+        }
+    }
+
+    private Written export(ExportRequest request) {
+        file.check(false);
+        connection.awaitLeader();
+        if (request.last()) {
+            confirm.run();
+        }
+        ExportReport done = connection.onLeader(AdminRoute.EXPORT, request, command);
+        file.write(done, random);
+        return new Written(
+                path(),
+                done.format(),
+                done.chainId(),
+                done.publicKey(),
+                done.mark(),
+                done.sealed(),
+                done.already(),
+                done.note());
+    }
+
+    private String path() {
+        return file.path().toString();
+    }
+}
