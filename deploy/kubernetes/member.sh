@@ -148,23 +148,41 @@ supervise() {
 # stop a member that is signing.
 alive() { [ -e "$refused" ] || [ -e "$awaits_fix" ] || cluster status >/dev/null || [ "$?" -eq 10 ]; }
 
-# Updates and evictions wait for this probe. It passes if the cluster is healthy, the member's keys work, its shares
-# match, and it has reached the other members since it started. The state of a single chain does not count. An older
-# image prints no health line, so the probe reads the first status line instead.
-ready() {
-  [ ! -e "$refused" ] || fail "the member refused for safety: see its log"
-  [ ! -e "$awaits_fix" ] || fail "the member cannot start: see its log"
+# Prints a field of an object at the top level of the status. The image has no JSON parser.
+value() { printf '%s\n' "$json" | sed -n "/^  \"$1\" : {\$/,/^  }/s/^    \"$2\" : //p" | sed 's/,$//'; } # OBJECT FIELD
+
+# Fails with the line of the status that says why the member is not ready.
+not_ready() { fail "$(cluster status | grep "$1" || echo "$2")"; } # PATTERN OTHERWISE
+
+# An older image says only in sentences whether a member lacks a key. If it prints no health line, its first line counts.
+check_sentences() {
   status=$(cluster status)
   verdict=$(echo "$status" | grep -E '^(NOT )?HEALTHY' || echo "$status" | sed -n 1p)
   case $verdict in
     HEALTHY* | READY) ;;
     *) fail "$verdict" ;;
   esac
-  name=$(field member <"$home/data/identity.json")
   ! echo "$status" | grep "^WARNING: member $name cannot sign" >&2 || exit 1
+}
+
+# Updates and evictions wait for this probe. It passes if the cluster is healthy, the member's keys work, its shares
+# match, and it has reached the other members since it started. The state of a single chain does not count.
+ready() {
+  [ ! -e "$refused" ] || fail "the member refused for safety: see its log"
+  [ ! -e "$awaits_fix" ] || fail "the member cannot start: see its log"
+  # If the member does not answer, check_sentences prints the error.
+  json=$(cluster status --json 2>/dev/null) || json=
+  name=$(field member <"$home/data/identity.json")
+  case $(value health healthy)/$(value key_gaps cannot_sign) in
+    */) check_sentences ;;
+    true/*"\"$name\""*) not_ready "^WARNING: member $name cannot sign" "member $name lacks a key or share" ;;
+    true/*) ;;
+    *) not_ready '^NOT HEALTHY' 'the cluster is not healthy' ;;
+  esac
   [ ! -e "$caught_up" ] || return 0
+  [ -n "$json" ] || json=$(cluster status --json)
   # Only the leader reports BEHIND, but every member knows the applied index of the other members.
-  newest=$(cluster status --json | sed -n 's/^ *"applied_index" : \([0-9]*\),$/\1/p' | sort -n | tail -n 1)
+  newest=$(printf '%s\n' "$json" | sed -n 's/^ *"applied_index" : \([0-9]*\),$/\1/p' | sort -n | tail -n 1)
   own=$(cluster status --json | sed -n 's/^  "applied_index" : \([0-9]*\),$/\1/p')
   [ "$own" -ge "$newest" ] || fail "behind: applied $own of $newest entries"
   touch "$caught_up"

@@ -181,6 +181,12 @@ public record ClusterReport(
         return new Tolerance(this).summary();
     }
 
+    /** The members that lack keys or shares; in the JSON too. */
+    @JsonProperty(value = "key_gaps", access = JsonProperty.Access.READ_ONLY)
+    public KeyGaps keyGaps() {
+        return StatusWarnings.keyGaps(this);
+    }
+
     /** The members with a Raft vote, whether they answered or not. */
     public List<Member> voters() {
         return members.stream().filter(member -> !member.listener()).toList();

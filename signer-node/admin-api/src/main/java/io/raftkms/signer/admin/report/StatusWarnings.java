@@ -10,20 +10,25 @@ import io.raftkms.signer.signing.reason.ReasonCode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
  * What is wrong on single members, relays or links, although the cluster may be healthy and its chains may sign.
  *
- * <p>{@code upgrade.sh} and the pods' readiness look for warnings that begin with {@code member NAME} and contain {@code
- * cannot sign} or {@code no key}. Keep these words for a member that lacks a key or a fitting share, and use them for nothing else.
+ * <p>Released copies of {@code upgrade.sh} and of the pods' script look for warnings that begin with {@code member NAME} and
+ * contain {@code cannot sign} or {@code no key}. Keep these words for a member that lacks a key or a fitting share, and use
+ * them for nothing else. Newer copies read {@link KeyGaps}.
  */
 final class StatusWarnings {
     private final ClusterReport report;
     private final List<ChainEvidence> chains;
     private final Tolerance tolerance;
     private final List<Advice> warnings = new ArrayList<>();
+    private final Set<String> cannotSign = new TreeSet<>();
+    private final Set<String> withMistypedChain = new TreeSet<>();
 
     private StatusWarnings(ClusterReport report, List<ChainEvidence> chains) {
         this.report = report;
@@ -43,6 +48,15 @@ final class StatusWarnings {
         return found.warnings.stream()
                 .map(warning -> ConfigurationPaths.complete(report, warning))
                 .toList();
+    }
+
+    static KeyGaps keyGaps(ClusterReport report) {
+        StatusWarnings found = new StatusWarnings(report, ChainEvidence.all(report));
+        report.answering().forEach(found::ofMember);
+        return new KeyGaps(
+                List.copyOf(found.cannotSign),
+                List.copyOf(found.withMistypedChain),
+                found.tolerance.shares().stream().anyMatch(key -> found.tolerance.mayFail(key) < 0));
     }
 
     /**
@@ -88,6 +102,9 @@ final class StatusWarnings {
                 "member " + name + ": no key is enrolled on chain " + chain
                         + ". If the chain id is mistyped, correct it in that member's raftkms.toml and run there: ",
                 Remedy.run("reload").onMember(name))));
+        if (!mistyped.isEmpty()) {
+            withMistypedChain.add(name);
+        }
         if (!mistyped.isEmpty() || member.role().equals("listener") || member.witness()) {
             return;
         }
@@ -98,22 +115,31 @@ final class StatusWarnings {
                             .isEmpty());
             boolean holds = chain.held().stream().anyMatch(own -> own.member().equals(name));
             if (lacks && chain.isDefined() && !holds) {
-                warnings.add(Advice.of(
-                        "member " + name + " cannot sign for chain " + chain.id() + ": it lacks the enrolled key: ",
-                        new DefinedTroubles(report, chain).supply(List.of(name))));
+                cannotSign(
+                        name,
+                        chain,
+                        Advice.of(
+                                "it lacks the enrolled key: ",
+                                new DefinedTroubles(report, chain).supply(List.of(name))));
             } else if (lacks) {
-                warnings.add(Advice.of(
-                        "member " + name + " cannot sign for chain " + chain.id() + ": it lacks the enrolled key, or"
-                                + " the key does not work. Test the key on that member: ",
-                        Remedy.run("doctor").onMember(name).asOptional()));
+                cannotSign(
+                        name,
+                        chain,
+                        Advice.of(
+                                "it lacks the enrolled key, or the key does not work. Test the key on that member: ",
+                                Remedy.run("doctor").onMember(name).asOptional()));
             } else if (needed(chain)
                     .flatMap(key -> tolerance.holders(key.publicKey()).stream())
                     .anyMatch(key -> tolerance.lacksShare(name, key))) {
                 // The member's own test of the key may be older than the others' shares.
-                warnings.add(Advice.of("member " + name + " cannot sign for chain " + chain.id()
-                        + ": it has no share that matches the other members' shares"));
+                cannotSign(name, chain, Advice.of("it has no share that matches the other members' shares"));
             }
         }
+    }
+
+    private void cannotSign(String member, ChainEvidence chain, Advice why) {
+        cannotSign.add(member);
+        warnings.add(Advice.of("member " + member + " cannot sign for chain " + chain.id() + ": ", why));
     }
 
     private Stream<KeyReport> needed(ChainEvidence chain) {

@@ -4,16 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.raftkms.signer.admin.report.SampleShares;
-import io.raftkms.signer.program.AdminAnswers;
 import io.raftkms.signer.program.CommandRun;
-import io.raftkms.signer.program.Home;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -133,10 +130,15 @@ class HostScriptsTest {
             """)
     void upgradeWaitsForASpareShareIfTheClusterCanHaveOne(String members, String b, int exitCode, String text)
             throws Exception {
-        Ended ended = upgrade(members, b);
+        init();
+        StatusOutput status = StatusOutput.of(directory, directory.resolve("out/a"), SampleShares.of(2, members));
 
-        assertThat(ended.output()).contains(text);
-        assertThat(ended.exitCode()).isEqualTo(exitCode);
+        for (StatusOutput answer : List.of(status, status.ofOlderRelease())) {
+            Ended ended = upgrade(answer, b);
+            assertThat(ended.output()).contains(text);
+            assertThat(ended.exitCode()).isEqualTo(exitCode);
+        }
+        assertThat(upgrade(status.reworded(), b).exitCode()).isEqualTo(exitCode);
     }
 
     private CommandRun init() {
@@ -156,15 +158,9 @@ class HostScriptsTest {
         return run(a, b, c, directory.resolve("out/install.sh").toString());
     }
 
-    /** Runs upgrade.sh against 2-of-N shares on these members, of which b has made this progress. */
-    private Ended upgrade(String members, String b) throws IOException, InterruptedException {
-        init();
-        Home home = new Home(directory.resolve("out/a"));
-        try (AdminAnswers member =
-                new AdminAnswers(home.data("admin.sock"), Map.of("/api/status", SampleShares.of(2, members)))) {
-            CommandRun status = CommandRun.line(directory, "cluster status -c " + home.configuration());
-            Files.writeString(directory.resolve("status"), "HEALTHY\n" + status.out());
-        }
+    /** Runs upgrade.sh against members with this status, of which b has made this progress. */
+    private Ended upgrade(StatusOutput status, String b) throws IOException, InterruptedException {
+        Files.writeString(directory.resolve("status"), "HEALTHY\n" + status.text() + status.json());
         Path archive = Files.writeString(directory.resolve("raftkms.tar.gz"), "");
         return run(
                 "due",

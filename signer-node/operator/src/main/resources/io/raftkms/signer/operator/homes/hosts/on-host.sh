@@ -45,7 +45,7 @@ raftkms() { runuser -u raftkms -- "$(program)" "$@" </dev/null 9>&-; }
 
 version() { raftkms version | sed -n 1p; }
 
-status() { raftkms cluster status -c "$home/$config"; }
+status() { raftkms cluster status -c "$home/$config" "$@"; }
 
 # Prints HEALTHY, or why the cluster is not healthy; reads the output of `cluster status`. An older raftkms has no line about
 # health, so its first line is used: that line names the state of a chain only if the cluster itself is healthy.
@@ -58,14 +58,18 @@ health() {
     }'
 }
 
-own_health() { { status 2>&1 || true; } | health; }
+# The text only gives the cause, or decides for an older raftkms that lacks --health.
+own_health() {
+  if status --health >/dev/null 2>&1; then echo HEALTHY; else { status 2>&1 || true; } | health; fi
+}
 
-# Prints the line of health, followed by the whole status.
+# Prints the line of health, followed by the whole status as text and as JSON.
 health_and_status() {
   local said
   said=$(status)
   health <<<"$said"
   printf '%s\n' "$said"
+  status --json
 }
 
 running() { systemctl -q is-active "$unit"; }

@@ -22,12 +22,14 @@
 . "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 [ -n "$package" ] || wrong_usage "specify the package to install"
 
-# Sets status to the leader's health and `cluster status`, and leader to its name. Only the leader knows BEHIND.
+# Sets status to the leader's health and `cluster status`, json to that status as JSON, and leader to its name. Only the leader knows BEHIND.
 leader=''
 ask_leader() {
   local name
   for name in $leader "${members[@]}"; do
     status=$(ask "${host_of[$name]}" "$name" health_and_status 2>/dev/null) || continue
+    json=$(sed -n '/^{$/,$p' <<<"$status")
+    status=$(sed '/^{$/,$d' <<<"$status")
     if [[ $'\n'$(table) = *$'\n'"$name leader"* ]]; then
       leader=$name
       return
@@ -42,17 +44,51 @@ table() {
     inside && ($1 ~ /^relay:/ || $($2 == "no" ? 4 : 3) ~ /:[0-9]+$/) { $1 = $1; print }' <<<"$status"
 }
 
+# Prints a field of an object at the top level of json. A list of names becomes words.
+value() { # OBJECT FIELD
+  sed -n "/^  \"$1\" : {\$/,/^  }/s/^    \"$2\" : //p" <<<"$json" | tr -d '][",' | xargs
+}
+
+# Sets trouble if the cluster is not healthy, or a member lacks a key or share. The text only explains the trouble.
+examine_keys() { # a member that may be unreachable
+  local name
+  trouble=$(head -n 1 <<<"$status")
+  if [ "$(value health healthy)" != true ]; then
+    [ "$trouble" != HEALTHY ] || trouble='the cluster is not healthy'
+    return
+  fi
+  trouble=
+  # Without a spare share, the others cannot sign before that member is back.
+  [[ -z $1 || $(value key_gaps too_few_shares) = false ]] || return 0
+  for name in $(value key_gaps cannot_sign) $(value key_gaps mistyped_chain); do
+    [ "$name" != "$1" ] || continue
+    trouble=$(grep -E -m 1 "^WARNING: member ${name}[ :].*(cannot sign|no key)" <<<"$status" || echo "member $name lacks a key or share")
+    return
+  done
+}
+
+# The same for an older raftkms, which says this only in sentences.
+examine_sentences() { # a member that may be unreachable
+  trouble=$(head -n 1 <<<"$status")
+  [ "$trouble" = HEALTHY ] || return 0
+  trouble=$(grep -E '^WARNING: member .*(cannot sign|no key)' <<<"$status" | grep -Ev "^WARNING: member $1[ :]" | sed -n 1p) || true
+  [[ -z $1 || $status != *'answer and fit: too few'* ]] || trouble=
+}
+
+is_older() { [ -z "$(value key_gaps too_few_shares)" ]; }
+
+# Prints the members that signing needs: needed_now or needed_always.
+needed() { # FIELD WORDS-OF-AN-OLDER-RAFTKMS
+  if is_older; then sed -n "s/^  $2.*: //p" <<<"$status"; else value tolerance "$1" | sed 's/ /, /g'; fi
+}
+
 # Sets trouble to the reason why a restart is unsafe. A member under load is often one entry behind, so it is enough that each member
 # was seen with BEHIND 0 during this wait.
 examine() { # a member that may be unreachable
   local name role row
   trouble='no member answers as the leader'
   ask_leader || return 0
-  trouble=$(head -n 1 <<<"$status")
-  [ "$trouble" = HEALTHY ] || return 0
-  trouble=$(grep -E '^WARNING: member .*(cannot sign|no key)' <<<"$status" | grep -Ev "^WARNING: member $1[ :]" | sed -n 1p) || true
-  # Without a spare share, the others cannot sign before that member is back.
-  [[ -z $1 || $status != *'answer and fit: too few'* ]] || trouble=
+  if is_older; then examine_sentences "$1"; else examine_keys "$1"; fi
   [ -z "$trouble" ] || return 0
   while read -r name role row; do
     [[ $name != relay:* && $name != "$1" ]] || continue
@@ -65,8 +101,8 @@ examine() { # a member that may be unreachable
       [[ -n $trouble && $role != no ]] || trouble="member $name is unreachable or behind: $name $role $row"
     fi
   done < <(table)
-  if [[ -z $trouble && -z $1 && $status = *$'\n  needed until '* ]]; then
-    trouble=$(sed -n 's/^tolerance: //p' <<<"$status")
+  if [[ -z $trouble && -z $1 && -n $(needed needed_now 'needed until') ]]; then
+    trouble=$(sed -n 's/^tolerance: //p' <<<"$status" | grep . || echo 'no member may fail')
   fi
   for name in "${members[@]}"; do
     [[ $'\n'$(table) = *$'\n'"$name "* ]] || fail "hosts.txt lists $name, which is no longer a member: remove its line"
@@ -110,7 +146,7 @@ upgrade() { # HOST NAME TITLE
 }
 
 await_cluster "$first"
-needed=$(sed -n 's/^  needed always: //p' <<<"$status")
+needed=$(needed needed_always 'needed always')
 if [[ -n $needed && ${#members[@]} -ge 3 ]]; then
   say "The cluster has no spare key or share, so signing pauses during the restart of: $needed."
 fi

@@ -1,0 +1,87 @@
+package io.raftkms.signer.operator.homes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkms.signer.Project;
+import io.raftkms.signer.admin.report.SampleShares;
+import io.raftkms.signer.program.CommandRun;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The readiness probe of {@code member.sh}, with its paths in a temporary directory. A script plays the program. */
+@EnabledOnOs(OS.LINUX)
+class PodScriptTest {
+    private static final String PROGRAM = """
+            #!/bin/sh
+            case $* in *--json*) cat status.json ;; *) cat status.txt ;; esac
+            """;
+
+    @TempDir
+    private Path directory;
+
+    @ParameterizedTest
+    @CsvSource({"a b c, c, 0", "a b c:old, b, 0", "a b c:old, c, 1", "a b c cc:old, c, 0"})
+    void aMemberIsReadyUnlessItLacksItsShare(String members, String name, int exitCode) throws Exception {
+        StatusOutput status = status(members);
+
+        for (StatusOutput answer : List.of(status, status.ofOlderRelease(), status.reworded())) {
+            assertThat(probe(name, answer)).isEqualTo(exitCode);
+        }
+    }
+
+    @Test
+    void noMemberOfAnUnhealthyClusterIsReady() throws Exception {
+        StatusOutput healthy = status("a b c");
+        String json = healthy.json().replace("\"healthy\" : true", "\"healthy\" : false");
+        String text = healthy.text().replace("HEALTHY", "NOT HEALTHY");
+
+        assertThat(probe("a", new StatusOutput(healthy.text(), json))).isOne();
+        assertThat(probe("a", new StatusOutput(text, healthy.json()).ofOlderRelease()))
+                .isOne();
+    }
+
+    @Test
+    void keepsTheSentencesThatReleasedScriptsRead() throws IOException {
+        assertThat(status("a b c:old").text())
+                .contains("\nHEALTHY", "\nWARNING: member c cannot sign", "\ntolerance: ")
+                .contains("\n  needed until the others are back or repaired: a, b\n");
+        assertThat(status("a b:down w:witness").text()).contains("answer and fit: too few");
+        assertThat(status("a b w:witness").text()).contains("\n  needed always: a, b\n");
+    }
+
+    private StatusOutput status(String members) throws IOException {
+        Path place = Files.createTempDirectory(directory, "");
+        CommandRun.line(
+                place,
+                "cluster init --chain-id c-1 --validator tcp://10.0.0.9:26658 --out out --member a=a.example --member b=b.example --member c=c.example");
+        return StatusOutput.of(place, place.resolve("out/a"), SampleShares.of(2, members));
+    }
+
+    private int probe(String name, StatusOutput status) throws IOException, InterruptedException {
+        Path pod = Files.createTempDirectory(directory, "");
+        Files.writeString(pod.resolve("status.txt"), status.text());
+        Files.writeString(pod.resolve("status.json"), status.json());
+        Files.writeString(
+                Files.createDirectories(pod.resolve("home/data")).resolve("identity.json"),
+                "  \"member\" : \"" + name + "\",\n");
+        Files.setPosixFilePermissions(
+                Files.writeString(pod.resolve("raftkms"), PROGRAM), PosixFilePermissions.fromString("rwx------"));
+        String script = Files.readString(Project.root().resolve("deploy/kubernetes/member.sh"))
+                .replaceAll("=(/tmp|/var/lib/raftkms|/opt/raftkms/bin)", "=.");
+        Files.writeString(pod.resolve("member.sh"), script);
+        return new ProcessBuilder("sh", "member.sh", "ready")
+                .directory(pod.toFile())
+                .redirectError(ProcessBuilder.Redirect.DISCARD)
+                .start()
+                .waitFor();
+    }
+}
