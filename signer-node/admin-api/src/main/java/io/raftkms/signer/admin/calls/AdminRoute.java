@@ -221,6 +221,10 @@ public record AdminRoute<Q, R>(
     public static final AdminRoute<RemoveMemberRequest, GroupReport> REMOVE_MEMBER =
             command("/v1/group/remove", RemoveMemberRequest.class, GroupReport.class, ForwardedBy.ANY_MEMBER);
 
+    /** Asks whether the keys could do without a member, and changes nothing. An older release lacks this route. */
+    public static final AdminRoute<RemoveMemberRequest, GroupReport> CHECK_REMOVAL =
+            command("/v1/group/check-removal", RemoveMemberRequest.class, GroupReport.class, ForwardedBy.ANY_MEMBER);
+
     public static final AdminRoute<UpgradeRequest, UpgradeReport> FINALIZE_UPGRADE =
             command("/v1/group/finalize-upgrade", UpgradeRequest.class, UpgradeReport.class, ForwardedBy.ANY_MEMBER);
 
@@ -321,6 +325,7 @@ public record AdminRoute<Q, R>(
             UNDRAIN,
             ADD_MEMBER,
             REMOVE_MEMBER,
+            CHECK_REMOVAL,
             FINALIZE_UPGRADE,
             FIRST_UPGRADE,
             DEFINITIONS,

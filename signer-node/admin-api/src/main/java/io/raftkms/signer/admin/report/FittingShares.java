@@ -55,7 +55,8 @@ public record FittingShares(
         // A member with an old share sees only itself, so the widest view counts.
         ShareFacts widest = Collections.max(
                 byMember.values(),
-                Comparator.comparingInt((ShareFacts share) -> share.fitting().size())
+                Comparator.comparingInt((ShareFacts share) ->
+                                stillFitting(share, byMember).size())
                         .thenComparingLong(ShareFacts::generation));
         return new FittingShares(
                 widest.publicKey(),
@@ -64,7 +65,7 @@ public record FittingShares(
                 List.copyOf(chains),
                 widest.threshold(),
                 widest.generation(),
-                widest.fitting().stream().filter(live::contains).toList(),
+                stillFitting(widest, byMember).stream().filter(live::contains).toList(),
                 byMember.keySet().stream()
                         .filter(name -> byMember.get(name).unfinished())
                         .toList(),
@@ -73,6 +74,20 @@ public record FittingShares(
                         .distinct()
                         .sorted()
                         .toList());
+    }
+
+    /**
+     * A member knows its own share, but only remembers those of the others. A member that a resharing has left out keeps
+     * its old share, and lists the old holders until its next survey. So a holder's own word counts, if it says that it
+     * has only a newer share.
+     */
+    private static List<String> stillFitting(ShareFacts view, Map<String, ShareFacts> byMember) {
+        return view.fitting().stream()
+                .filter(name -> {
+                    ShareFacts own = byMember.get(name);
+                    return own == null || own.unfinished() || own.generation() <= view.generation();
+                })
+                .toList();
     }
 
     /** How many more shares fit than a signature needs; negative if too few do. */

@@ -13,6 +13,7 @@ import java.util.Optional;
  *
  * <table>
  *   <caption>Removal of a member</caption>
+ *   <tr><td>a newcomer is to get a share afterward<td>allowed if T fitting shares remain to create it, else refused
  *   <tr><td>it is a witness or a listener, or is known to have no share that fits<td>allowed
  *   <tr><td>more than T fitting shares remain<td>allowed
  *   <tr><td>its share fits, and fewer than T remain<td>refused
@@ -26,15 +27,89 @@ import java.util.Optional;
 public final class SpareShares {
     private SpareShares() {}
 
+    /**
+     * Checks a removal that may still have to be prepared: a newcomer need not be in the cluster or have any key yet.
+     *
+     * @throws CommandException as {@link #require}
+     */
+    public static void requireInAdvance(ClusterReport report, RemoveMemberRequest request) {
+        if (request.newcomer() == null) {
+            require(report, request);
+        } else {
+            requireDealers(report, Optional.ofNullable(request.name()), request.newcomer());
+        }
+    }
+
     /** @throws CommandException {@code SHARES_TOO_FEW} or {@code KEY_NOT_STORED} if the member must stay */
     public static void require(ClusterReport report, RemoveMemberRequest request) {
+        String newcomer = request.newcomer();
+        if (newcomer == null) {
+            requireKeys(report, request, List.of());
+            return;
+        }
+        if (report.voters().stream()
+                .noneMatch(one -> one.name().equals(newcomer) && !one.witness() && one.facts() != null)) {
+            throw new CommandException(MessageCode.GROUP_NO_ANSWER, "no voter with keys answers as " + newcomer);
+        }
+        List<String> awaited = requireDealers(report, Optional.of(request.name()), newcomer);
+        requireKeys(report, new RemoveMemberRequest(request.name(), newcomer, request.allowNoSpare()), awaited);
+    }
+
+    /**
+     * Checks that the holders that stay can create the shares that a new member lacks.
+     *
+     * @return the addresses of the keys of which it lacks a share
+     * @throws CommandException {@code SHARES_TOO_FEW} if they cannot
+     */
+    public static List<String> requireDealers(ClusterReport report, Optional<String> leaving, String newcomer) {
+        List<FittingShares> open = new Tolerance(report).shares();
+        List<FittingShares> awaited =
+                open.stream().filter(key -> !key.fitting().contains(newcomer)).toList();
+        for (FittingShares key : awaited) {
+            List<String> left = key.fitting().stream()
+                    .filter(name -> !leaving.equals(Optional.of(name)))
+                    .toList();
+            if (left.size() < key.threshold()) {
+                throw new CommandException(
+                        MessageCode.SHARES_TOO_FEW,
+                        "a new share of key " + key.address() + " needs " + key.threshold() + " holders that stay, and "
+                                + (left.isEmpty() ? "none" : "only " + String.join(", ", left)) + " can take part",
+                        "Start the members that are down, or give another member a share with `"
+                                + Remedy.named("cluster shares repair") + "`. Then repeat this command.");
+            }
+        }
+        // Nothing says how many shares fit while no member has opened its own, for example without the passphrase.
+        for (StoredKeyHolders key : StoredKeyHolders.all(report)) {
+            if (key.shared()
+                    && open.stream().noneMatch(shares -> shares.address().equals(key.address()))) {
+                throw new CommandException(
+                        MessageCode.SHARES_TOO_FEW,
+                        "the shares of key " + key.address() + " are stored but not open, so " + newcomer
+                                + " cannot get one",
+                        howToOpen() + " Then repeat this command.");
+            }
+        }
+        return awaited.stream().map(FittingShares::address).toList();
+    }
+
+    private static String howToOpen() {
+        return "Fix the cause that `" + Remedy.named("status") + "` shows, or delete the key on every member with `"
+                + Remedy.named("key delete") + "`.";
+    }
+
+    /** @param awaited addresses of the keys that need no spare share, because the successor's share will follow */
+    private static void requireKeys(ClusterReport report, RemoveMemberRequest request, List<String> awaited) {
         Tolerance tolerance = new Tolerance(report);
         for (ClusterReport.Member leaving : report.voters()) {
             if (leaving.name().equals(request.name()) && !leaving.witness()) {
                 tolerance.shares().stream()
+                        .filter(key -> !awaited.contains(key.address()))
                         .filter(key -> !tolerance.lacksShare(leaving.name(), key) && mayHaveShare(leaving, key))
                         .forEach(key -> require(key, request));
-                requireOpenShares(report, tolerance, leaving, request);
+                StoredKeyHolders.all(report).stream()
+                        .filter(key -> key.shared() && !awaited.contains(key.address()))
+                        .filter(key -> leaving.facts() == null || key.holders().contains(leaving.name()))
+                        .forEach(key -> requireOpenShares(key, tolerance, leaving, request));
                 requireWholeKeys(report, leaving, request);
             }
         }
@@ -42,25 +117,16 @@ public final class SpareShares {
 
     /** A share that is stored but not open, for example without its passphrase, may be one that the key needs. */
     private static void requireOpenShares(
-            ClusterReport report, Tolerance tolerance, ClusterReport.Member leaving, RemoveMemberRequest request) {
-        for (StoredKeyHolders key : StoredKeyHolders.all(report)) {
-            if (!key.shared() || (leaving.facts() != null && !key.holders().contains(leaving.name()))) {
-                continue;
-            }
-            Optional<FittingShares> open = tolerance.shares().stream()
-                    .filter(shares -> shares.address().equals(key.address()))
-                    .findFirst();
-            boolean counted = open.filter(shares -> mayHaveShare(leaving, shares) || shares.spare() > 0)
-                    .isPresent();
-            if (!counted && !request.allowNoSpare()) {
-                throw new CommandException(
-                        MessageCode.SHARES_TOO_FEW,
-                        leaving.name() + " cannot be removed: the shares of key " + key.address()
-                                + " are stored but not open, so it is unknown whether enough would remain",
-                        "Fix the cause that `" + Remedy.named("status")
-                                + "` shows, or delete the key on every member with `" + Remedy.named("key delete")
-                                + "`. To accept the risk, repeat this command with --allow-no-spare.");
-            }
+            StoredKeyHolders key, Tolerance tolerance, ClusterReport.Member leaving, RemoveMemberRequest request) {
+        boolean counted = tolerance.shares().stream()
+                .filter(shares -> shares.address().equals(key.address()))
+                .anyMatch(shares -> mayHaveShare(leaving, shares) || shares.spare() > 0);
+        if (!counted && !request.allowNoSpare()) {
+            throw new CommandException(
+                    MessageCode.SHARES_TOO_FEW,
+                    leaving.name() + " cannot be removed: the shares of key " + key.address()
+                            + " are stored but not open, so it is unknown whether enough would remain",
+                    howToOpen() + " To accept the risk, repeat this command with --allow-no-spare.");
         }
     }
 

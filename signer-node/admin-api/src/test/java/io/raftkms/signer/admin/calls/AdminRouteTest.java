@@ -45,6 +45,7 @@ class AdminRouteTest {
                 POST /v1/undrain AdminRequest DrainReport SOCKET NOBODY
                 POST /v1/group/add AddMemberRequest GroupReport SOCKET MEMBERS_WITH_KEYS
                 POST /v1/group/remove RemoveMemberRequest GroupReport SOCKET ANY_MEMBER
+                POST /v1/group/check-removal RemoveMemberRequest GroupReport SOCKET ANY_MEMBER
                 POST /v1/group/finalize-upgrade UpgradeRequest UpgradeReport SOCKET ANY_MEMBER
                 POST /v1/group/first-upgrade UpgradeRequest UpgradeReport SOCKET VOTERS_WITH_KEYS
                 GET /v1/definitions Void DefinitionsReport SOCKET NOBODY

@@ -26,7 +26,7 @@ class SpareSharesTest {
             3 | a b c:old x               |   | false | false
             """)
     void decidesWhetherXMayLeave(int threshold, String members, String successor, boolean plain, boolean withOption) {
-        assertThat(allows(threshold, members, new RemoveMemberRequest("x", successor)))
+        assertThat(allows(threshold, members, new RemoveMemberRequest("x", successor, false)))
                 .isEqualTo(plain);
         assertThat(allows(threshold, members, new RemoveMemberRequest("x", successor, true)))
                 .isEqualTo(withOption);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkms.signer.admin.api.AdminJson;
 import io.raftkms.signer.admin.api.KeyReport;
+import io.raftkms.signer.admin.api.KeyReportBuilder;
 import io.raftkms.signer.admin.api.LedgerReport;
 import java.util.ArrayList;
 import java.util.List;
@@ -63,19 +64,13 @@ class ToleranceTest {
 
     private static ClusterReport withWholeKeys(List<String> holders) {
         List<KeyReport> keys = IntStream.range(0, holders.size())
-                .mapToObj(i -> new KeyReport(
-                        "chain-" + i,
-                        "ed25519",
-                        SampleShares.KEY,
-                        "A6F4BC32",
-                        "new chain",
-                        new LedgerReport.Mark(7, 0, "precommit"),
-                        3,
-                        "enrolled",
-                        null,
-                        null,
-                        null,
-                        null))
+                .mapToObj(i -> new KeyReportBuilder("chain-" + i, "ed25519", SampleShares.KEY, "A6F4BC32")
+                        .enrolment("new chain")
+                        .mark(new LedgerReport.Mark(7, 0, "precommit"))
+                        .reservations(3)
+                        .state("enrolled")
+                        .guesses(null)
+                        .build())
                 .toList();
         List<ClusterReport.Member> members = new ArrayList<>();
         for (ClusterReport.Member member :
@@ -86,11 +81,15 @@ class ToleranceTest {
                             "chain-" + i, SampleShares.KEY, holders.get(i).contains(name)))
                     .toList();
             MemberPlace place = new MemberPlace(false, 57, 4, List.of(), false, null, null, null, null, List.of());
-            MemberFacts facts = new MemberFacts("1", List.of(), held, null, place, null, null, null, null, "a");
+            MemberFacts facts = new MemberFactsBuilder("1")
+                    .keys(held)
+                    .place(place)
+                    .follows("a")
+                    .build();
             members.add(new ClusterReport.Member(
                     name, "0" + name, name + ":26670", member.role(), true, null, 0L, facts, false));
         }
-        return new ClusterReport(true, null, null, "cluster-1", "a", "a", 3, 57, 57, members, keys, List.of());
+        return new ClusterReport(true, null, null, "cluster-1", "a", "a", 3, 57, 57, members, keys, List.of(), null);
     }
 
     @Test

@@ -11,7 +11,6 @@ import io.raftkms.consensus.storage.DataDirectory;
 import io.raftkms.signer.admin.api.GroupReport;
 import io.raftkms.signer.admin.calls.AdminRoute;
 import io.raftkms.signer.admin.report.ClusterReport;
-import io.raftkms.signer.admin.report.SpareShares;
 import io.raftkms.signer.cli.console.BaseCommand;
 import io.raftkms.signer.cli.console.ExitHelp;
 import io.raftkms.signer.cli.console.ResultOption;
@@ -22,6 +21,7 @@ import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.home.definitions.AcceptedDefinitions;
 import io.raftkms.signer.home.keys.KeyInventory;
 import io.raftkms.signer.operator.cluster.JoinGoal;
+import io.raftkms.signer.operator.cluster.RemovalCheck;
 import io.raftkms.signer.operator.cluster.ShareFollowUp;
 import io.raftkms.signer.operator.connection.MemberConnection;
 import io.raftkms.signer.operator.homes.AuthorityDirectory;
@@ -505,7 +505,8 @@ public final class MembershipCommands {
             requireOneOfBoth(connection, before, joiner);
             if (listener || joiner.id().isWitness()) {
                 // The leader checks this too, but only after the new member was added.
-                SpareShares.require(before, noSpare.request(old, null));
+                RemovalCheck leader = request -> change(connection, AdminRoute.CHECK_REMOVAL, request);
+                leader.require(noSpare.request(old, null), before);
             }
             String name = joiner.id().name();
             GroupReport added = change(connection, AdminRoute.ADD_MEMBER, joiner.request(listener));

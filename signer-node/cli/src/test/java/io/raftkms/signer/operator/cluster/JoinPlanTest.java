@@ -3,17 +3,26 @@ package io.raftkms.signer.operator.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkms.consensus.MemberId;
+import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.CommandException.Failure;
+import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.message.Remedy;
+import io.raftkms.signer.admin.report.ClusterReport;
 import io.raftkms.signer.admin.report.SampleShares;
+import io.raftkms.signer.admin.report.SpareShares;
 import io.raftkms.signer.cli.cluster.SampleMembers;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/** The third column says how far the run is: it is new, has found the member or a witness, or has sent the keys. */
+/**
+ * The third column says how far the run is: it is new, has found the member or a witness, or has sent the keys. The tables
+ * show the step with an older leader. Each row is also tried with a leader that judges the shares.
+ */
 class JoinPlanTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
@@ -106,6 +115,26 @@ class JoinPlanTest {
         assertThat(next(line, threshold, members, progress)).isEqualTo(step);
     }
 
+    @Test
+    void onlyTheLeadersVerdictCounts() {
+        assertThat(beforeAdding("a b:down c", request -> {})).isEqualTo("add");
+        assertThat(beforeAdding("a b c", refusing(MessageCode.SHARES_TOO_FEW))).isEqualTo("wait SHARES_TOO_FEW");
+        assertThat(beforeAdding("a b c", refusing(MessageCode.OUTCOME_UNKNOWN))).isEqualTo("wait OUTCOME_UNKNOWN");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"MEMBER_TOO_OLD", "NOT_THE_LEADER"})
+    void theStatusDecidesWithAnOlderLeader(MessageCode answer) {
+        assertThat(beforeAdding("a b c", refusing(answer))).isEqualTo("add");
+        assertThat(beforeAdding("a b:down c", refusing(answer))).isEqualTo("wait SHARES_TOO_FEW");
+    }
+
+    private static String beforeAdding(String members, RemovalCheck leader) {
+        JoinGoal goal = goal("c d=d");
+        Optional<MemberId> found = Optional.of(new MemberId("d", SampleMembers.nonce("d")));
+        return text(JoinPlan.next(goal, SampleMembers.of(2, members), leader, found, false), goal);
+    }
+
     /** @param line the arguments of {@code cluster add} or {@code cluster replace} */
     static JoinGoal goal(String line) {
         List<String> words = List.of(line.split(" ", -1));
@@ -121,7 +150,24 @@ class JoinPlanTest {
         JoinGoal goal = goal(line);
         String nonce = progress.equals("witness") ? SampleShares.WITNESS_NONCE : SampleMembers.nonce(goal.name());
         Optional<MemberId> found = Optional.of(new MemberId(goal.name(), nonce)).filter(id -> !progress.equals("new"));
-        return text(JoinPlan.next(goal, SampleMembers.of(threshold, members), found, progress.equals("sent")), goal);
+        ClusterReport report = SampleMembers.of(threshold, members);
+        boolean sent = progress.equals("sent");
+        String older = text(JoinPlan.next(goal, report, refusing(MessageCode.MEMBER_TOO_OLD), found, sent), goal);
+        JoinStep step =
+                JoinPlan.next(goal, report, request -> SpareShares.requireInAdvance(report, request), found, sent);
+        assertThat(text(step, goal))
+                .as("a leader that judges waives nothing")
+                .isEqualTo(older.replace(" without a spare", ""));
+        if (step instanceof JoinStep.Remove remove) {
+            SpareShares.require(report, remove.request());
+        }
+        return older;
+    }
+
+    private static RemovalCheck refusing(MessageCode code) {
+        return request -> {
+            throw new CommandException(code, "a");
+        };
     }
 
     private static String text(JoinStep step, JoinGoal goal) {

@@ -26,11 +26,12 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
 
 /**
  * Membership changes, on the leader: {@link AdminRoute#ADD_MEMBER} of {@link AddMemberRequest} and {@link AdminRoute#REMOVE_MEMBER} of
  * {@link RemoveMemberRequest}, both to {@link GroupReport}. Both may be repeated: a change that is already made has no
- * effect.
+ * effect. Only the leader decides whether enough shares remain, and {@link AdminRoute#CHECK_REMOVAL} asks it in advance.
  */
 public final class GroupCommands implements RouteGroup {
 
@@ -39,8 +40,11 @@ public final class GroupCommands implements RouteGroup {
 
     private final ClusterMember member;
     private final ClusterView view;
+    private final Supplier<CompletableFuture<?>> survey;
 
-    public GroupCommands(ClusterMember member, ClusterView view) {
+    /** @param survey asks the other members which shares they hold */
+    public GroupCommands(ClusterMember member, ClusterView view, Supplier<CompletableFuture<?>> survey) {
+        this.survey = survey;
         this.member = member;
         this.view = view;
     }
@@ -49,6 +53,7 @@ public final class GroupCommands implements RouteGroup {
     public void addTo(Router router) {
         AdminRoutes.post(router, AdminRoute.ADD_MEMBER, this::add);
         AdminRoutes.post(router, AdminRoute.REMOVE_MEMBER, this::remove);
+        AdminRoutes.post(router, AdminRoute.CHECK_REMOVAL, this::checkRemoval);
     }
 
     /** Fails with {@link CommandException}. */
@@ -96,11 +101,20 @@ public final class GroupCommands implements RouteGroup {
                 .thenCompose(enough -> change(change, group));
     }
 
+    /** Answers with the unchanged membership, or fails with {@link CommandException}. */
+    CompletableFuture<GroupReport> checkRemoval(RemoveMemberRequest request) {
+        view.requireLeader();
+        return view.surveyedReport(survey.get()).thenApply(report -> {
+            SpareShares.requireInAdvance(report, request);
+            return GroupReport.of(member.group(), 0, true);
+        });
+    }
+
     private CompletableFuture<Void> requireShares(RemoveMemberRequest request, GroupConfiguration group) {
         // No voter can leave such a cluster, so the advice to allow it would mislead.
         return group.voters().size() <= FEWEST_VOTERS
                 ? CompletableFuture.completedFuture(null)
-                : view.report().thenAccept(report -> SpareShares.require(report, request));
+                : view.surveyedReport(survey.get()).thenAccept(report -> SpareShares.require(report, request));
     }
 
     private static MemberId voter(String name, GroupConfiguration group) {

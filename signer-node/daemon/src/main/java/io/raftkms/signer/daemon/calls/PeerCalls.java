@@ -62,6 +62,8 @@ import java.util.concurrent.CompletableFuture;
  * <tr><td>{@link #FACTS}<td>none<td>none<td>{@link MemberFacts}<td>any member<td><td>{@code ClusterView}
  * <tr><td>{@link #SELECTED_FACTS}<td>{@code "facts-of "}<td>{@link ChainSelection}<td>{@link MemberFacts}<td>any member<td>
  *     <td>{@code ClusterView}
+ * <tr><td>{@link #SURVEYED_FACTS}<td>{@code "surveyed-facts"}<td>none<td>{@link MemberFacts}<td>any member<td>
+ *     <td>{@code ClusterView}
  * <tr><td>{@link #ANSWERS}<td>{@code "answers"}<td>none<td>{@link AnswersReport.Member}<td>any member<td>
  *     <td>{@code AnswersView}
  * <tr><td>{@link #MINUTES}<td>{@code "minutes"}<td>none<td>{@link LiveReport.Member}<td>any member<td>
@@ -119,6 +121,10 @@ public final class PeerCalls {
             json(MemberFacts.class),
             Right.anyMember(),
             null);
+
+    /** The member first asks the others for their shares. An older program answers with what it has heard last. */
+    public static final PeerCall<Nothing, MemberFacts> SURVEYED_FACTS =
+            question("facts after a survey", "surveyed-facts", MemberFacts.class);
 
     public static final PeerCall<Nothing, AnswersReport.Member> ANSWERS =
             question("answers", "answers", AnswersReport.Member.class);
@@ -229,6 +235,7 @@ public final class PeerCalls {
     public static final List<PeerCall<?, ?>> ALL = List.of(
             FACTS,
             SELECTED_FACTS,
+            SURVEYED_FACTS,
             ANSWERS,
             MINUTES,
             MEMBERS,

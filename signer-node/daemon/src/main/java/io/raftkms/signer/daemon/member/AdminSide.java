@@ -116,6 +116,10 @@ final class AdminSide {
                 startup.clock());
         FileChains fileChains = new FileChains(member, startup.configuration().file(), links.blocking());
         cluster.calls().serve(PeerCalls.FILE_CHAINS, fileChains);
+        cluster.calls()
+                .serve(
+                        PeerCalls.SURVEYED_FACTS,
+                        (caller, nothing) -> view.factsAfter(cluster.shares().survey()));
         ReturningChains returning = new ReturningChains(
                 member,
                 commands,
@@ -146,7 +150,7 @@ final class AdminSide {
                         homes,
                         key -> keys.find(key).filter(MemberKeys::usable).isPresent()),
                 new GuessCommands(member, commands, signing.run(), signing.signedGuesses()::provesUnsigned),
-                new GroupCommands(member, view),
+                new GroupCommands(member, view, cluster.shares()::survey),
                 new ThresholdCommands(member, cluster.shares()),
                 keyPush,
                 new RelayAdmissions(

@@ -36,6 +36,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -171,19 +172,54 @@ public final class ClusterView {
         return askAndRemember(group, this::facts).thenApply(facts -> assemble(group, facts));
     }
 
+    /**
+     * A report for decisions about shares: every member first asks the others what they hold. Takes at most twice as long
+     * as {@link #report}.
+     *
+     * @param survey this member's own survey, which has just begun
+     */
+    public CompletableFuture<ClusterReport> surveyedReport(CompletableFuture<?> survey) {
+        GroupStatus group = member.status();
+        return askAll(
+                        group,
+                        () -> factsAfter(survey),
+                        PeerCalls.SURVEYED_FACTS,
+                        Nothing.NOTHING,
+                        PEER_ANSWER.multipliedBy(2))
+                .thenApply(facts -> assemble(group, facts));
+    }
+
+    /** This member's facts once its survey of shares has ended. A silent member delays them by {@link #PEER_ANSWER}. */
+    public CompletableFuture<MemberFacts> factsAfter(CompletableFuture<?> survey) {
+        return CompletableFuture.allOf(survey)
+                .completeOnTimeout(null, PEER_ANSWER.toNanos(), TimeUnit.NANOSECONDS)
+                .thenApplyAsync(ended -> facts());
+    }
+
     private CompletableFuture<Map<MemberId, Optional<MemberFacts>>> askAndRemember(
             GroupStatus group, Supplier<MemberFacts> own) {
-        return askAll(group, own, PeerCalls.FACTS, Nothing.NOTHING).thenApply(facts -> {
-            known = new PeerFacts(facts, System.nanoTime());
-            facts.forEach((id, said) -> said.ifPresent(any -> heard.add(id)));
-            return facts;
-        });
+        return askAll(
+                        group,
+                        () -> CompletableFuture.completedFuture(own.get()),
+                        PeerCalls.FACTS,
+                        Nothing.NOTHING,
+                        PEER_ANSWER)
+                .thenApply(facts -> {
+                    known = new PeerFacts(facts, System.nanoTime());
+                    facts.forEach((id, said) -> said.ifPresent(any -> heard.add(id)));
+                    return facts;
+                });
     }
 
     /** Asks every other member about some chains; completes as {@link #report} does. */
     public CompletableFuture<MembersReport> members(ChainSelection selection) {
         GroupStatus group = member.status();
-        return askAll(group, () -> facts(selection), PeerCalls.SELECTED_FACTS, selection)
+        return askAll(
+                        group,
+                        () -> CompletableFuture.completedFuture(facts(selection)),
+                        PeerCalls.SELECTED_FACTS,
+                        selection,
+                        PEER_ANSWER)
                 .thenApply(facts -> {
                     Optional<MemberId> leader = leader();
                     return new MembersReport(
@@ -220,18 +256,22 @@ public final class ClusterView {
 
     /** The others are asked first, so that they work while this member gathers its own facts. */
     private <Q> CompletableFuture<Map<MemberId, Optional<MemberFacts>>> askAll(
-            GroupStatus group, Supplier<MemberFacts> own, PeerCall<Q, MemberFacts> call, Q request) {
+            GroupStatus group,
+            Supplier<CompletableFuture<MemberFacts>> own,
+            PeerCall<Q, MemberFacts> call,
+            Q request,
+            Duration limit) {
         Map<MemberId, CompletableFuture<Optional<MemberFacts>>> answers = new HashMap<>();
         for (GroupStatus.Member one : group.members()) {
             if (!one.id().equals(member.self())) {
                 answers.put(
                         one.id(),
-                        call.ask(member, one.id(), request, PEER_ANSWER)
+                        call.ask(member, one.id(), request, limit)
                                 .thenApply(Optional::of)
                                 .exceptionally(unreachable -> Optional.empty()));
             }
         }
-        answers.put(member.self(), CompletableFuture.completedFuture(Optional.of(own.get())));
+        answers.put(member.self(), own.get().thenApply(Optional::of));
         return CompletableFuture.allOf(answers.values().toArray(new CompletableFuture<?>[0]))
                 .thenApply(all -> {
                     Map<MemberId, Optional<MemberFacts>> facts = new HashMap<>();

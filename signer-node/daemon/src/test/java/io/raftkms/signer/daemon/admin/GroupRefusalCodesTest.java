@@ -12,8 +12,8 @@ import io.raftkms.signer.FakeMember;
 import io.raftkms.signer.admin.api.AddMemberRequest;
 import io.raftkms.signer.admin.api.AdminJson;
 import io.raftkms.signer.admin.api.GroupReport;
-import io.raftkms.signer.admin.report.MemberFacts;
-import io.raftkms.signer.admin.report.MemberPlace;
+import io.raftkms.signer.admin.report.MemberFactsBuilder;
+import io.raftkms.signer.admin.report.MemberPlaceBuilder;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
@@ -26,7 +26,8 @@ class GroupRefusalCodesTest {
             new AddMemberRequest("d#0d0d0d0d0d0d0d0d", "10.0.0.4", 26670, 26671, false);
 
     private final FakeMember member = new FakeMember();
-    private final GroupCommands commands = new GroupCommands(member, TestLedger.view(member, List::of));
+    private final GroupCommands commands =
+            new GroupCommands(member, TestLedger.view(member, List::of), () -> CompletableFuture.completedFuture(null));
 
     @BeforeEach
     void lead() {
@@ -71,7 +72,11 @@ class GroupRefusalCodesTest {
     }
 
     private static byte[] knows(int version) {
-        return AdminJson.bytes(
-                new MemberFacts("1", List.of(), List.of(), null, new MemberPlace(false, 1, version, List.of()), null));
+        return AdminJson.bytes(new MemberFactsBuilder("1")
+                .place(new MemberPlaceBuilder()
+                        .appliedIndex(1)
+                        .entryVersion(version)
+                        .build())
+                .build());
     }
 }

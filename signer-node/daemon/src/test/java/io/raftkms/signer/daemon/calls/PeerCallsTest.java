@@ -16,6 +16,7 @@ import io.raftkms.signer.admin.api.ChainSelection;
 import io.raftkms.signer.admin.calls.AdminReply;
 import io.raftkms.signer.admin.calls.Nothing;
 import io.raftkms.signer.admin.report.MemberFacts;
+import io.raftkms.signer.admin.report.MemberFactsBuilder;
 import io.raftkms.signer.daemon.admin.GuessReturnsTest;
 import io.raftkms.signer.daemon.calls.PeerCalls.DrillReply;
 import io.raftkms.signer.daemon.calls.PeerCalls.DrillStep;
@@ -69,6 +70,7 @@ class PeerCallsTest {
                 .isEqualTo("facts-of {\n  \"chains\" : [ \"x\" ]\n}");
         assertThat(sent(PeerCalls.ANSWERS, Nothing.NOTHING)).isEqualTo("answers");
         assertThat(sent(PeerCalls.MINUTES, Nothing.NOTHING)).isEqualTo("minutes");
+        assertThat(sent(PeerCalls.SURVEYED_FACTS, Nothing.NOTHING)).isEqualTo("surveyed-facts");
         assertThat(sent(PeerCalls.MEMBERS, Nothing.NOTHING)).isEqualTo("members");
         assertThat(sent(PeerCalls.FILE_CHAINS, Nothing.NOTHING)).isEqualTo("file-chains");
         assertThat(sent(PeerCalls.READ_INDEX, Nothing.NOTHING)).isEqualTo("read-index");
@@ -79,7 +81,7 @@ class PeerCallsTest {
                 .isEqualTo("drill {\n  \"drill\" : \"1\",\n  \"site\" : \"fra\",\n  \"members\" : [ \"c\" ],\n"
                         + "  \"seconds\" : 30,\n  \"begin\" : true\n}");
         assertThat(sent(PeerCalls.SHARES, SHARE_CALL)).isEqualTo("threshold\n" + text(SHARE_CALL.toByteArray()));
-        assertThat(sent(PeerCalls.HELD_KEYS, new PeerCalls.AskedKeys(List.of())))
+        assertThat(sent(PeerCalls.HELD_KEYS, new PeerCalls.AskedKeys(List.of(), List.of())))
                 .isEqualTo("held-keys {\n  \"public_keys\" : [ ]\n}");
         assertThat(sent(PeerCalls.GIVE_KEYS, new PeerCalls.GivenKeys(List.of())))
                 .isEqualTo("give-keys {\n  \"gifts\" : [ ]\n}");
@@ -120,6 +122,7 @@ class PeerCallsTest {
         assertThat(admitted(PeerCalls.SELECTED_FACTS, new ChainSelection(Set.of())))
                 .isEqualTo(EVERYONE);
         assertThat(admitted(PeerCalls.MINUTES, Nothing.NOTHING)).isEqualTo(EVERYONE);
+        assertThat(admitted(PeerCalls.SURVEYED_FACTS, Nothing.NOTHING)).isEqualTo(EVERYONE);
         assertThat(admitted(PeerCalls.MEMBERS, Nothing.NOTHING)).isEqualTo(EVERYONE);
         assertThat(admitted(PeerCalls.FILE_CHAINS, Nothing.NOTHING)).isEqualTo(EVERYONE);
         assertThat(admitted(PeerCalls.READ_INDEX, Nothing.NOTHING)).isEqualTo(EVERYONE);
@@ -129,7 +132,7 @@ class PeerCallsTest {
         assertThat(admitted(PeerCalls.ROTATE, ROTATE)).containsExactly(VOTER);
         assertThat(admitted(PeerCalls.DRILL, STEP)).containsExactly(VOTER);
         assertThat(admitted(PeerCalls.SHARES, SHARE_CALL)).containsExactly(VOTER);
-        assertThat(admitted(PeerCalls.HELD_KEYS, new PeerCalls.AskedKeys(List.of())))
+        assertThat(admitted(PeerCalls.HELD_KEYS, new PeerCalls.AskedKeys(List.of(), List.of())))
                 .containsExactly(VOTER);
         assertThat(admitted(PeerCalls.GIVE_KEYS, new PeerCalls.GivenKeys(List.of())))
                 .containsExactly(VOTER);
@@ -175,7 +178,7 @@ class PeerCallsTest {
 
     @Test
     void everyMemberGetsFactsForARequestThatIsNotServed() {
-        MemberFacts facts = new MemberFacts("1.0", List.of(), List.of());
+        MemberFacts facts = new MemberFactsBuilder("1.0").build();
         PeerDispatcher dispatcher = new PeerDispatcher(
                 member, PeerCalls.FACTS, (caller, nothing) -> CompletableFuture.completedFuture(facts));
         dispatcher.serve(PeerCalls.MEMBERS, neverRuns());
@@ -190,7 +193,7 @@ class PeerCallsTest {
 
     @Test
     void factsOfAnOlderMemberAreNoConsent() {
-        member.answerStatus(VOTER, AdminJson.bytes(new MemberFacts("1.0", List.of(), List.of())));
+        member.answerStatus(VOTER, AdminJson.bytes(new MemberFactsBuilder("1.0").build()));
 
         assertThat(ask(PeerCalls.MEMBERS, Nothing.NOTHING).join().members()).isNull();
         assertThat(ask(PeerCalls.REVOKED_RELAYS, Set.of("x")).join()).isFalse();

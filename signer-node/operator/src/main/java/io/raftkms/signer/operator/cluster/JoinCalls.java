@@ -102,6 +102,11 @@ public final class JoinCalls implements JoinRun.Cluster {
     }
 
     @Override
+    public void askLeader(RemoveMemberRequest request) {
+        connection.onLeader(AdminRoute.CHECK_REMOVAL, request, goal.command());
+    }
+
+    @Override
     public GroupReport remove(RemoveMemberRequest request) {
         return connection.onLeader(AdminRoute.REMOVE_MEMBER, request, AdminRoute.GROUP_CHANGE_LIMIT, goal.command());
     }

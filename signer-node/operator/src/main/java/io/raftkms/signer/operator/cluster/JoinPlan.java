@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The next step of adding or replacing a member, as a pure function of the status. Nothing is stored between two runs,
+ * The next step of adding or replacing a member, from the status and the leader's verdict on the removal. Nothing is stored between two runs,
  * so an interrupted command is simply run again, on any member with keys. The first row that matches decides.
  *
  * <table>
@@ -45,8 +45,11 @@ final class JoinPlan {
     private final ClusterReport report;
     private final Optional<Member> old;
     private final JoinShares shares;
+    private final RemovalCheck leader;
+    private boolean leaderJudges;
 
-    private JoinPlan(JoinGoal goal, ClusterReport report) {
+    private JoinPlan(JoinGoal goal, ClusterReport report, RemovalCheck leader) {
+        this.leader = leader;
         this.goal = goal;
         this.report = report;
         this.old = goal.old().flatMap(this::named);
@@ -57,8 +60,9 @@ final class JoinPlan {
      * @param found the id with which the new member has answered at its address in this run
      * @param keysSent whether this run has sent the keys
      */
-    static JoinStep next(JoinGoal goal, ClusterReport report, Optional<MemberId> found, boolean keysSent) {
-        JoinPlan plan = new JoinPlan(goal, report);
+    static JoinStep next(
+            JoinGoal goal, ClusterReport report, RemovalCheck leader, Optional<MemberId> found, boolean keysSent) {
+        JoinPlan plan = new JoinPlan(goal, report, leader);
         if (plan.named(report.self()).filter(JoinPlan::holdsKeys).isEmpty()) {
             return refuse(
                     report.self() + " is not a voter with keys",
@@ -134,22 +138,24 @@ final class JoinPlan {
         if (old.get().name().equals(report.leader())) {
             return new JoinStep.MoveLeadership(nextLeader(old.get()));
         }
-        // The leader's own checks would demand the share that the new member must not have yet.
+        // An older leader knows no newcomer, and would demand the share that the new member must not have yet.
         RemoveMemberRequest request = consent.isPresent()
-                ? new RemoveMemberRequest(old.get().name(), null, true)
+                ? new RemoveMemberRequest(old.get().name(), null, goal.allowNoSpare() || !leaderJudges, joined.name())
                 : new RemoveMemberRequest(old.get().name(), signs ? joined.name() : null, goal.allowNoSpare());
         return new JoinStep.Remove(request, consent);
     }
 
     /** @param signs whether the new member is to hold keys */
     private Optional<Failure> whyKeysForbid(boolean signs) {
-        if (signs) {
-            return shares.obstacle();
-        }
+        String newcomer = signs ? goal.name() : null;
         try {
-            old.ifPresent(leaving ->
-                    SpareShares.require(report, new RemoveMemberRequest(leaving.name(), null, goal.allowNoSpare())));
-            return Optional.empty();
+            if (old.isPresent()) {
+                leaderJudges = leader.require(
+                        new RemoveMemberRequest(old.get().name(), null, goal.allowNoSpare(), newcomer), report);
+            } else if (signs) {
+                SpareShares.requireDealers(report, Optional.empty(), newcomer);
+            }
+            return signs ? shares.obstacle() : Optional.empty();
         } catch (CommandException refused) {
             return Optional.of(refused.failures().get(0));
         }

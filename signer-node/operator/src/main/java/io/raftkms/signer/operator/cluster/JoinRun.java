@@ -10,6 +10,7 @@ import io.raftkms.signer.admin.api.GroupReport;
 import io.raftkms.signer.admin.api.RemoveMemberRequest;
 import io.raftkms.signer.admin.report.ClusterReport;
 import io.raftkms.signer.admin.report.ConfigurationPaths;
+import io.raftkms.signer.admin.report.SpareShares;
 import io.raftkms.signer.operator.cluster.JoinStep.Consent;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,7 +29,7 @@ import java.util.function.Consumer;
  */
 public final class JoinRun {
     /** What the steps do. Every method fails with {@link CommandException}. */
-    interface Cluster {
+    interface Cluster extends RemovalCheck {
         /** The status, once there is a leader. */
         ClusterReport status();
 
@@ -43,6 +44,11 @@ public final class JoinRun {
         void sendKeys();
 
         void moveLeadership(Optional<String> to);
+
+        @Override
+        default void askLeader(RemoveMemberRequest request) {
+            SpareShares.requireInAdvance(status(), request);
+        }
 
         GroupReport remove(RemoveMemberRequest request);
 
@@ -103,7 +109,7 @@ public final class JoinRun {
     public GroupReport run() {
         while (true) {
             ClusterReport report = cluster.status();
-            JoinStep step = JoinPlan.next(goal, report, found, keysSent);
+            JoinStep step = JoinPlan.next(goal, report, cluster, found, keysSent);
             if (step instanceof JoinStep.Refuse refuse) {
                 throw new CommandException(List.of(withPaths(refuse.reason(), report)));
             } else if (step instanceof JoinStep.Done done) {
@@ -173,7 +179,7 @@ public final class JoinRun {
             // The plan knows what to do about a key that cannot be sent.
             List<Failure> failures = new ArrayList<>(failed.failures());
             ClusterReport report = cluster.status();
-            if (JoinPlan.next(goal, report, found, true) instanceof JoinStep.Wait until) {
+            if (JoinPlan.next(goal, report, cluster, found, true) instanceof JoinStep.Wait until) {
                 failures.add(withPaths(until.obstacle(), report));
             }
             throw new CommandException(failures);

@@ -3,12 +3,11 @@ package io.raftkms.signer.operator.cluster;
 import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.CommandException.Failure;
 import io.raftkms.consensus.message.MessageCode;
-import io.raftkms.consensus.message.Remedy;
 import io.raftkms.signer.admin.report.ClusterReport;
 import io.raftkms.signer.admin.report.ClusterReport.Member;
 import io.raftkms.signer.admin.report.FittingShares;
 import io.raftkms.signer.admin.report.Quorum;
-import io.raftkms.signer.admin.report.StoredKeyHolders;
+import io.raftkms.signer.admin.report.SpareShares;
 import io.raftkms.signer.admin.report.Tolerance;
 import java.util.List;
 import java.util.Optional;
@@ -16,7 +15,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The part of {@link JoinPlan} about threshold keys: whether the holders that stay can give the new member a share, and
+ * The part of {@link JoinPlan} about threshold keys: how the holders that stay can give the new member a share, and
  * what they must consent to. A replacement keeps the threshold. An additional holder raises it if the key would
  * otherwise lose its protection against a compromised leader, so 3 of 4 becomes 4 of 5.
  */
@@ -37,25 +36,11 @@ final class JoinShares {
                 .toList();
     }
 
-    /** Why the new member could not get its shares once the old member is gone. */
+    /** Why the new member could not get its shares, although {@link SpareShares} finds enough holders. */
     Optional<Failure> obstacle() {
         return waiting.stream()
-                .flatMap(key -> tooFew(key).or(() -> tooOld(key)).or(() -> weakened(key)).stream())
-                .findFirst()
-                .or(this::notOpen);
-    }
-
-    private Optional<Failure> tooFew(FittingShares key) {
-        List<String> left = staying(key);
-        if (left.size() >= key.threshold()) {
-            return Optional.empty();
-        }
-        return Optional.of(Failure.of(
-                MessageCode.SHARES_TOO_FEW,
-                "a new share of key " + key.address() + " needs " + key.threshold() + " holders that stay, and "
-                        + (left.isEmpty() ? "none" : "only " + String.join(", ", left)) + " can take part",
-                "Start the members that are down, or give another member a share with `"
-                        + Remedy.named("cluster shares repair") + "`. Then repeat this command."));
+                .flatMap(key -> tooOld(key).or(() -> weakened(key)).stream())
+                .findFirst();
     }
 
     private Optional<Failure> tooOld(FittingShares key) {
@@ -95,23 +80,6 @@ final class JoinShares {
                         Advice.of(
                                 "Start " + silent + ", and repeat this command. If " + silent + " is lost, run: ",
                                 goal.replacing(Optional.of(silent)).command())));
-    }
-
-    /** Nothing says how many shares fit while no member has opened its own, for example without the passphrase. */
-    private Optional<Failure> notOpen() {
-        return StoredKeyHolders.all(report).stream()
-                .filter(StoredKeyHolders::shared)
-                .map(StoredKeyHolders::address)
-                .filter(address -> tolerance.shares().stream()
-                        .noneMatch(open -> open.address().equals(address)))
-                .findFirst()
-                .map(address -> Failure.of(
-                        MessageCode.SHARES_TOO_FEW,
-                        "the shares of key " + address + " are stored but not open, so " + goal.name()
-                                + " cannot get one",
-                        "Fix the cause that `" + Remedy.named("status")
-                                + "` shows, or delete the key on every member with `" + Remedy.named("key delete")
-                                + "`. Then repeat this command."));
     }
 
     /**

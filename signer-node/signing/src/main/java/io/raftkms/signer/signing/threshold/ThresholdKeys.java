@@ -408,7 +408,7 @@ public final class ThresholdKeys implements Cosigning, PeerService<Call, Reply>,
                             : ask.get());
         }
         // Ask last: each key has now noted its own shares, and needs answers that are newer than those.
-        CompletableFuture<?> unused = askAll(files).thenAcceptAsync(survey::complete, around.ahead);
+        CompletableFuture<?> unused = askAll(surveys, files).thenAcceptAsync(survey::complete, around.ahead);
         // The next check retries. A failed signature or the status reports the problem.
         return CompletableFuture.allOf(work.toArray(CompletableFuture<?>[]::new))
                 .exceptionally(failure -> {
@@ -417,11 +417,20 @@ public final class ThresholdKeys implements Cosigning, PeerService<Call, Reply>,
                 });
     }
 
-    private CompletableFuture<Map<MemberId, Map<ConsensusPublicKey, Holding>>> askAll(List<ShareKeyFile> files) {
+    /**
+     * Asks the other members what they hold, so that {@link #status} is up to date afterward. Never fails. A survey that
+     * is already running cannot be joined, because its answers may be older than this call.
+     */
+    public CompletableFuture<?> survey() {
+        return askAll(new Surveys(this::call, around.nanoTime), keys.shareFiles());
+    }
+
+    private CompletableFuture<Map<MemberId, Map<ConsensusPublicKey, Holding>>> askAll(
+            Surveys through, List<ShareKeyFile> files) {
         Map<ConsensusPublicKey, Partners> partners = partnersOf(files);
         Map<MemberId, Map<ConsensusPublicKey, Holding>> answers = new ConcurrentHashMap<>();
         return CompletableFuture.allOf(Partners.othersOf(member).stream()
-                        .map(other -> surveys.fresh(other, partners).thenAccept(held -> answers.put(other, held)))
+                        .map(other -> through.fresh(other, partners).thenAccept(held -> answers.put(other, held)))
                         .toArray(CompletableFuture<?>[]::new))
                 .thenApply(all -> answers);
     }

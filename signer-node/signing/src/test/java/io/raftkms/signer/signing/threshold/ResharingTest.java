@@ -201,6 +201,17 @@ class ResharingTest {
     }
 
     @Test
+    void memberThatIsLeftOutSeesThatAfterOneSurvey() throws Exception {
+        operator.untilDone(List.of("a", "d", "b"), on -> operator.reshare(2, ABC, on));
+        ThresholdKeys leftOut = members.get("d").keys;
+        assertThat(leftOut.status().facts().get(0).fitting()).isEqualTo(NAMES);
+
+        leftOut.survey().join();
+
+        assertThat(leftOut.status().facts().get(0).fitting()).containsExactly("d");
+    }
+
+    @Test
     void memberThatIsLeftOutMayDealAndGetsNoShare() throws Exception {
         operator.untilDone(List.of("a", "d", "b"), on -> operator.reshare(2, ABC, on));
         operator.waitAWhile(NAMES);
