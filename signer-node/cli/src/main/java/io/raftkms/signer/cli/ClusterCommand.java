@@ -1,14 +1,14 @@
 package io.raftkms.signer.cli;
 
 import io.raftkms.signer.cli.certificate.CertificateCommand;
+import io.raftkms.signer.cli.cluster.ClusterAddCommand;
 import io.raftkms.signer.cli.cluster.ClusterDrainCommand;
 import io.raftkms.signer.cli.cluster.ClusterFinalizeUpgradeCommand;
+import io.raftkms.signer.cli.cluster.ClusterRemoveCommand;
+import io.raftkms.signer.cli.cluster.ClusterReplaceCommand;
 import io.raftkms.signer.cli.cluster.ClusterRunCommand;
 import io.raftkms.signer.cli.cluster.ClusterTransferCommand;
 import io.raftkms.signer.cli.cluster.ClusterUndrainCommand;
-import io.raftkms.signer.cli.cluster.MembershipCommands.ClusterAddCommand;
-import io.raftkms.signer.cli.cluster.MembershipCommands.ClusterRemoveCommand;
-import io.raftkms.signer.cli.cluster.MembershipCommands.ClusterReplaceCommand;
 import io.raftkms.signer.cli.cluster.SharesCommand;
 import io.raftkms.signer.cli.console.CommandGroup;
 import io.raftkms.signer.cli.growth.ClusterGrowCommand;

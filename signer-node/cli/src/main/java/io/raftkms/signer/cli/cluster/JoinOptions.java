@@ -1,17 +1,11 @@
 package io.raftkms.signer.cli.cluster;
 
-import io.raftkms.signer.admin.api.GroupReport;
 import io.raftkms.signer.cli.console.BaseCommand;
 import io.raftkms.signer.cli.options.ConfirmedReceivers;
 import io.raftkms.signer.config.MemberHost;
-import io.raftkms.signer.operator.chain.KeyPush;
-import io.raftkms.signer.operator.cluster.JoinCalls;
 import io.raftkms.signer.operator.cluster.JoinGoal;
-import io.raftkms.signer.operator.cluster.JoinRun;
-import io.raftkms.signer.operator.connection.MemberConnection;
-import io.raftkms.signer.operator.host.Environment;
-import java.io.PrintWriter;
 import java.time.Duration;
+import java.util.List;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
@@ -47,15 +41,11 @@ final class JoinOptions {
         });
     }
 
-    /** Takes all steps that are left, and returns the new membership. */
-    GroupReport finish(JoinGoal goal, MemberConnection connection, Environment environment, PrintWriter err) {
-        int wait = seconds == null ? LONGEST_WAIT : seconds;
-        KeyPush push = new KeyPush(connection, err, false, receivers.to(), environment.random());
-        JoinCalls calls = new JoinCalls(goal, connection, push, environment.clock(), err);
-        return new JoinRun(goal, calls, Duration.ofSeconds(wait), line -> {
-                    err.println(line);
-                    err.flush();
-                })
-                .run();
+    Duration waiting() {
+        return Duration.ofSeconds(seconds == null ? LONGEST_WAIT : seconds);
+    }
+
+    List<String> receivers() {
+        return receivers.to();
     }
 }

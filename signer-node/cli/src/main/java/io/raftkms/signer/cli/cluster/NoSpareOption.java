@@ -1,7 +1,5 @@
 package io.raftkms.signer.cli.cluster;
 
-import io.raftkms.signer.admin.api.RemoveMemberRequest;
-import java.util.List;
 import picocli.CommandLine.Option;
 
 /** {@code --allow-no-spare}, for the commands that remove a member. */
@@ -12,13 +10,7 @@ final class NoSpareOption {
                     + " stops if any share holder fails, and a lost share cannot be repaired.")
     private boolean allowed;
 
-    /** @param successor null if no member with keys takes its place */
-    RemoveMemberRequest request(String name, String successor) {
-        return new RemoveMemberRequest(name, successor, allowed);
-    }
-
-    /** The option for another command line, with a space before it; empty if it was not given. */
-    List<String> arguments() {
-        return allowed ? List.of("--allow-no-spare") : List.of();
+    boolean allowed() {
+        return allowed;
     }
 }

@@ -3,27 +3,20 @@ package io.raftkms.signer.cli.join;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.ExitCode;
 import io.raftkms.consensus.message.MessageCode;
-import io.raftkms.consensus.names.HostPort;
 import io.raftkms.signer.cli.console.BaseCommand;
 import io.raftkms.signer.cli.console.ExitHelp;
-import io.raftkms.signer.cli.options.MemberPlans;
-import io.raftkms.signer.operator.homes.AuthorityDirectory;
 import io.raftkms.signer.operator.homes.CertificateAuthority;
-import io.raftkms.signer.operator.homes.ClusterHomes.MemberPlan;
-import io.raftkms.signer.operator.homes.FirstMembers;
 import io.raftkms.signer.operator.homes.Invitation;
 import io.raftkms.signer.operator.homes.InvitationText;
-import io.raftkms.signer.operator.homes.KnownAddresses;
-import io.raftkms.signer.operator.homes.KnownAddresses.Address;
 import io.raftkms.signer.operator.homes.UnusableMaterialException;
 import io.raftkms.signer.operator.host.Environment;
 import io.raftkms.signer.operator.init.MemberArgument;
+import io.raftkms.signer.operator.join.Invitee;
 import io.raftkms.signer.operator.text.Text;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -86,8 +79,8 @@ public final class ClusterInviteCommand extends BaseCommand {
                 certificateDays >= 1 && certificateDays <= CertificateAuthority.LONGEST_DAYS,
                 "--certificate-days must be 1 to " + CertificateAuthority.LONGEST_DAYS);
         Path ca = environment.path(authority);
-        try (Invitation invitation =
-                invite(AuthorityDirectory.open(ca, environment.clock(), environment.random()), ca)) {
+        try (Invitation invitation = new Invitee(member, listener, via)
+                .invite(ca, Duration.ofDays(certificateDays), environment, this::say)) {
             out().print(InvitationText.of(invitation));
             out().flush();
         } catch (UnusableMaterialException e) {
@@ -98,53 +91,5 @@ public final class ClusterInviteCommand extends BaseCommand {
             throw usage(e.getMessage());
         }
         return ExitCode.OK.code();
-    }
-
-    private Invitation invite(AuthorityDirectory issuer, Path ca) throws IOException {
-        Duration validity = Duration.ofDays(certificateDays);
-        Optional<String> first = firstMember(ca);
-        if (first.isPresent()) {
-            require(
-                    !listener && via.isEmpty(),
-                    first.get() + " is one of the first members, so --listener and --via do not apply. To invite a new"
-                            + " member, use a new name");
-            return FirstMembers.invite(issuer, ca, first.get(), validity);
-        }
-        MemberArgument argument = MemberArgument.parse(member);
-        require(!(listener && argument.witness()), "a witness has a Raft vote, so it cannot be a --listener");
-        List<Address> known = KnownAddresses.read(ca, issuer.authority().clusterId());
-        List<HostPort> contacts = via.isEmpty()
-                ? known.stream()
-                        .map(address -> new HostPort(address.host(), address.peerPort()))
-                        .toList()
-                : via.stream().map(MemberArgument::peerAddress).toList();
-        require(
-                !contacts.isEmpty(),
-                ca + " does not list the cluster's members. Add --via with the address of any current member");
-        MemberPlan plan = MemberPlans.forInvitations(environment.random()).planAmong(known, argument);
-        Invitation invitation = Invitation.ofNewMember(issuer, plan, listener, contacts, validity);
-        try {
-            KnownAddresses.add(ca, List.of(plan));
-        } catch (IOException readOnly) {
-            say("warning: the CA directory cannot record the new member's address, so a later invitation may need"
-                    + " --via: " + Text.reason(readOnly));
-        }
-        return invitation;
-    }
-
-    /** The argument means a first member if it is only the name, or repeats what that member was created with. */
-    private Optional<String> firstMember(Path ca) throws IOException {
-        List<String> names = FirstMembers.names(ca);
-        if (!member.contains("=")) {
-            require(
-                    names.contains(member),
-                    "give the new member as NAME=HOST"
-                            + (names.isEmpty() ? "" : ", or name a first member: " + String.join(", ", names)));
-            return Optional.of(member);
-        }
-        MemberArgument argument = MemberArgument.parse(member);
-        return names.contains(argument.name()) && argument.describes(FirstMembers.plan(ca, argument.name()))
-                ? Optional.of(argument.name())
-                : Optional.empty();
     }
 }

@@ -12,6 +12,7 @@ import io.raftkms.signer.admin.api.SharesReport;
 import io.raftkms.signer.admin.api.SharesRequest;
 import io.raftkms.signer.admin.api.TransferRequest;
 import io.raftkms.signer.admin.calls.AdminRoute;
+import io.raftkms.signer.admin.calls.Poller;
 import io.raftkms.signer.admin.report.ClusterReport;
 import io.raftkms.signer.operator.chain.KeyPush;
 import io.raftkms.signer.operator.connection.MemberConnection;
@@ -21,12 +22,13 @@ import io.raftkms.signer.signing.threshold.Reshared;
 import java.io.PrintWriter;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
 /** The steps of a {@link JoinRun} as calls to the member of this host. */
-public final class JoinCalls implements JoinRun.Cluster {
+final class JoinCalls implements JoinRun.Cluster {
     /** With many keys, a resharing takes minutes. */
     private static final Duration RESHARING = Duration.ofMinutes(10);
 
@@ -35,14 +37,16 @@ public final class JoinCalls implements JoinRun.Cluster {
     private final KeyPush push;
     private final Clock clock;
     private final PrintWriter err;
-    private final long beganNanos = System.nanoTime();
+    private final Poller.Wait run;
 
-    public JoinCalls(JoinGoal goal, MemberConnection connection, KeyPush push, Clock clock, PrintWriter err) {
+    JoinCalls(JoinGoal goal, MemberConnection connection, KeyPush push, Clock clock, PrintWriter err) {
         this.goal = goal;
         this.connection = connection;
         this.push = push;
         this.clock = clock;
         this.err = err;
+        // JoinRun has a limit for each step.
+        this.run = connection.poller().start(ChronoUnit.FOREVER.getDuration());
     }
 
     @Override
@@ -129,7 +133,7 @@ public final class JoinCalls implements JoinRun.Cluster {
 
     @Override
     public Duration pause() {
-        MemberConnection.pause();
-        return Duration.ofNanos(System.nanoTime() - beganNanos);
+        run.again();
+        return run.elapsed();
     }
 }

@@ -38,6 +38,11 @@ public record JoinGoal(String argument, Optional<String> old, boolean listener, 
         return new JoinGoal(argument, other, listener, allowNoSpare && other.isPresent());
     }
 
+    /** The command line of the older form, which takes the new member with its id. */
+    Remedy secondStep(String member) {
+        return new JoinGoal(member, old, false, allowNoSpare).command().withIf(listener, "--listener");
+    }
+
     /** The command line that asks for this. */
     Remedy command() {
         return old.map(name -> Remedy.run("cluster replace").with(name))

@@ -8,6 +8,7 @@ import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.signer.admin.api.GroupReport;
 import io.raftkms.signer.admin.api.RemoveMemberRequest;
+import io.raftkms.signer.admin.calls.Poller;
 import io.raftkms.signer.admin.report.ClusterReport;
 import io.raftkms.signer.admin.report.ConfigurationPaths;
 import io.raftkms.signer.admin.report.SpareShares;
@@ -27,7 +28,7 @@ import java.util.function.Consumer;
  * Carries out the steps of a {@link JoinPlan} until it is done: reads the status, takes one step, and reads the status
  * again. Every step may be repeated, so this class only decides how long to keep trying.
  */
-public final class JoinRun {
+final class JoinRun {
     /** What the steps do. Every method fails with {@link CommandException}. */
     interface Cluster extends RemovalCheck {
         /** The status, once there is a leader. */
@@ -72,8 +73,6 @@ public final class JoinRun {
     private static final Duration QUIET = Duration.ofSeconds(2);
 
     private static final Set<MessageCode> PASSING = EnumSet.of(
-            MessageCode.NO_LEADER,
-            MessageCode.OUTCOME_UNKNOWN,
             MessageCode.GROUP_CONFLICT,
             MessageCode.GROUP_NO_ANSWER,
             MessageCode.GROUP_QUORUM,
@@ -98,7 +97,7 @@ public final class JoinRun {
     private Consents consents;
 
     /** @param wait the limit for what needs the operator: the start of the new member, and the consents */
-    public JoinRun(JoinGoal goal, Cluster cluster, Duration wait, Consumer<String> progress) {
+    JoinRun(JoinGoal goal, Cluster cluster, Duration wait, Consumer<String> progress) {
         this.goal = goal;
         this.cluster = cluster;
         this.wait = wait;
@@ -106,7 +105,7 @@ public final class JoinRun {
     }
 
     /** Returns the new membership. */
-    public GroupReport run() {
+    GroupReport run() {
         while (true) {
             ClusterReport report = cluster.status();
             JoinStep step = JoinPlan.next(goal, report, cluster, found, keysSent);
@@ -284,7 +283,9 @@ public final class JoinRun {
             action.run();
             return true;
         } catch (CommandException failed) {
-            if (!PASSING.contains(first(failed).code())) {
+            MessageCode code = first(failed).code();
+            // The connection has already waited for a handover, so this leader takes the command only on its own host.
+            if (code == MessageCode.NOT_THE_LEADER || !(Poller.isLeaderChange(failed) || PASSING.contains(code))) {
                 throw failed;
             }
             endure(step.getClass(), PATIENCE, first(failed));

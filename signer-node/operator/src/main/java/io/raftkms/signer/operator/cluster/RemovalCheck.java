@@ -11,7 +11,7 @@ import org.jspecify.annotations.NullMarked;
 /** Finds out whether the keys can do without a member, before a replacement changes anything. */
 @NullMarked
 @FunctionalInterface
-public interface RemovalCheck {
+interface RemovalCheck {
     /** Calls {@link AdminRoute#CHECK_REMOVAL} on the leader, and fails with {@link CommandException}. */
     void askLeader(RemoveMemberRequest request);
 

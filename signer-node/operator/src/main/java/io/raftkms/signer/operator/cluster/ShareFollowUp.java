@@ -2,6 +2,7 @@ package io.raftkms.signer.operator.cluster;
 
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.signer.admin.api.GroupReport;
+import io.raftkms.signer.admin.calls.Poller;
 import io.raftkms.signer.admin.report.ClusterReport;
 import io.raftkms.signer.admin.report.Tolerance;
 import io.raftkms.signer.config.Configuration;
@@ -11,7 +12,6 @@ import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -20,9 +20,8 @@ import java.util.stream.Stream;
  * Watches the shares for a limited time after a change of membership, and prints their {@link ShareOutlook}. The change is
  * made by then, so nothing here fails the command.
  */
-public final class ShareFollowUp {
+final class ShareFollowUp {
     private static final Duration LIMIT = Duration.ofSeconds(20);
-    private static final Duration CHECK_INTERVAL = Duration.ofMillis(250);
 
     private final MemberConnection connection;
     private final ClusterReport before;
@@ -30,7 +29,7 @@ public final class ShareFollowUp {
     private final PrintWriter out;
 
     /** @param before the status before the change */
-    public ShareFollowUp(MemberConnection connection, ClusterReport before, PrintWriter out) {
+    ShareFollowUp(MemberConnection connection, ClusterReport before, PrintWriter out) {
         this.connection = connection;
         this.before = before;
         this.sharesBefore = new Tolerance(before);
@@ -38,14 +37,14 @@ public final class ShareFollowUp {
     }
 
     /** A member that has just caught up can be slow to answer, and the advice depends on its answer. */
-    public void afterAdding(String name, GroupReport change) {
+    void afterAdding(String name, GroupReport change) {
         List<String> running = Stream.concat(
                         Stream.of(name), before.answering().stream().map(ClusterReport.Member::name))
                 .toList();
         follow(change, outlook -> outlook.knowsSharesOf(running), ShareOutlook::guarantees);
     }
 
-    public void afterRemoving(String name, GroupReport change) {
+    void afterRemoving(String name, GroupReport change) {
         if (before.members().stream().anyMatch(one -> one.name().equals(name) && (one.witness() || one.listener()))) {
             follow(change, outlook -> true, ShareOutlook::guarantees);
             return;
@@ -84,25 +83,16 @@ public final class ShareFollowUp {
         Configuration own = connection.configuration();
         String file =
                 own.isKeyless() ? HomeLayout.PACKAGED_CONFIGURATION : own.file().toString();
-        long deadline = System.nanoTime() + LIMIT.toNanos();
+        Poller.Wait wait = connection.poller().start(LIMIT);
         try {
-            while (true) {
-                ClusterReport now = connection.status();
-                boolean late = System.nanoTime() - deadline > 0;
-                if (shows(now, change)) {
-                    ShareOutlook outlook = new ShareOutlook(now, file);
-                    if (late || settled.test(outlook)) {
-                        return Optional.of(outlook);
-                    }
-                } else if (late) {
-                    return Optional.empty();
-                }
-                TimeUnit.NANOSECONDS.sleep(CHECK_INTERVAL.toNanos());
-            }
+            Optional<ShareOutlook> outlook;
+            do {
+                outlook = Optional.of(connection.status())
+                        .filter(now -> shows(now, change))
+                        .map(now -> new ShareOutlook(now, file));
+            } while (outlook.filter(settled).isEmpty() && wait.again());
+            return outlook;
         } catch (CommandException exited) {
-            return Optional.empty();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
             return Optional.empty();
         }
     }

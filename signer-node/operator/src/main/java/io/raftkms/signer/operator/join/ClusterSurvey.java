@@ -28,7 +28,7 @@ import java.util.stream.Stream;
  * still answer at one of them. So the host follows the answers to further members, and believes a membership only if a
  * majority of its voters report it. Two such memberships mean that one is false, and the host believes neither.
  */
-public final class ClusterSurvey {
+final class ClusterSurvey {
     /** The contacts, the members that they name, and the members that those name. */
     private static final int ROUNDS = 3;
 
@@ -41,8 +41,7 @@ public final class ClusterSurvey {
     private ClusterSurvey() {}
 
     /** Asks all addresses of a round at the same time. */
-    public static ClusterSurvey of(
-            List<HostPort> contacts, Function<HostPort, CompletableFuture<WelcomeOutcome>> call) {
+    static ClusterSurvey of(List<HostPort> contacts, Function<HostPort, CompletableFuture<WelcomeOutcome>> call) {
         ClusterSurvey survey = new ClusterSurvey();
         Set<HostPort> asked = new HashSet<>();
         List<HostPort> next = contacts;
@@ -98,7 +97,7 @@ public final class ClusterSurvey {
      * @param revoked the serial numbers that most of the answering members refuse
      * @param ownSettings see {@link Welcome#ownSettings}; from all answering members
      */
-    public record Found(
+    record Found(
             List<Member> members,
             Optional<Member> predecessor,
             Member like,
@@ -107,14 +106,14 @@ public final class ClusterSurvey {
             List<String> ownSettings) {}
 
     /** Whether it is worth asking again. After every election, the membership is uncommitted for a moment. */
-    public boolean isUnsettled() {
+    boolean isUnsettled() {
         return answers.values().stream().anyMatch(answer -> answer.members().isEmpty())
                 && answers.values().stream()
                         .allMatch(answer -> confirming(answer).isEmpty());
     }
 
     /** A first member needs no answer, since it may be the first to start. */
-    public void requireUnused(MemberId self) {
+    void requireUnused(MemberId self) {
         requireUnused(self, answers.keySet());
     }
 
@@ -135,7 +134,7 @@ public final class ClusterSurvey {
     }
 
     /** @throws CommandException if the answers do not show the membership, or the member does not fit into it */
-    public Found forNewMember(Member self) {
+    Found forNewMember(Member self) {
         List<Member> answering = confirmingMembers();
         Member like = answering.stream()
                 .sorted(Comparator.comparingInt(member -> answerOf(member).timeoutMinMs()))

@@ -2,8 +2,8 @@ package io.raftkms.signer.operator.join;
 
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.signer.admin.calls.Poller;
 import io.raftkms.signer.home.StartLine;
-import io.raftkms.signer.operator.connection.MemberConnection;
 import io.raftkms.signer.operator.host.RootCommand;
 import io.raftkms.signer.operator.text.Text;
 import java.io.IOException;
@@ -46,20 +46,19 @@ public record MemberService(String unit, List<String> systemctl, Duration limit)
      *
      * @throws CommandException {@code MEMBER_NOT_RUNNING} if the member exits or does not answer
      */
-    public void start(RootCommand prepared, BooleanSupplier answers) {
+    void start(RootCommand prepared, Poller poller, BooleanSupplier answers) {
         try {
             if (prepared.run() != 0) {
                 throw notRunning("systemctl failed");
             }
-            long deadline = System.nanoTime() + limit.toNanos();
+            Poller.Wait wait = poller.start(limit);
             while (!answers.getAsBoolean()) {
                 if (hasFailed()) {
                     throw notRunning("the member exited");
                 }
-                if (System.nanoTime() - deadline > 0) {
+                if (!wait.again()) {
                     throw notRunning("the member did not answer within " + limit.toSeconds() + " s");
                 }
-                MemberConnection.pause();
             }
         } catch (IOException e) {
             throw notRunning(Text.reason(e));

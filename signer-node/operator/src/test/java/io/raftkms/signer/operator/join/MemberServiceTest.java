@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.signer.admin.calls.Poller;
 import io.raftkms.signer.operator.host.RootCommand;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -41,7 +42,7 @@ class MemberServiceTest {
 
     private static void start(MemberService service, BooleanSupplier answers) throws IOException {
         try (RootCommand prepared = service.prepareStart()) {
-            service.start(prepared, answers);
+            service.start(prepared, Poller.SYSTEM, answers);
         }
     }
 

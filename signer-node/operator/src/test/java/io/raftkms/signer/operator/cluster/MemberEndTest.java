@@ -1,8 +1,7 @@
-package io.raftkms.signer.cli.cluster;
+package io.raftkms.signer.operator.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkms.signer.cli.cluster.ClusterRunCommand.MemberEnd;
 import java.nio.file.Path;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

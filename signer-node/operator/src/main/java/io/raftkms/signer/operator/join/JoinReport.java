@@ -1,4 +1,4 @@
-package io.raftkms.signer.cli.join;
+package io.raftkms.signer.operator.join;
 
 import io.raftkms.consensus.MemberSettings.Member;
 import io.raftkms.consensus.message.Remedy;
@@ -22,7 +22,7 @@ import java.util.Optional;
  * @param replaces the name of the member whose address this member takes; else null
  * @param next the command to run on a member of the cluster; null for a first member
  */
-record JoinReport(
+public record JoinReport(
         String home,
         String clusterId,
         String member,
@@ -65,7 +65,7 @@ record JoinReport(
                 .withIf(self.listener(), "--listener");
     }
 
-    void print(PrintWriter out, Member self) {
+    public void print(PrintWriter out, Member self) {
         String name = self.id().name();
         out.println("Created the home of member " + name + " of cluster " + clusterId + " in " + home + ".");
         out.println(started ? "The member is running, and starts at every boot." : "Start the member: " + start);

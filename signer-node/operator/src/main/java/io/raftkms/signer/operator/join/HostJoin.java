@@ -1,0 +1,238 @@
+package io.raftkms.signer.operator.join;
+
+import io.raftkms.consensus.MemberFaultException;
+import io.raftkms.consensus.MemberSettings.Member;
+import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Remedy;
+import io.raftkms.consensus.names.HostPort;
+import io.raftkms.consensus.peer.WelcomeCalls;
+import io.raftkms.consensus.ratis.PortBinding;
+import io.raftkms.consensus.tls.InvitedTls;
+import io.raftkms.signer.admin.api.Welcome;
+import io.raftkms.signer.admin.calls.Poller;
+import io.raftkms.signer.config.ClusterSettings;
+import io.raftkms.signer.config.Configuration;
+import io.raftkms.signer.config.ConfigurationFile;
+import io.raftkms.signer.config.ConfigurationLocation;
+import io.raftkms.signer.config.ConfigurationReading;
+import io.raftkms.signer.config.ConfigurationReading.Problem;
+import io.raftkms.signer.home.keys.HostKeyFile;
+import io.raftkms.signer.operator.connection.MemberConnection;
+import io.raftkms.signer.operator.homes.HomeInPlace;
+import io.raftkms.signer.operator.homes.HomeLayout;
+import io.raftkms.signer.operator.homes.Invitation;
+import io.raftkms.signer.operator.homes.InvitedHome;
+import io.raftkms.signer.operator.host.Environment;
+import io.raftkms.signer.operator.host.RootCommand;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** Creates a member's home from an invitation, and starts its service. It runs as the home's owner, and may be repeated. */
+@NullMarked
+public final class HostJoin {
+    private static final Duration ANSWER = Duration.ofSeconds(10);
+
+    private final Invitation invitation;
+    private final Path home;
+    private final Environment environment;
+    private final PrintWriter err;
+    private final List<String> warnings = new ArrayList<>();
+    private Optional<Member> predecessor = Optional.empty();
+
+    public HostJoin(Invitation invitation, Path home, Environment environment, PrintWriter err) {
+        this.invitation = invitation;
+        this.home = home;
+        this.environment = environment;
+        this.err = err;
+    }
+
+    /**
+     * @param start from {@link MemberService#prepareStart}; null without a service
+     * @param joined is told before the home counts as finished, so that an interrupted command reports again
+     */
+    public void run(Optional<MemberService> service, @Nullable RootCommand start, BiConsumer<JoinReport, Member> joined)
+            throws IOException {
+        try (HomeInPlace place = HomeInPlace.open(home)) {
+            Configuration configuration = create(place, service.isPresent());
+            JoinReport report = JoinReport.of(
+                    configuration,
+                    invitation.forFirstMember(),
+                    service.isPresent(),
+                    hostFingerprint(home),
+                    predecessor,
+                    warnings);
+            warnings.forEach(warning -> err.println("warning: " + warning));
+            err.flush();
+            service.ifPresent(unit -> unit.start(start, environment.poller(), () -> answers(configuration)));
+            joined.accept(report, configuration.cluster().orElseThrow().self());
+            place.finish();
+        }
+    }
+
+    /** Creates the home, or completes that of an interrupted attempt. */
+    private Configuration create(HomeInPlace place, boolean starts) throws IOException {
+        boolean resumed = place.wasInterrupted();
+        if (!resumed) {
+            write(place.draft(), starts);
+        }
+        place.publish();
+        Configuration configuration = configuration(home);
+        if (resumed) {
+            requireSameMember(configuration);
+            warnings.add("an earlier attempt has already created this home, so the command continued with it");
+        }
+        return configuration;
+    }
+
+    /** Writes the whole home into the draft, and checks that the member could start with it. */
+    private void write(Path draft, boolean starts) throws IOException {
+        InvitedHome made = new InvitedHome(invitation, draft);
+        InvitedTls tls;
+        try {
+            tls = made.unpack(environment.clock());
+        } catch (MemberFaultException e) {
+            throw new CommandException(
+                    e.fault(),
+                    "the invitation's certificate cannot be used: "
+                            + String.valueOf(e.getMessage()).replace(draft + "/", ""),
+                    "check the clocks of this host and of the machine with the CA, and create a new invitation.");
+        }
+        ClusterSurvey survey = ask(tls);
+        if (invitation.forFirstMember()) {
+            survey.requireUnused(invitation.id());
+        } else {
+            ClusterSurvey.Found found = survey.forNewMember(invitation.self());
+            made.configure(found.members(), found.like(), found.welcome(), found.revoked());
+            predecessor = found.predecessor();
+            if (!invitation.listener() && !invitation.id().isWitness()) {
+                found.ownSettings().forEach(table -> warnings.add(notCopied(table)));
+            }
+        }
+        checkPorts(configuration(draft).cluster().orElseThrow(), starts);
+        hostFingerprint(draft);
+    }
+
+    private ClusterSurvey ask(InvitedTls tls) {
+        List<HostPort> contacts = invitation.contacts().stream()
+                .flatMap(contact -> HostPort.parse(contact).stream())
+                .toList();
+        try (WelcomeCalls calls = new WelcomeCalls(tls, ANSWER)) {
+            Poller.Wait wait = environment.poller().start(ANSWER);
+            ClusterSurvey survey = ClusterSurvey.of(contacts, calls::ask);
+            while (!invitation.forFirstMember() && survey.isUnsettled() && wait.again()) {
+                survey = ClusterSurvey.of(contacts, calls::ask);
+            }
+            return survey;
+        }
+    }
+
+    private String notCopied(String table) {
+        return table.equals(Welcome.CHAINS)
+                ? "other members define chains in their raftkms.toml, and this member cannot sign for those chains."
+                        + " Before you add this member, move the chains into the cluster with `"
+                        + Remedy.named("chain adopt") + "`"
+                : "other members have " + table + " in their raftkms.toml. These settings can contain secrets, so they"
+                        + " were not copied. Before you add this member, put them into "
+                        + home.resolve(HomeLayout.CONFIGURATION) + ", and restart this member";
+    }
+
+    /** Finds an invitation that went to the wrong host. A home that is not started here may be meant for a container. */
+    private void checkPorts(ClusterSettings cluster, boolean starts) {
+        Member self = cluster.self();
+        try {
+            new PortBinding("Raft", cluster.bindHost(), self.raftPort()).requireFree(false);
+            new PortBinding("peer", cluster.bindHost(), self.peerPort()).requireFree(false);
+        } catch (MemberFaultException e) {
+            boolean inUse = e.fault() == MessageCode.PORT_IN_USE;
+            String detail = inUse
+                    ? "another process uses port " + self.raftPort() + " or " + self.peerPort() + " on "
+                            + cluster.bindHost()
+                    : "member " + self.id().name() + " listens on " + cluster.bindHost()
+                            + ", which is not an address of this host";
+            if (starts) {
+                throw new CommandException(
+                        e.fault(),
+                        detail,
+                        inUse
+                                ? "stop that process, or give the member other ports."
+                                : "check that this is the right host. Behind NAT, append ,listen=0.0.0.0 to the"
+                                        + " member's address.");
+            }
+            warnings.add(detail);
+        }
+    }
+
+    /** Reads the configuration in a directory, as the member will read it in its home. */
+    private Configuration configuration(Path directory) throws IOException {
+        Path file = home.resolve(HomeLayout.CONFIGURATION);
+        String text = Files.readString(directory.resolve(HomeLayout.CONFIGURATION), StandardCharsets.UTF_8);
+        ConfigurationReading reading = ConfigurationFile.parse(text, file);
+        if (reading instanceof ConfigurationReading.Invalid invalid) {
+            throw new CommandException(Problem.failures(file, invalid.problems()));
+        }
+        Configuration configuration = ((ConfigurationReading.Valid) reading).configuration();
+        if (configuration.cluster().isEmpty()) {
+            throw new CommandException(MessageCode.NO_CLUSTER_TABLE, file + " has no [cluster] table");
+        }
+        return configuration;
+    }
+
+    /** A repeated pipe brings a new invitation with a new id, so the id may differ. */
+    private void requireSameMember(Configuration existing) {
+        ClusterSettings cluster = existing.cluster().orElseThrow();
+        Member self = cluster.self();
+        Member wanted = invitation.self();
+        if (!cluster.id().equals(invitation.clusterId())
+                || !self.id().name().equals(wanted.id().name())
+                || self.id().isWitness() != wanted.id().isWitness()
+                || !self.equals(new Member(
+                        self.id(), wanted.host(), wanted.raftPort(), wanted.peerPort(), wanted.listener()))) {
+            throw occupied(existing.home());
+        }
+    }
+
+    /** Creates the host key if it is missing. A witness gets no keys, so it needs none. */
+    private Optional<String> hostFingerprint(Path directory) throws IOException {
+        return invitation.id().isWitness()
+                ? Optional.empty()
+                : Optional.of(HostKeyFile.beside(directory.resolve(HomeLayout.CERTIFICATE_KEY), environment.random())
+                        .open()
+                        .fingerprint());
+    }
+
+    private boolean answers(Configuration configuration) {
+        try (MemberConnection connection = new MemberConnection(configuration, environment.poller(), err)) {
+            connection.members(List.of());
+            return true;
+        } catch (CommandException notYet) {
+            return false;
+        }
+    }
+
+    /** The failure for a directory that is in use. */
+    public static CommandException occupied(Path home) {
+        return ConfigurationLocation.inHome(home)
+                .map(file -> new CommandException(
+                        MessageCode.FILE_EXISTS,
+                        home + " is already the home of a member. Nothing was changed",
+                        "if this host has already joined, `"
+                                + Remedy.run("cluster cert show").at(file)
+                                + "` prints its host fingerprint. To replace the member on this host, stop it and"
+                                + " rename its home first."))
+                .orElseGet(() -> new CommandException(
+                        MessageCode.FILE_EXISTS,
+                        home + " exists and is not an empty directory",
+                        "move its contents away, or name another directory with --home."));
+    }
+}
