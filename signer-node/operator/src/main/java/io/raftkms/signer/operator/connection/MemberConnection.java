@@ -28,7 +28,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -41,8 +40,6 @@ public final class MemberConnection implements AutoCloseable {
 
     /** Devices that hang and links that end take their time. */
     private static final Duration RELOAD = Duration.ofMinutes(1);
-
-    private static final Duration CHECK_INTERVAL = Duration.ofMillis(250);
 
     private final Configuration configuration;
     private final Poller poller;
@@ -321,16 +318,6 @@ public final class MemberConnection implements AutoCloseable {
                         MessageCode.NO_LEADER,
                         "no leader within " + LEADER_WAIT.toSeconds() + " s; no answer from: " + missing);
             }
-        }
-    }
-
-    /** Waits between two questions to a member. */
-    public static void pause() {
-        try {
-            TimeUnit.NANOSECONDS.sleep(CHECK_INTERVAL.toNanos());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new CommandException(MessageCode.NO_LEADER, "interrupted while waiting for a leader", e);
         }
     }
 
