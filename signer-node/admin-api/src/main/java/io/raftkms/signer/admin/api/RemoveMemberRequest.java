@@ -20,9 +20,4 @@ public record RemoveMemberRequest(
     public RemoveMemberRequest(String name, String successor, boolean allowNoSpare) {
         this(name, successor, allowNoSpare, null);
     }
-
-    /** A removal that must leave a spare share. */
-    public RemoveMemberRequest(String name, String successor) {
-        this(name, successor, false);
-    }
 }

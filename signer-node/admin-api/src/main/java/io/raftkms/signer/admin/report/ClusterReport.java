@@ -43,36 +43,6 @@ public record ClusterReport(
         }
     }
 
-    /** As an older release reports it. */
-    public ClusterReport(
-            boolean ready,
-            String cause,
-            String next,
-            String clusterId,
-            String self,
-            String leader,
-            long term,
-            long commitIndex,
-            long appliedIndex,
-            List<Member> members,
-            List<KeyReport> keys,
-            List<UnusedKey> unusedKeys) {
-        this(
-                ready,
-                cause,
-                next,
-                clusterId,
-                self,
-                leader,
-                term,
-                commitIndex,
-                appliedIndex,
-                members,
-                keys,
-                unusedKeys,
-                null);
-    }
-
     public ClusterReport notReadyFor(NotReady why) {
         return new ClusterReport(
                 false,
@@ -254,19 +224,6 @@ public record ClusterReport(
         /** An older release reports a listener only by its role. */
         public Member {
             listener = listener || "listener".equals(role);
-        }
-
-        /** As an older release reports it. */
-        public Member(
-                String name,
-                String nonce,
-                String address,
-                String role,
-                boolean reachable,
-                Long lastHeardMs,
-                Long behind,
-                MemberFacts facts) {
-            this(name, nonce, address, role, reachable, lastHeardMs, behind, facts, false);
         }
 
         /** Whether it votes without keys and links; known even if it does not answer, and in the JSON too. */

@@ -25,7 +25,6 @@ import io.raftkms.signer.admin.report.NotReady;
 import io.raftkms.signer.admin.report.SigningVerdict;
 import io.raftkms.signer.admin.report.UnusedKey;
 import io.raftkms.signer.daemon.calls.PeerCalls;
-import io.raftkms.signer.marks.origin.FirstMarks;
 import io.raftkms.signer.signing.peer.PeerCall;
 import java.time.Duration;
 import java.time.Instant;
@@ -63,26 +62,6 @@ public final class ClusterView {
 
     /** What the other members answered last; empty for those that did not answer. */
     private record PeerFacts(Map<MemberId, Optional<MemberFacts>> facts, long atNanos) {}
-
-    /** Creates the view of a member that belongs to the cluster from the beginning. */
-    public ClusterView(
-            ClusterMember member,
-            String clusterId,
-            Supplier<MemberFacts> ownFacts,
-            Supplier<List<KeyId>> configuredKeys,
-            BooleanSupplier othersHaveMoreKeys,
-            Duration leaderless) {
-        this(
-                member,
-                clusterId,
-                ownFacts,
-                configuredKeys,
-                othersHaveMoreKeys,
-                leaderless,
-                Optional.empty(),
-                List.of(),
-                FirstMarks.ANY::advice);
-    }
 
     /**
      * @param configuredKeys keys in this member's configuration; a reload changes them
