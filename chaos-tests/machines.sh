@@ -1,128 +1,258 @@
-# Sourced by the suites hosts and members, after library.sh. Starts the suite again in a network namespace of its own, and
-# moves to a temporary directory. A host is a set of namespaces with its own systemd and sshd, and the user "deployer" with sudo.
-# shellcheck shell=bash disable=SC2164 # the suites run with errexit
+# Sourced by the suites guides, hosts and members, after library.sh: hosts with systemd. A host is a copy of a bare Debian that
+# systemd-nspawn boots in a network namespace of its own. The hosts share one bridge with this machine, which is 10.0.0.254, and reach
+# nothing else. The user "you" has sudo on each host, and ssh to all others.
+# shellcheck shell=bash disable=SC2034,SC2154 # variables are shared with the suite and its other files
 
-[ "$(id -u)" -eq 0 ] || fail "this needs root"
-for tool in /usr/sbin/sshd /lib/systemd/systemd sudo; do command -v "$tool" >/dev/null || fail "missing: $tool"; done
-[ -n "${own_network:-}" ] || own_network=yes exec unshare --net "$0" "$@"
+# What an operator's fresh host has. Java and compilers are not among it.
+bare_packages=(systemd systemd-sysv dbus sudo openssh-server openssh-client openssl ca-certificates curl ufw iproute2)
+# What apt can install on a host. These packages and their dependencies are in a repository on its disk.
+later_packages=(softhsm2 opensc default-jre-headless needrestart)
+bare=$cache/bare-debian-$(sha256sum <<<"${bare_packages[*]} + ${later_packages[*]}" | cut -c 1-12)
 
-work=$(mktemp -d /var/tmp/raftkms-hosts.XXXXXX)
-cgroups=$(findmnt -n -t cgroup2 -o TARGET | head -n 1)/${work##*/}
-declare -A init=()
-
-clean_up() {
-  local host
-  for host in "${!init[@]}"; do power_off "$host" || true; done
-  stop_jobs TERM
-  find "$cgroups" -depth -type d -delete 2>/dev/null || true
-  rm -rf "$work"
-}
-trap clean_up EXIT
-cd "$work"
-
-says() { # exit code, text, command
-  local want=$1 text=$2 code=0
-  shift 2
-  "$@" >output 2>&1 || code=$?
-  cat output
-  [ "$code" -eq "$want" ] && grep -qF -- "$text" output
+# Runs that start at the same time share one bare Debian.
+make_bare_debian() {
+  mkdir -p "$cache"
+  { flock 9 && { [ -d "$bare" ] || bootstrap_debian; }; } 9>"$bare.lock"
 }
 
+bootstrap_debian() {
+  local new=$bare.new
+  rm -rf --one-file-system "$new"
+  mkdir -p "$new"
+  debootstrap --variant=minbase --include="$(IFS=,; echo "${bare_packages[*]}")" bookworm "$new" \
+    ${RAFTKMS_DEBIAN_MIRROR:+"$RAFTKMS_DEBIAN_MIRROR"} >"$bare.log" 2>&1 || fail "debootstrap failed: $bare.log"
+  chroot "$new" sh -ec "
+    apt-get clean
+    apt-get -qq update
+    apt-get -qq install --download-only --no-install-recommends ${later_packages[*]}
+    mkdir /srv/packages
+    cd /srv/packages
+    for file in /var/cache/apt/archives/*.deb; do
+      name=\$(dpkg-deb -f \$file Package).deb
+      mv \$file \$name
+      dpkg-deb -f \$name
+      printf 'Filename: %s\nSize: %s\nSHA256: %.64s\n\n' \$name \$(stat -c %s \$name) \"\$(sha256sum \$name)\"
+    done >Packages
+    echo 'deb [trusted=yes] file:/srv/packages ./' >/etc/apt/sources.list
+    apt-get -qq update" >>"$bare.log" 2>&1 || fail "packages could not be downloaded: $bare.log"
+  mv "$new" "$bare"
+}
+
+# Installs what the hosts need. Inside `isolated`, nothing can be downloaded.
+prepare_hosts() { # SUITE
+  [ "$(id -u)" -eq 0 ] || fail "$1: needs root, for namespaces and mounts"
+  ensure_commands debootstrap systemd-nspawn:systemd-container ip:iproute2 ssh-keygen:openssh-client pgrep:procps jq curl
+  [ -d "$bare" ] || step "bare Debian" make_bare_debian
+}
+
+# ---- the namespaces around all hosts ----
+
+# The directory for the hosts' disks. A script that starts with an empty "work" is outside the namespaces.
+work=${isolated_work:-}
+mapfile -t hierarchies < <(awk '$3 == "cgroup2" || ($3 == "cgroup" && $4 ~ /name=systemd/) { print $2 }' /proc/mounts)
+
+# Runs a script in namespaces of its own: when it exits, its processes, mounts and networks disappear. The caller must also run
+# remove_hosts in its EXIT trap, in case it is interrupted.
+isolated() { # COMMAND...
+  local code=0
+  # Not in the tree, because the paths of Docker's sockets must be short.
+  work=$(mktemp -d /var/tmp/raftkms-hosts.XXXXXX)
+  isolated_work=$work unshare --mount --net --pid --fork --kill-child --mount-proc "$@" &
+  wait $! || code=$?
+  remove_hosts
+  return "$code"
+}
+
+remove_hosts() {
+  local hierarchy
+  [ -n "$work" ] || return 0
+  # After an interruption. Killing the first process of the namespaces kills all others, and unshare waits for them.
+  if [ -n "$(jobs -pr)" ]; then pkill -KILL -P "$!" && wait; fi
+  for hierarchy in "${hierarchies[@]}"; do
+    [ ! -d "$hierarchy/${work##*/}" ] || find "$hierarchy/${work##*/}" -depth -type d -delete
+  done
+  rm -rf --one-file-system "$work"
+  work=
+}
+
+# Starts the calling suite again with `isolated`. There, it sets "logs" to target/SUITE, moves to $work and creates the network.
+isolate_suite() { # SUITE
+  logs=$root/target/$1
+  log=$logs/boot.log
+  if [ -z "$work" ]; then
+    prepare_hosts "$1"
+    rm -rf "$logs"
+    mkdir -p "$logs"
+    trap remove_hosts EXIT
+    isolated "$root/chaos-tests/suites/$1"
+    exit
+  fi
+  trap keep_journals EXIT
+  cd "$work" || exit
+  make_network
+}
+
+# ---- waiting ----
+
+# Repeats a command until it succeeds, or ends the script. $1 says what that means; the command's last output is in $work/awaited.
+wait_until() {
+  await 180 output_to "$work/awaited" "${@:2}" || fail "timed out waiting until $1: $(cat "$work/awaited")"
+}
+
+# Like wait_until, for a check: it is silent, and only returns a failure.
 eventually() { await 90 "$@" >/dev/null 2>&1; }
 
-# ---- hosts: 10.0.0.N has this machine's /usr and /etc below an overlay, and empty directories for the rest ----
+# ---- hosts ----
 
-boot() { # runs as process 1 of the host; DIRECTORY
-  local disk=$1/root one
-  mount --bind "$disk" "$disk"
-  for one in usr etc var/lib/dpkg; do
-    mkdir -p "$1/upper/$one" "$1/scratch/$one" "$disk/$one"
-    mount -t overlay overlay -o "lowerdir=/$one,upperdir=$1/upper/$one,workdir=$1/scratch/$one" "$disk/$one"
+# The process 1 of each host that runs, and the process that started it.
+declare -A first_process=() starter=() address=()
+
+# Creates the bridge, and the layer that all hosts have above the bare Debian. Takes lines for /etc/hosts.
+# This machine reaches the hosts with `ssh -F $work/ssh_config`.
+# shellcheck disable=SC2120 # the lines are optional
+make_network() {
+  local layer=$work/layer
+  mount -t tmpfs tmpfs /run
+  ip link set lo up
+  ip link add lan type bridge
+  ip address add 10.0.0.254/24 dev lan
+  # Without an address of its own, the bridge takes that of a port, and changes it when that host is powered off.
+  ip link set lan address 02:00:00:00:00:fe up
+  mkdir -p "$layer"/{etc/{sudoers.d,systemd/system,ssh/ssh_config.d,ssh/sshd_config.d},usr/local/bin}
+  printf '%s\n' "127.0.0.1 localhost" "$@" >"$layer/etc/hosts"
+  : >"$layer/etc/resolv.conf"
+  : >"$layer/etc/machine-id"
+  ln -s /dev/null "$layer/etc/systemd/system/console-getty.service"
+  echo 'you ALL=(ALL) NOPASSWD: ALL' >"$layer/etc/sudoers.d/you"
+  ssh-keygen -q -t ed25519 -N '' -f "$work/id_ed25519"
+  cp "$work/id_ed25519.pub" "$layer/etc/ssh/authorized_keys"
+  echo 'AuthorizedKeysFile /etc/ssh/authorized_keys' >"$layer/etc/ssh/sshd_config.d/hosts.conf"
+  echo "* $(cat "$bare/etc/ssh/ssh_host_ed25519_key.pub")" >"$layer/etc/ssh/ssh_known_hosts"
+  # The quickest exchange: the default takes a third of a second for each connection.
+  echo 'KexAlgorithms curve25519-sha256' >"$layer/etc/ssh/ssh_config.d/hosts.conf"
+  printf '%s\n' 'User you' "IdentityFile $work/id_ed25519" 'IdentitiesOnly yes' "UserKnownHostsFile $layer/etc/ssh/ssh_known_hosts" \
+    'BatchMode yes' 'KexAlgorithms curve25519-sha256' >"$work/ssh_config"
+}
+
+# Gives host $1 a network namespace with the address $2.
+plug_in() {
+  address[$1]=$2
+  ip netns add "$1"
+  ip link add "to-$1" type veth peer name eth0 netns "$1"
+  ip link set "to-$1" master lan up
+  # The same address on the link for the same address in the network, so that neighbours reach a host that took another's place.
+  ip -n "$1" link set eth0 address "$(printf '02:00:00:00:00:%02x' "${2##*.}")" up
+  ip -n "$1" address add "$2/24" dev eth0
+  ip -n "$1" link set lo up
+  ip neighbour flush all
+}
+
+# Boots fresh hosts, each given as NAME=ADDRESS. A host with the same name is destroyed first.
+# The files of $work/release are in the user's home.
+boot() {
+  local one host disk
+  for one in "$@"; do
+    host=${one%=*}
+    disk=$work/hosts/$host
+    [ ! -d "$disk" ] || destroy "$host"
+    address[$host]=${one#*=}
+    mkdir -p "$disk"/{upper/etc,overlay,root,home/you/.ssh}
+    echo "$host" >"$disk/upper/etc/hostname"
+    mount -t overlay overlay -o "lowerdir=$work/layer:$bare,upperdir=$disk/upper,workdir=$disk/overlay" "$disk/root"
+    echo "127.0.1.1 $host" >>"$disk/root/etc/hosts"
+    # Homes of members must be on a real file system.
+    cp -a "$bare/var/lib" "$disk/lib"
+    useradd --root "$disk/root" --uid 1000 --shell /bin/bash --password '*' --no-create-home you
+    cp "$work/id_ed25519" "$disk/home/you/.ssh/"
+    chown -R 1000:1000 "$disk/home/you"
+    chmod 0700 "$disk/home/you"
+    [ ! -d "$work/release" ] || ln "$work"/release/* "$disk/home/you/"
   done
-  mount -t proc proc "$disk/proc"
-  mount --bind -o ro "$disk/proc/sys" "$disk/proc/sys"
-  mount -t sysfs -o ro sysfs "$disk/sys"
-  mount -t cgroup2 cgroup2 "$disk/sys/fs/cgroup"
-  mount -t tmpfs tmpfs "$disk/run"
-  mount -t tmpfs -o mode=755 tmpfs "$disk/dev"
-  cp -a /dev/{null,zero,full,random,urandom,tty,fd,stdin,stdout,stderr} "$disk/dev/"
-  ln -s pts/ptmx "$disk/dev/ptmx"
-  mkdir "$disk/dev/pts"
-  mount -t devpts -o newinstance,ptmxmode=666 devpts "$disk/dev/pts"
-  cd "$disk"
-  pivot_root . mnt
-  umount -l /mnt
-  if [ ! -e /etc/prepared ]; then
-    rm -rf /etc/systemd/system/* /usr/lib/systemd/system/*.wants /usr/lib/systemd/system-generators /etc/fstab /etc/ssh/sshd_config.d/*
-    rm -f /usr/local/bin/raftkms /usr/sbin/policy-rc.d
-    ! getent passwd raftkms >/dev/null || userdel raftkms
-    useradd -m -p '*' deployer
-    install -D -m 644 /keys/user.pub /home/deployer/.ssh/authorized_keys
-    echo 'deployer ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/deployer
-    printf 'HostKey /keys/host\nPasswordAuthentication no\nSubsystem sftp internal-sftp\n' >/etc/ssh/sshd_config
-    printf '127.0.0.1 localhost %s\n' "$2" >/etc/hosts
-    echo "$2" >/etc/hostname
-    systemctl -q enable ssh
-    systemctl -q add-wants sysinit.target systemd-journald.service
-    touch /etc/prepared
-  fi
-  exec env -i container=other /lib/systemd/systemd --unit=multi-user.target
+  power_on "${@%=*}"
 }
 
-power_on() { # N
-  local disk=$work/host$1/root one script
-  script="$(declare -f boot); boot \"\$@\""
-  if [ ! -d "$disk" ]; then
-    mkdir -p "$disk"/{proc,sys,dev,run,mnt,opt,home,root,tmp,keys,var/{tmp,log,cache,lib}}
-    chmod 1777 "$disk/tmp" "$disk/var/tmp"
-    for one in bin sbin lib lib64; do ln -s "usr/$one" "$disk/$one"; done
-    ln -s /run "$disk/var/run"
-    cp -p host user.pub "$disk/keys/"
-  fi
-  mkdir -p "$cgroups/$1"
-  (
-    echo "$BASHPID" >"$cgroups/$1/cgroup.procs"
-    exec unshare --mount --uts --ipc --net --pid --cgroup --fork --kill-child \
-      bash -ec "$script" boot "$work/host$1" "host$1"
-  ) >"host$1.log" 2>&1 &
-  eventually grep -q . "/proc/$!/task/$!/children"
-  init[$1]=$(tr -d ' ' <"/proc/$!/task/$!/children")
-  disown
-  ip link add "host$1" type veth peer name eth0 netns "${init[$1]}" || fail "host $1 did not boot: $(cat "host$1.log")"
-  ip link set "host$1" master switch up
-  # A reinstalled host keeps its MAC address, so the others reach it at once.
-  nsenter -t "${init[$1]}" -n sh -c "ip link set lo up && ip addr add 10.0.0.$1/24 dev eth0 && ip link set eth0 address 02:00:00:00:01:$(printf %02d "$1") up"
-  ip neigh flush all
-  eventually ssh -F ssh_config -o ConnectTimeout=2 "10.0.0.$1" true || fail "host $1 did not boot: $(cat "host$1.log")"
+# Starts these hosts from their disks, and waits until they are up.
+power_on() {
+  local host disk hierarchy
+  for host in "$@"; do
+    disk=$work/hosts/$host
+    plug_in "$host" "${address[$host]}"
+    (
+      # Each systemd manages the control groups below the one that it is started in.
+      for hierarchy in "${hierarchies[@]}"; do
+        mkdir -p "$hierarchy/${work##*/}/$host"
+        echo "$BASHPID" >"$hierarchy/${work##*/}/$host/cgroup.procs"
+      done
+      exec systemd-nspawn --quiet --boot --directory "$disk/root" --machine "$host" --register=no --keep-unit --link-journal=no --console=passive \
+        --resolv-conf=off --timezone=off --capability=CAP_NET_ADMIN --network-namespace-path="/run/netns/$host" \
+        --bind "$disk/lib:/var/lib" --bind "$disk/home:/home"
+    ) >>"$log" 2>&1 &
+    starter[$host]=$!
+  done
+  for host in "$@"; do wait_until "host $host is up" has_booted "$host"; done
 }
 
-power_off() { # N
-  ip link del "host$1" 2>/dev/null || true
-  kill -9 "${init[$1]}" 2>/dev/null || true
-  eventually test ! -e "/proc/${init[$1]}"
-  unset "init[$1]"
-  find "$cgroups/$1" -depth -type d -delete 2>/dev/null || true
+has_booted() {
+  first_process[$1]=$(pgrep -P "${starter[$1]}" -x systemd) && on "$1" 'systemctl is-active ssh multi-user.target | grep -cx active | grep -qx 2'
 }
 
-reinstall() { # N...
+# Kills all processes of host $1, and keeps its disk.
+kill_host() {
+  local hierarchy
+  kill -KILL "${first_process[$1]}"
+  wait "${starter[$1]}" || true
+  ip link delete "to-$1"
+  ip netns delete "$1"
+  for hierarchy in "${hierarchies[@]}"; do find "$hierarchy/${work##*/}/$1" -depth -type d -delete; done
+  unset "first_process[$1]" "starter[$1]"
+}
+
+# Like kill_host, but the other hosts do not see its connections close.
+power_off() {
+  ip link set "to-$1" down
+  kill_host "$1"
+}
+
+# Kills these hosts, and destroys their disks.
+destroy() {
   local host
-  for host; do
-    [ -z "${init[$host]:-}" ] || power_off "$host"
-    rm -rf "host$host"
-    power_on "$host"
+  for host in "$@"; do
+    [ -z "${starter[$host]:-}" ] || kill_host "$host"
+    umount --lazy "$work/hosts/$host/root"
+    rm -rf --one-file-system "$work/hosts/$host"
   done
 }
 
-on() { nsenter -t "${init[$1]}" -a env PATH=/usr/local/bin:/usr/sbin:/usr/bin "${@:2}"; }
+# Print where this machine sees the directories /var/lib and /home/you of host $1.
+var_lib_of() { echo "$work/hosts/$1/lib"; }
+user_home_of() { echo "$work/hosts/$1/home/you"; }
 
-# ---- the network, and the keys for ssh ----
+# Runs the shell commands $2 on host $1, as its user and in that user's home.
+on() {
+  nsenter --target "${first_process[$1]}" --mount --uts --ipc --net --pid --setuid 1000 --setgid 1000 \
+    env -i -C /home/you HOME=/home/you USER=you SHELL=/bin/bash TERM=dumb LANG=C.UTF-8 PATH=/usr/local/bin:/usr/bin:/bin bash -o pipefail -c "$2"
+}
 
-ip link set lo up
-ip link add switch type bridge
-ip link set switch address 02:00:00:00:00:01 up
-ip addr add 10.0.0.1/24 dev switch
-ssh-keygen -q -t ed25519 -N '' -f host
-ssh-keygen -q -t ed25519 -N '' -f user
-echo "10.0.0.* $(cat host.pub)" >known_hosts
-printf 'User deployer\nIdentityFile %s\nIdentitiesOnly yes\nUserKnownHostsFile %s\nBatchMode yes\nKexAlgorithms curve25519-sha256\n' \
-  "$work/user" "$work/known_hosts" >ssh_config
+# Runs a command on a host, as root.
+root_on() { # HOST COMMAND...
+  nsenter --target "${first_process[$1]}" --mount --uts --ipc --net --pid \
+    env -i HOME=/root LANG=C.UTF-8 PATH=/usr/local/bin:/usr/sbin:/usr/bin "${@:2}"
+}
+
+# Installs the file $2 of this machine as a command of host $1.
+give_command() { on "$1" "sudo install /dev/stdin /usr/local/bin/${2##*/}" < <(cat "$2"); }
+
+# Prints what each host has logged, except for the decisions on single votes.
+show_journals() {
+  local host
+  for host in "${!first_process[@]}"; do
+    say "---- journal of $host"
+    on "$host" 'sudo journalctl --no-pager -q -u "raftkms*" -u cometbft' | grep -v DecisionLog | tail -n 400 | cut -c 1-300 || true
+  done
+}
+
+# Saves the whole journal of each running host in $logs.
+keep_journals() {
+  local host
+  for host in "${!first_process[@]}"; do root_on "$host" journalctl --no-pager -q -o short-precise >"$logs/$host.log" || true; done
+}
