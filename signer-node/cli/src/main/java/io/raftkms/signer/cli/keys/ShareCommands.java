@@ -3,9 +3,8 @@ package io.raftkms.signer.cli.keys;
 import io.raftkms.consensus.message.Placeholder;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.protocol.threshold.KeyShare;
-import io.raftkms.signer.cli.console.BaseCommand;
 import io.raftkms.signer.cli.console.PublicKeyArgument;
-import io.raftkms.signer.cli.keys.SoftsignCommand.KeyOutput;
+import io.raftkms.signer.cli.keys.SoftsignCommand.KeyFileCommand;
 import io.raftkms.signer.cli.options.NewShares;
 import io.raftkms.signer.operator.host.Environment;
 import io.raftkms.signer.operator.keys.KeyFacts;
@@ -35,7 +34,7 @@ final class ShareCommands {
                         + " DIR/share-1.json, DIR/share-2.json and so on.",
                 "Shares from different splits cannot be used together, even if they belong to the same key."
             })
-    static final class SplitCommand extends BaseCommand {
+    static final class SplitCommand extends KeyFileCommand {
         @Option(
                 names = "--threshold",
                 required = true,
@@ -53,9 +52,6 @@ final class ShareCommands {
         @Mixin
         private NewShares shares;
 
-        @Mixin
-        private KeyOutput output;
-
         @Parameters(
                 index = "0",
                 paramLabel = "IN",
@@ -70,23 +66,21 @@ final class ShareCommands {
         }
 
         @Override
-        public Integer call() throws KeyFaultException {
-            output.requireUsablePrefix();
+        void run() throws KeyFaultException {
             require(
                     count >= 2 && count <= KeyShare.HIGHEST_INDEX,
                     "--shares must be from 2 to " + KeyShare.HIGHEST_INDEX);
             require(threshold >= 2 && threshold <= count, "--threshold must be from 2 to the value of --shares");
             Optional<String> exposure = SecretFile.ofThisProcess().accessProblem(in);
             KeyFacts key = ShareFiles.split(in, directory, threshold, count, shares.maker(environment.random()));
-            output.print(
+            print(
                     "split " + in + " into " + count + " shares in " + directory + "; any " + threshold
                             + " of them can sign. Give each member one share. Then shred the directory,"
                             + " because the shares together reveal the whole key. Keep an offline backup: the original"
                             + " key file, or " + threshold + " of these shares, each in a different place",
                     directory,
                     key);
-            exposure.ifPresent(sentence -> output.warn(sentence + "; other users may have copied the key"));
-            return 0;
+            exposure.ifPresent(sentence -> warn(sentence + "; other users may have copied the key"));
         }
     }
 
@@ -98,7 +92,7 @@ final class ShareCommands {
                 "A member needs an empty share file before it can receive a key share through"
                         + " `cluster shares repair`."
             })
-    static final class EmptyShareCommand extends BaseCommand {
+    static final class EmptyShareCommand extends KeyFileCommand {
         @Option(
                 names = "--threshold",
                 required = true,
@@ -117,9 +111,6 @@ final class ShareCommands {
         @Mixin
         private NewShares shares;
 
-        @Mixin
-        private KeyOutput output;
-
         @Parameters(paramLabel = "PATH", description = "The file to create; it must not exist.")
         private Path path;
 
@@ -128,13 +119,11 @@ final class ShareCommands {
         }
 
         @Override
-        public Integer call() throws KeyFaultException {
-            output.requireUsablePrefix();
+        void run() throws KeyFaultException {
             require(ShareFiles.isThreshold(threshold), ShareFiles.THRESHOLDS);
             KeyFacts file = ShareFiles.createEmpty(
                     path, shares.publicKey(publicKey), threshold, shares.maker(environment.random()));
-            output.print("wrote an empty share file to " + path, path, file);
-            return 0;
+            print("wrote an empty share file to " + path, path, file);
         }
     }
 
@@ -147,7 +136,7 @@ final class ShareCommands {
                 "Before you give the key to another signer, seal the key in the cluster with `raftkms"
                         + " chain remove`."
             })
-    static final class CombineCommand extends BaseCommand {
+    static final class CombineCommand extends KeyFileCommand {
         @Option(
                 names = {"-f", "--format"},
                 defaultValue = "json",
@@ -172,9 +161,6 @@ final class ShareCommands {
                         "Read the passphrase of the encrypted shares from this file (default: prompt for each share).")
         private Path passphraseFile;
 
-        @Mixin
-        private KeyOutput output;
-
         @Parameters(paramLabel = "SHARE", arity = "1..*", description = "The share files or Horcrux shards.")
         private List<Path> files;
 
@@ -183,10 +169,9 @@ final class ShareCommands {
         }
 
         @Override
-        public Integer call() throws KeyFaultException {
-            output.requireUsablePrefix();
+        void run() throws KeyFaultException {
             KeyFacts key = ShareCombination.write(files, Optional.ofNullable(passphraseFile), format, out);
-            output.print(
+            print(
                     "combined " + files.size() + " shares into " + out
                             + (format == KeyForm.EXPANDED
                                     ? ". raftkms can split this file again, and tmkms can read it with key_format = \"base64\""
@@ -197,7 +182,6 @@ final class ShareCommands {
                             + " exported state file",
                     out,
                     key);
-            return 0;
         }
     }
 
@@ -209,7 +193,7 @@ final class ShareCommands {
                 "Stop the member first. The command corrects only the number recorded in the share file, and does not"
                         + " change the share. To give the key a different threshold, use `cluster shares reshare`."
             })
-    static final class SetThresholdCommand extends BaseCommand {
+    static final class SetThresholdCommand extends KeyFileCommand {
         @Option(
                 names = "--threshold",
                 required = true,
@@ -225,9 +209,6 @@ final class ShareCommands {
                 description = "Read the passphrase of an encrypted share from this file (default: prompt).")
         private Path passphraseFile;
 
-        @Mixin
-        private KeyOutput output;
-
         @Parameters(paramLabel = "SHARE", description = "The share file to update.")
         private Path path;
 
@@ -236,16 +217,14 @@ final class ShareCommands {
         }
 
         @Override
-        public Integer call() throws KeyFaultException {
-            output.requireUsablePrefix();
+        void run() throws KeyFaultException {
             require(ShareFiles.isThreshold(threshold), ShareFiles.THRESHOLDS);
-            output.print(
+            print(
                     "set the threshold in " + path + " to " + threshold
                             + ". The member verifies the threshold after its next start",
                     path,
                     ShareFiles.correctThreshold(
                             path, threshold, Optional.ofNullable(passphraseFile), environment.random(), this::usage));
-            return 0;
         }
     }
 }

@@ -27,11 +27,8 @@ import java.util.Optional;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /**
  * {@code softsign}, the parent of its subcommands. They throw {@link io.raftkms.signer.signing.keys.KeyFaultException} if
@@ -54,10 +51,6 @@ import picocli.CommandLine.Spec;
             TimingCommand.class
         })
 public final class SoftsignCommand extends CommandGroup {
-    private static Softsign softsign(BaseCommand command) {
-        return new Softsign(command.environment.random(), command::usage);
-    }
-
     /** {@code softsign keygen [-t consensus] PATH}. */
     @Command(
             name = "keygen",
@@ -68,7 +61,7 @@ public final class SoftsignCommand extends CommandGroup {
                 "The key can either sign votes, or identify a member to a validator node (secret_key in"
                         + " [[validator]]). Never use one key for both purposes."
             })
-    public static final class KeygenCommand extends BaseCommand {
+    public static final class KeygenCommand extends KeyFileCommand {
         /** The kinds of key that tmkms can make. */
         enum Use {
             CONSENSUS,
@@ -93,9 +86,6 @@ public final class SoftsignCommand extends CommandGroup {
                         + " chain must allow the algorithm for validator keys.")
         private KeyType algorithm;
 
-        @Mixin
-        private KeyOutput output;
-
         @Parameters(paramLabel = "PATH", description = "The file to create; it must not exist.")
         private Path path;
 
@@ -111,10 +101,13 @@ public final class SoftsignCommand extends CommandGroup {
                         "account keys are not supported, because raftkms does not sign transactions; it"
                                 + " creates consensus keys only");
             }
-            output.requireUsablePrefix();
-            KeyFacts key = softsign(this).generate(algorithm, path);
-            output.print("wrote a new key to " + path + KeyOutput.format(key), path, key);
-            return 0;
+            return super.call();
+        }
+
+        @Override
+        void run() throws KeyFaultException {
+            KeyFacts key = softsign().generate(algorithm, path);
+            print("wrote a new key to " + path + format(key), path, key);
         }
     }
 
@@ -128,7 +121,7 @@ public final class SoftsignCommand extends CommandGroup {
                 "If the input is a Horcrux shard or a share file, the command writes a share file to OUT. If you"
                         + " already have an empty share file for this key, you can give that file as OUT."
             })
-    public static final class ImportCommand extends BaseCommand {
+    public static final class ImportCommand extends KeyFileCommand {
         /** The forms that IN may have. */
         enum Form {
             JSON,
@@ -169,9 +162,6 @@ public final class SoftsignCommand extends CommandGroup {
         @Mixin
         private NewShares shares;
 
-        @Mixin
-        private KeyOutput output;
-
         @Parameters(index = "0", paramLabel = "IN", description = "The file that contains the key.")
         private Path in;
 
@@ -183,22 +173,20 @@ public final class SoftsignCommand extends CommandGroup {
         }
 
         @Override
-        public Integer call() throws KeyFaultException {
-            output.requireUsablePrefix();
+        void run() throws KeyFaultException {
             Optional<String> exposure = SecretFile.ofThisProcess().accessProblem(in);
             Softsign.Import how =
                     new Softsign.Import(format == Form.HEX, algorithm, threshold, shares.maker(environment.random()));
-            KeyFacts key = softsign(this).importFile(in, out, how, output::warn);
+            KeyFacts key = softsign().importFile(in, out, how, this::warn);
             boolean share = key.share().isPresent();
             String next = share
                     ? ", for [[providers.threshold]]; shred the original once the cluster signs and you have an offline"
                             + " backup: the whole key, or as many shares of one generation as the threshold, each in a"
                             + " different place"
-                    : KeyOutput.format(key) + "; shred the original once every member has its copy";
-            output.print("imported " + in + " into " + out + next, out, key);
-            exposure.ifPresent(sentence ->
-                    output.warn(sentence + "; other users may have copied the " + (share ? "share" : "key")));
-            return 0;
+                    : format(key) + "; shred the original once every member has its copy";
+            print("imported " + in + " into " + out + next, out, key);
+            exposure.ifPresent(
+                    sentence -> warn(sentence + "; other users may have copied the " + (share ? "share" : "key")));
         }
     }
 
@@ -212,7 +200,7 @@ public final class SoftsignCommand extends CommandGroup {
                         + " Replace the node's data/priv_validator_state.json with the file that `chain remove`"
                         + " wrote."
             })
-    public static final class ExportCommand extends BaseCommand {
+    public static final class ExportCommand extends KeyFileCommand {
         /** The forms that OUT may get. */
         enum Form {
             JSON,
@@ -230,9 +218,6 @@ public final class SoftsignCommand extends CommandGroup {
                 description = "Write OUT as ${DEFAULT-VALUE} for CometBFT (the default), or as amino for gno.land.")
         private Form format;
 
-        @Mixin
-        private KeyOutput output;
-
         @Parameters(index = "0", paramLabel = "IN", description = "The key file, encrypted or not.")
         private Path in;
 
@@ -244,17 +229,15 @@ public final class SoftsignCommand extends CommandGroup {
         }
 
         @Override
-        public Integer call() throws KeyFaultException {
-            output.requireUsablePrefix();
-            output.print(
+        void run() throws KeyFaultException {
+            print(
                     "exported " + in + " into " + out
                             + ". Two signers with the same key can double-sign. Before you start the node, run "
                             + Remedy.local("chain remove").with(Placeholder.CHAIN_ID) + " and replace the node's"
                             + " data/priv_validator_state.json with the exported state file. The node's current"
                             + " state file is outdated, and starting with it can cause a double signature",
                     out,
-                    softsign(this).export(in, out, format == Form.AMINO));
-            return 0;
+                    softsign().export(in, out, format == Form.AMINO));
         }
     }
 
@@ -266,15 +249,12 @@ public final class SoftsignCommand extends CommandGroup {
                 "The copy has mode 0600. OpenSSL can read an encrypted Ed25519 key.",
                 "To change a passphrase, give the encrypted file as the input (IN)."
             })
-    public static final class EncryptCommand extends BaseCommand {
+    public static final class EncryptCommand extends KeyFileCommand {
         @Option(
                 names = "--passphrase-file",
                 paramLabel = "FILE",
                 description = "Read the passphrase for OUT from this file (default: prompt).")
         private Path passphraseFile;
-
-        @Mixin
-        private KeyOutput output;
 
         @Parameters(index = "0", paramLabel = "IN", description = "The key file.")
         private Path in;
@@ -287,29 +267,23 @@ public final class SoftsignCommand extends CommandGroup {
         }
 
         @Override
-        public Integer call() throws KeyFaultException {
-            output.requireUsablePrefix();
-            KeyFacts key =
-                    softsign(this).encrypt(in, out, Optional.ofNullable(passphraseFile), Passphrases::askOnTerminal);
-            output.print(
+        void run() throws KeyFaultException {
+            KeyFacts key = softsign().encrypt(in, out, Optional.ofNullable(passphraseFile), Passphrases::askOnTerminal);
+            print(
                     "encrypted " + in + " into " + out + "; shred the original once the member has started with " + out,
                     out,
                     key);
-            return 0;
         }
     }
 
     /** {@code softsign decrypt IN OUT [--passphrase-file FILE]}. */
     @Command(name = "decrypt", description = "Write a decrypted copy of a key or share file (mode 0600).")
-    public static final class DecryptCommand extends BaseCommand {
+    public static final class DecryptCommand extends KeyFileCommand {
         @Option(
                 names = "--passphrase-file",
                 paramLabel = "FILE",
                 description = "Read the passphrase for IN from this file (default: prompt).")
         private Path passphraseFile;
-
-        @Mixin
-        private KeyOutput output;
 
         @Parameters(index = "0", paramLabel = "IN", description = "The encrypted key file.")
         private Path in;
@@ -322,11 +296,9 @@ public final class SoftsignCommand extends CommandGroup {
         }
 
         @Override
-        public Integer call() throws KeyFaultException {
-            output.requireUsablePrefix();
-            KeyFacts key = softsign(this).decrypt(in, out, Optional.ofNullable(passphraseFile));
-            output.print("decrypted " + in + " into " + out + KeyOutput.format(key), out, key);
-            return 0;
+        void run() throws KeyFaultException {
+            KeyFacts key = softsign().decrypt(in, out, Optional.ofNullable(passphraseFile));
+            print("decrypted " + in + " into " + out + format(key), out, key);
         }
     }
 
@@ -337,14 +309,11 @@ public final class SoftsignCommand extends CommandGroup {
                 "Show the public key and address of a key file.",
                 "The command also accepts share files and Horcrux shards. It never prints a secret."
             })
-    public static final class ShowCommand extends BaseCommand {
+    public static final class ShowCommand extends KeyFileCommand {
         @Option(
                 names = {"-f", "--format"},
                 description = "Read the file in this format: ${COMPLETION-CANDIDATES} (default: detect the format).")
         private SoftsignFormat format;
-
-        @Mixin
-        private KeyOutput output;
 
         @Parameters(paramLabel = "PATH", description = "The key file.")
         private Path path;
@@ -354,21 +323,13 @@ public final class SoftsignCommand extends CommandGroup {
         }
 
         @Override
-        public Integer call() throws KeyFaultException {
-            output.requireUsablePrefix();
-            output.print("", path, Softsign.describe(path, format));
-            return 0;
+        void run() throws KeyFaultException {
+            print("", path, Softsign.describe(path, format));
         }
     }
 
-    /**
-     * The options and output that the softsign commands share. They show the public side of a key, as text or as one JSON
-     * object.
-     */
-    static final class KeyOutput {
-        @Spec(Spec.Target.MIXEE)
-        private CommandSpec spec;
-
+    /** A subcommand that shows the public side of a key, as text or as one JSON object. */
+    abstract static class KeyFileCommand extends BaseCommand {
         @Option(
                 names = "--prefix",
                 defaultValue = "cosmos",
@@ -379,19 +340,32 @@ public final class SoftsignCommand extends CommandGroup {
         @Option(names = "--json", description = "Print the result as JSON.")
         private boolean json;
 
-        /** Called before anything is written, so that a wrong option does not leave a key behind. */
-        void requireUsablePrefix() {
+        KeyFileCommand(Environment environment) {
+            super(environment);
+        }
+
+        /** Checks the prefix first, so that a wrong option does not leave a key behind. */
+        @Override
+        public Integer call() throws KeyFaultException {
             try {
                 ConsensusPrefix.of(prefix);
             } catch (IllegalArgumentException e) {
-                throw new ParameterException(spec.commandLine(), "--prefix: " + e.getMessage());
+                throw usage("--prefix: " + e.getMessage());
             }
+            run();
+            return 0;
+        }
+
+        abstract void run() throws KeyFaultException;
+
+        Softsign softsign() {
+            return new Softsign(environment.random(), this::usage);
         }
 
         /** @param done what the command did, as a line for people; empty if it changed nothing */
         void print(String done, Path file, KeyFacts facts) {
             ConsensusPublicKey key = facts.key();
-            PrintWriter out = spec.commandLine().getOut();
+            PrintWriter out = out();
             if (json) {
                 out.println(asJson(file, facts));
             } else {
@@ -433,9 +407,7 @@ public final class SoftsignCommand extends CommandGroup {
         }
 
         void warn(String sentence) {
-            PrintWriter err = spec.commandLine().getErr();
-            err.println("warning: " + sentence);
-            err.flush();
+            say("warning: " + sentence);
         }
 
         private ObjectNode asJson(Path file, KeyFacts facts) {

@@ -67,12 +67,9 @@ public final class YubiHsmCommand extends CommandGroup {
                 "Test a key and measure its signing time.",
                 "The command signs a test message several times, and verifies each signature."
             })
-    static final class TestCommand extends BaseCommand {
+    static final class TestCommand extends DeviceCommand {
         private static final int MOST = 100_000;
         private static final double NANOS = 1_000_000.0;
-
-        @Mixin
-        private DeviceOptions device;
 
         @Mixin
         private ResultOption result;
@@ -104,7 +101,7 @@ public final class YubiHsmCommand extends CommandGroup {
                 throw usage("--count must be from 1 to " + MOST);
             }
             int id = key == null ? configuredKey() : key;
-            long[] nanos = device.keys(environment).signingNanos(id, count);
+            long[] nanos = keys().signingNanos(id, count);
             Arrays.sort(nanos);
             Result times = new Result(id, count, nanos[count / 2] / NANOS, nanos[count - 1] / NANOS);
             result.print(
@@ -116,15 +113,15 @@ public final class YubiHsmCommand extends CommandGroup {
         }
 
         private int configuredKey() {
-            return device.settings().keys().stream()
+            return settings().keys().stream()
                     .findFirst()
                     .orElseThrow(() -> usage("the configuration lists no key; specify a key id, for example: "
                             + Remedy.local("yubihsm test").with(1)));
         }
     }
 
-    /** Which device a command works on, and who opens the session. */
-    static final class DeviceOptions {
+    /** A command that works in a session, with the options that say who opens it. */
+    abstract static class DeviceCommand extends BaseCommand {
         @Mixin
         private ConfigurationOption configuration;
 
@@ -142,11 +139,15 @@ public final class YubiHsmCommand extends CommandGroup {
                         "Read the authentication key's password from this file (default: the configured password).")
         private Path passwordFile;
 
+        DeviceCommand(Environment environment) {
+            super(environment);
+        }
+
         YubiHsmAccess settings() {
             return YubiHsmKeys.onlyDevice(configuration.yubiHsms());
         }
 
-        YubiHsmKeys keys(Environment environment) {
+        YubiHsmKeys keys() {
             return new YubiHsmKeys(this::settings, authKey, environment.path(passwordFile));
         }
     }

@@ -5,14 +5,12 @@ import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.KeyType;
 import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.protocol.files.PublicKeyText;
-import io.raftkms.signer.cli.console.BaseCommand;
 import io.raftkms.signer.cli.console.CommandGroup;
 import io.raftkms.signer.cli.console.ResultOption;
-import io.raftkms.signer.cli.keys.YubiHsmCommand.DeviceOptions;
+import io.raftkms.signer.cli.keys.YubiHsmCommand.DeviceCommand;
 import io.raftkms.signer.cli.keys.YubiHsmCommand.ObjectId;
 import io.raftkms.signer.devices.yubihsm.YubiHsm;
 import io.raftkms.signer.operator.host.Environment;
-import io.raftkms.signer.operator.keys.YubiHsmKeys;
 import io.raftkms.signer.operator.keys.YubiHsmKeys.KeyLine;
 import io.raftkms.signer.signing.keys.KeyFaultException;
 import java.io.PrintWriter;
@@ -42,10 +40,7 @@ import picocli.CommandLine.Spec;
 final class YubiHsmKeysCommand extends CommandGroup {
     /** {@code yubihsm keys list}. */
     @Command(name = "list", description = "List the device's asymmetric keys, with their addresses.")
-    static final class ListCommand extends BaseCommand {
-        @Mixin
-        private DeviceOptions device;
-
+    static final class ListCommand extends DeviceCommand {
         @Mixin
         private ResultOption result;
 
@@ -62,7 +57,7 @@ final class YubiHsmKeysCommand extends CommandGroup {
         @Override
         public Integer call() throws KeyFaultException {
             Optional<String> bech32 = addressPrefix();
-            List<KeyLine> keys = device.keys(environment).list();
+            List<KeyLine> keys = keys().list();
             result.print(keys, text -> {
                 for (KeyLine key : keys) {
                     text.println(key);
@@ -94,13 +89,10 @@ final class YubiHsmKeysCommand extends CommandGroup {
                 "Generate a new Ed25519 key in the device.",
                 "Every member needs the same key. Export a backup of the key, and import it into the other devices."
             })
-    static final class GenerateCommand extends BaseCommand {
+    static final class GenerateCommand extends DeviceCommand {
         /** To try a prefix with, before there is a key. */
         private static final ConsensusPublicKey ANY = new ConsensusPublicKey(
                 KeyType.ED25519, ByteString.copyFrom(new byte[KeyType.ED25519.publicKeyBytes()]));
-
-        @Mixin
-        private DeviceOptions device;
 
         @Mixin
         private LabelOption label;
@@ -163,7 +155,7 @@ final class YubiHsmKeysCommand extends CommandGroup {
             requireUsableOptions();
             String text = label.text();
             Optional<Path> target = Optional.ofNullable(backup).map(environment::path);
-            KeyLine made = device.keys(environment).generate(key, text, !nonExportable, target);
+            KeyLine made = keys().generate(key, text, !nonExportable, target);
             result.print(made, out -> {
                 out.println("created " + made);
                 if (prefix != null) {
@@ -171,7 +163,7 @@ final class YubiHsmKeysCommand extends CommandGroup {
                 }
             });
             if (target.isPresent()) {
-                device.keys(environment).backUpNewKey(key, wrapKey, target.get());
+                keys().backUpNewKey(key, wrapKey, target.get());
                 say("wrote a backup to " + target.get() + ", for devices with the same wrap key " + wrapKey);
             }
             return 0;
@@ -200,10 +192,7 @@ final class YubiHsmKeysCommand extends CommandGroup {
                 "The source can be a priv_validator_key.json, any key file that `softsign import`"
                         + " accepts, or a backup."
             })
-    static final class ImportCommand extends BaseCommand {
-        @Mixin
-        private DeviceOptions device;
-
+    static final class ImportCommand extends DeviceCommand {
         @Mixin
         private LabelOption label;
 
@@ -267,9 +256,9 @@ final class YubiHsmKeysCommand extends CommandGroup {
                                 : "a backup contains its own id; omit --id");
             }
             Path source = environment.path(file);
-            YubiHsmKeys keys = device.keys(environment);
-            KeyLine stored =
-                    backup ? keys.restore(source, wrapKey) : keys.importKey(source, key, label.text(), !nonExportable);
+            KeyLine stored = backup
+                    ? keys().restore(source, wrapKey)
+                    : keys().importKey(source, key, label.text(), !nonExportable);
             result.print(stored, out -> {
                 out.println("imported " + stored);
                 out.println(
@@ -294,10 +283,7 @@ final class YubiHsmKeysCommand extends CommandGroup {
                 "The device encrypts the backup with a wrap key. Use `keys import -t wrap` to restore"
                         + " the backup on a device that has the same wrap key."
             })
-    static final class ExportCommand extends BaseCommand {
-        @Mixin
-        private DeviceOptions device;
-
+    static final class ExportCommand extends DeviceCommand {
         @Option(
                 names = {"-i", "--id"},
                 required = true,
@@ -325,7 +311,7 @@ final class YubiHsmKeysCommand extends CommandGroup {
         @Override
         public Integer call() throws KeyFaultException {
             Path target = environment.path(file);
-            KeyLine exported = device.keys(environment).export(key, wrapKey, target);
+            KeyLine exported = keys().export(key, wrapKey, target);
             PrintWriter out = out();
             out.println("wrote a backup to " + target + ", for devices with the same wrap key " + wrapKey);
             out.println(exported);

@@ -15,10 +15,8 @@ import io.raftkms.signer.operator.text.Text;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** {@code raftkms cluster status}. */
 @Command(
@@ -41,9 +39,6 @@ import picocli.CommandLine.Spec;
             ExitHelp.FOUND + "the cluster is not healthy (with --health), or the chain is not signing (with --chain-id)"
         })
 public final class ClusterStatusCommand extends BaseCommand {
-    @Spec
-    private CommandSpec command;
-
     @Mixin
     private ConfigurationOption config;
 
@@ -67,9 +62,7 @@ public final class ClusterStatusCommand extends BaseCommand {
 
     @Override
     public Integer call() {
-        if (health && chainId != null) {
-            throw new ParameterException(command.commandLine(), "give either --health or --chain-id");
-        }
+        require(!health || chainId == null, "give either --health or --chain-id");
         Configuration configuration = config.configuration();
         ClusterReport report;
         try (MemberConnection connection = new MemberConnection(configuration, environment.poller(), err())) {
@@ -90,8 +83,7 @@ public final class ClusterStatusCommand extends BaseCommand {
 
     private ParameterException unknownChain(ClusterReport report) {
         List<String> known = report.chains().stream().map(ChainStatus::chainId).toList();
-        return new ParameterException(
-                command.commandLine(), "the cluster has no chain " + chainId + Text.meant(chainId, known));
+        return usage("the cluster has no chain " + chainId + Text.meant(chainId, known));
     }
 
     /** A member of an older release does not put its configuration file into its advice. */

@@ -17,6 +17,7 @@ import io.raftkms.signer.lab.bench.NodeCommand.ObservationOutput;
 import io.raftkms.signer.lab.demo.SiteNetwork;
 import io.raftkms.signer.lab.demo.SitesReport;
 import io.raftkms.signer.lab.demo.SitesRun;
+import io.raftkms.signer.operator.homes.NewFiles;
 import io.raftkms.signer.operator.host.Environment;
 import io.raftkms.signer.operator.text.Text;
 import io.raftkms.signer.signing.link.ValidatorAddress;
@@ -351,7 +352,7 @@ public final class BenchCommand extends NodeCommand {
             if (json != null) {
                 Files.write(environment.path(json), AdminJson.bytes(report));
             }
-            homes.delete(base);
+            NewFiles.deleteTree(base);
             return exitCode(report.outcome()).code();
         } catch (IOException | RuntimeException failed) {
             err().println("home directories and logs were kept in " + base);

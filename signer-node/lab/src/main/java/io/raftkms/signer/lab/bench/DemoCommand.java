@@ -15,6 +15,7 @@ import io.raftkms.signer.config.SocketPath;
 import io.raftkms.signer.lab.bench.BenchCommand.Progress;
 import io.raftkms.signer.lab.demo.DemoReport;
 import io.raftkms.signer.lab.demo.DemoRun;
+import io.raftkms.signer.operator.homes.NewFiles;
 import io.raftkms.signer.operator.host.Environment;
 import io.raftkms.signer.operator.text.Text;
 import java.io.IOException;
@@ -22,7 +23,6 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -93,7 +93,7 @@ public final class DemoCommand extends BaseCommand {
             DemoReport report = run.run(new Progress(1, heights, Optional::empty, err));
             result.print(report, out -> print(report, base, out));
             if (keep == null && report.held()) {
-                homes.delete(base);
+                NewFiles.deleteTree(base);
             }
             return report.held() ? ExitCode.OK.code() : ExitCode.REFUSED.code();
         } catch (IOException | RuntimeException failed) {
@@ -179,14 +179,6 @@ public final class DemoCommand extends BaseCommand {
                         String.join(" ", command) + " exited with code " + code + ": " + err + out);
             }
             return out.toString();
-        }
-
-        void delete(Path base) throws IOException {
-            try (Stream<Path> files = Files.walk(base)) {
-                for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                    Files.deleteIfExists(file);
-                }
-            }
         }
     }
 

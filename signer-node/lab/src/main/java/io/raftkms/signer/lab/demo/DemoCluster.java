@@ -14,7 +14,6 @@ import io.raftkms.signer.config.ConfigurationReading;
 import io.raftkms.signer.home.OwnProgram;
 import io.raftkms.signer.operator.host.MemberProcess;
 import io.raftkms.signer.signing.keys.KeyFaultException;
-import io.raftkms.signer.signing.keys.ProcessGroups;
 import io.raftkms.signer.signing.keys.SecretFile;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -70,7 +69,7 @@ public final class DemoCluster implements AutoCloseable {
         Path keyFile = base.resolve("priv_validator_key.json");
         try (SecretSeed seed = SecretSeed.random(random)) {
             byte[] content = new PrivValidatorKeyFile(seed.ed25519PublicKey(), seed).encode();
-            new SecretFile(ProcessGroups.ofThisProcess()).create(keyFile, content);
+            SecretFile.ofThisProcess().create(keyFile, content);
         } catch (KeyFaultException e) {
             throw new IOException(e.getMessage(), e);
         }

@@ -1,6 +1,5 @@
 package io.raftkms.signer.lab.demo;
 
-import io.raftkms.signer.admin.api.AdminJson;
 import io.raftkms.signer.simulator.BenchReport;
 import java.io.PrintWriter;
 import java.util.List;
@@ -43,10 +42,6 @@ public record DemoReport(
                         ? checked + " signatures, all valid, no height/round/step signed twice"
                         : violations.size() + " violations");
         violations.forEach(violation -> out.println("    " + violation));
-    }
-
-    public String json() {
-        return AdminJson.text(this);
     }
 
     private static String ms(double value) {

@@ -18,7 +18,6 @@ import io.raftkms.signer.home.relay.RelayStart;
 import io.raftkms.signer.operator.host.Environment;
 import io.raftkms.signer.signing.keys.IdentityKeyFile;
 import io.raftkms.signer.signing.keys.KeyFaultException;
-import io.raftkms.signer.signing.keys.ProcessGroups;
 import io.raftkms.signer.signing.keys.SecretFile;
 import io.raftkms.signer.signing.link.LinkMode;
 import io.raftkms.signer.signing.reason.ReasonCode;
@@ -105,7 +104,7 @@ public record RelayFiles(
                         + why.sentence());
             }
         });
-        IdentityKeyFile identityKeys = new IdentityKeyFile(new SecretFile(ProcessGroups.ofThisProcess()));
+        IdentityKeyFile identityKeys = new IdentityKeyFile(SecretFile.ofThisProcess());
         Stream.concat(configuration.validators().stream(), plan.nodes().stream())
                 .forEach(node -> {
                     RelayNodes.hiddenByUnit(node.address()).ifPresent(warnings::add);

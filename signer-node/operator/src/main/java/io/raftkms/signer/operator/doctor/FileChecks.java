@@ -32,7 +32,6 @@ import io.raftkms.signer.operator.host.FsyncProbe;
 import io.raftkms.signer.operator.text.Text;
 import io.raftkms.signer.signing.keys.ConsensusKey;
 import io.raftkms.signer.signing.keys.KeyFaultException;
-import io.raftkms.signer.signing.keys.ProcessGroups;
 import io.raftkms.signer.signing.keys.SecretFile;
 import java.io.IOException;
 import java.nio.file.FileVisitResult;
@@ -198,10 +197,10 @@ final class FileChecks {
             }
             Search search = new Search(owner);
             Files.walkFileTree(data, search);
-            if (search.found().isPresent()) {
+            if (search.foreign != null) {
                 return Finding.fail(
                         CHECK,
-                        search.found().get() + " does not belong to " + owner.getName() + ", the owner of " + data,
+                        search.foreign + " does not belong to " + owner.getName() + ", the owner of " + data,
                         "chown -R " + Text.shellWord(owner.getName()) + " " + Text.shellWord(data));
             }
             return OWNERS.containsAll(Files.getPosixFilePermissions(data))
@@ -216,10 +215,6 @@ final class FileChecks {
 
             Search(UserPrincipal owner) {
                 this.owner = owner;
-            }
-
-            Optional<Path> found() {
-                return Optional.ofNullable(foreign);
             }
 
             @Override
@@ -390,8 +385,7 @@ final class FileChecks {
 
         /** Keys that cannot be used are left out; {@link FileChecks} reports them. */
         private Stream<KeyId> keys() {
-            KeyStores store =
-                    KeyStores.forCommands(new SecretFile(ProcessGroups.ofThisProcess()), configuration.dataDirectory());
+            KeyStores store = KeyStores.forCommands(SecretFile.ofThisProcess(), configuration.dataDirectory());
             return configuration.keys().stream().flatMap(key -> keys(key, store));
         }
 

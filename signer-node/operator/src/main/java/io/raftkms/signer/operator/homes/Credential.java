@@ -1,6 +1,7 @@
 package io.raftkms.signer.operator.homes;
 
 import io.raftkms.consensus.tls.MemberCertificates.CertificateFacts;
+import io.raftkms.signer.home.authority.AuthorityFile;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
@@ -8,24 +9,21 @@ import java.security.Signature;
 import java.security.cert.X509Certificate;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.List;
 
 /** A certificate together with its private key. */
 public record Credential(X509Certificate certificate, PrivateKey key) {
     private static final Base64.Encoder LINES = Base64.getMimeEncoder(64, "\n".getBytes(StandardCharsets.US_ASCII));
 
     public String certificatePem() {
-        try {
-            return new String(pem("CERTIFICATE", certificate.getEncoded()), StandardCharsets.US_ASCII);
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("cannot encode a certificate that raftkms created", e);
-        }
+        return AuthorityFile.pem(List.of(certificate));
     }
 
     /** The key as PKCS#8 PEM; the caller must wipe it. */
     public byte[] keyPem() {
         byte[] encoded = key.getEncoded();
         try {
-            return pem("PRIVATE KEY", encoded);
+            return pem(encoded);
         } finally {
             Arrays.fill(encoded, (byte) 0);
         }
@@ -53,10 +51,10 @@ public record Credential(X509Certificate certificate, PrivateKey key) {
         return CertificateFacts.of(certificate).fingerprint();
     }
 
-    private static byte[] pem(String label, byte[] der) {
-        byte[] head = ("-----BEGIN " + label + "-----\n").getBytes(StandardCharsets.US_ASCII);
+    private static byte[] pem(byte[] der) {
+        byte[] head = "-----BEGIN PRIVATE KEY-----\n".getBytes(StandardCharsets.US_ASCII);
         byte[] body = LINES.encode(der);
-        byte[] tail = ("\n-----END " + label + "-----\n").getBytes(StandardCharsets.US_ASCII);
+        byte[] tail = "\n-----END PRIVATE KEY-----\n".getBytes(StandardCharsets.US_ASCII);
         byte[] pem = Arrays.copyOf(head, head.length + body.length + tail.length);
         System.arraycopy(body, 0, pem, head.length, body.length);
         System.arraycopy(tail, 0, pem, head.length + body.length, tail.length);

@@ -31,10 +31,6 @@ public enum KnownNetwork {
         return new NewChain(chainId, new KeyFormat.Bech32(accountKeyPrefix, consensusKeyPrefix), NetworkChoice.NONE);
     }
 
-    public String chainId() {
-        return chainId;
-    }
-
     /** The network with this name on the command line. */
     public static Optional<KnownNetwork> named(String name) {
         return Arrays.stream(values())

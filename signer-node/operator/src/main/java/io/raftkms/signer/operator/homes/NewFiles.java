@@ -89,7 +89,7 @@ public final class NewFiles {
     }
 
     /** Deletes a directory with its contents, if it exists. Follows no symbolic link. */
-    static void deleteTree(Path directory) throws IOException {
+    public static void deleteTree(Path directory) throws IOException {
         if (!Files.exists(directory, LinkOption.NOFOLLOW_LINKS)) {
             return;
         }

@@ -5,6 +5,7 @@ import io.raftkms.consensus.storage.DurableFiles;
 import io.raftkms.consensus.tls.PinnedAuthorities;
 import io.raftkms.consensus.tls.RelayIdentity;
 import io.raftkms.signer.config.RelayConfiguration;
+import io.raftkms.signer.home.authority.AuthorityFile;
 import io.raftkms.signer.operator.homes.NewFiles.StagedDirectory;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -66,7 +67,7 @@ public final class RelayHome {
         Credential own = CertificateAuthority.selfSignedRelay(pinned.clusterId(), name, Optional.empty(), random);
         try (StagedDirectory staged = new StagedDirectory(directory, random)) {
             writeSettings(staged.path(), name, members, List.of(), random);
-            writeTls(staged.path(), pem(pinned), own);
+            writeTls(staged.path(), AuthorityFile.pem(pinned.certificates()), own);
             staged.publish();
         }
         return RelayIdentity.of(own.certificate()).orElseThrow();
@@ -74,7 +75,9 @@ public final class RelayHome {
 
     /** Makes an existing home trust exactly these authorities. */
     public static void replaceAuthorities(Path home, PinnedAuthorities pinned) throws IOException {
-        DurableFiles.replace(home.resolve(RelayConfiguration.CA), pem(pinned).getBytes(StandardCharsets.US_ASCII));
+        DurableFiles.replace(
+                home.resolve(RelayConfiguration.CA),
+                AuthorityFile.pem(pinned.certificates()).getBytes(StandardCharsets.US_ASCII));
     }
 
     /** A self-signed certificate for the same key, so that its admission stays valid in a recovered cluster. */
@@ -94,12 +97,6 @@ public final class RelayHome {
         DurableFiles.replace(
                 home.resolve(RelayConfiguration.CERTIFICATE),
                 relay.certificatePem().getBytes(StandardCharsets.US_ASCII));
-    }
-
-    private static String pem(PinnedAuthorities pinned) {
-        return pinned.certificates().stream()
-                .map(authority -> new Credential(authority, null).certificatePem())
-                .collect(Collectors.joining());
     }
 
     private static void writeSettings(

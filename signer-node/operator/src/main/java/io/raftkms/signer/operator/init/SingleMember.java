@@ -19,7 +19,6 @@ import io.raftkms.signer.operator.homes.NoiseIdentities.Admission;
 import io.raftkms.signer.operator.homes.SingleMemberHome;
 import io.raftkms.signer.operator.host.Environment;
 import io.raftkms.signer.operator.text.Text;
-import io.raftkms.signer.signing.keys.ProcessGroups;
 import io.raftkms.signer.signing.keys.SecretFile;
 import io.raftkms.signer.signing.keys.SoftsignKeyFile;
 import java.io.IOException;
@@ -140,7 +139,7 @@ public record SingleMember(Report report, boolean newConfiguration, boolean sign
 
     /** Checked for a new home, too: it may contain key files already. */
     private static void requireOwnIdentities(Configuration configuration) {
-        SecretFile secrets = new SecretFile(ProcessGroups.ofThisProcess());
+        SecretFile secrets = SecretFile.ofThisProcess();
         List<Failure> reused = ReusedKey.in(configuration, secrets, new SoftsignKeyFile(secrets)).stream()
                 .map(ReusedKey::failure)
                 .toList();

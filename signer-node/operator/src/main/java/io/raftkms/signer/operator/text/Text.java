@@ -3,7 +3,6 @@ package io.raftkms.signer.operator.text;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.message.ShellWord;
-import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.admin.api.LedgerReport;
 import io.raftkms.signer.config.Suggestion;
 import java.io.IOException;
@@ -39,11 +38,6 @@ public final class Text {
     public static String mark(LedgerReport.Mark mark) {
         boolean endOfHeight = mark.round() == Integer.MAX_VALUE;
         return endOfHeight ? "height " + mark.height() : mark.height() + "/" + mark.round() + "/" + mark.step();
-    }
-
-    /** A position as the options of a command, with a space before them. */
-    public static String positionOptions(HeightRoundStep at) {
-        return " --height " + at.height() + (at.endsHeight() ? "" : " --round " + at.round() + " --step " + at.step());
     }
 
     /** Why a file could not be used, with its path: some of Java's own messages are only the path. */
