@@ -83,7 +83,7 @@ public final class ConfigurationOption {
     /** The configuration, with notices about it. */
     public ConfigurationReading.Valid load() {
         Path file = file();
-        return valid(file, ConfigurationFile.read(file));
+        return ConfigurationCheck.valid(file, ConfigurationFile.read(file));
     }
 
     /** The value of {@code -c}, for commands that also take the file of a relay. */
@@ -105,7 +105,9 @@ public final class ConfigurationOption {
         ConfigurationReading reading = ConfigurationFile.read(file);
         boolean lacksOnlyKeys = reading instanceof ConfigurationReading.Invalid invalid
                 && invalid.problems().stream().allMatch(problem -> problem.fault() == MessageCode.CONFIGURATION_NO_KEY);
-        return lacksOnlyKeys ? reading.yubiHsms() : valid(file, reading).yubiHsms();
+        return lacksOnlyKeys
+                ? reading.yubiHsms()
+                : ConfigurationCheck.valid(file, reading).yubiHsms();
     }
 
     /** The given file, or the member's default file. */
@@ -144,9 +146,5 @@ public final class ConfigurationOption {
                     "Run the command with sudo, or specify a different file with -c.");
         }
         return file;
-    }
-
-    public static ConfigurationReading.Valid valid(Path file, ConfigurationReading reading) {
-        return ConfigurationCheck.valid(file, reading);
     }
 }

@@ -8,7 +8,6 @@ import io.raftkms.protocol.files.SecretSeed;
 import io.raftkms.signer.cli.console.BaseCommand;
 import io.raftkms.signer.cli.console.ResultOption;
 import io.raftkms.signer.config.ValidatorSettings;
-import io.raftkms.signer.marks.origin.HomeOrigin;
 import io.raftkms.signer.operator.homes.CertificateAuthority;
 import io.raftkms.signer.operator.homes.ClusterHomes;
 import io.raftkms.signer.operator.homes.ClusterHomes.MemberPlan;
@@ -16,6 +15,7 @@ import io.raftkms.signer.operator.homes.ClusterPlan;
 import io.raftkms.signer.operator.homes.NetworkChoice;
 import io.raftkms.signer.operator.host.Environment;
 import io.raftkms.signer.operator.init.MemberArgument;
+import io.raftkms.signer.operator.init.MemberPlans;
 import io.raftkms.signer.operator.init.NewCluster;
 import io.raftkms.signer.operator.init.NewClusterReport;
 import io.raftkms.signer.signing.link.ValidatorAddress;
@@ -23,10 +23,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Supplier;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
@@ -190,7 +188,7 @@ public abstract class NewClusterCommand extends BaseCommand {
     /** The plans for the {@code --member} arguments of a command. */
     public static List<MemberPlan> memberPlans(BaseCommand command, List<String> arguments, boolean invited) {
         try {
-            return new io.raftkms.signer.operator.init.MemberPlans(command.environment.random(), invited)
+            return new MemberPlans(command.environment.random(), invited)
                     .plan(arguments.stream().map(MemberArgument::parse).toList());
         } catch (IllegalArgumentException e) {
             throw command.usage("--member: " + e.getMessage());
@@ -223,16 +221,6 @@ public abstract class NewClusterCommand extends BaseCommand {
                         + " listen on tcp://127.0.0.1:26658, or on unix://");
     }
 
-    /** Whether the members get invitations instead of homes. */
-    public final boolean invites() {
-        return invite;
-    }
-
-    /** Where the homes are written. */
-    public final Path directory() {
-        return environment.path(out);
-    }
-
     /** The procedure that writes the homes. Call {@link #plan} first, which checks the options. */
     public final NewCluster newCluster() {
         return new NewCluster(
@@ -242,11 +230,6 @@ public abstract class NewClusterCommand extends BaseCommand {
                 Optional.ofNullable(environment.path(key)),
                 threshold.split(environment.random()),
                 this::network);
-    }
-
-    public final NewClusterReport write(
-            ClusterPlan planned, Optional<HomeOrigin> origin, Supplier<Map<Path, byte[]>> additions) {
-        return newCluster().write(planned, origin, additions);
     }
 
     public static SecretSeed consensusKey(Path file) {

@@ -25,21 +25,6 @@ public record Environment(
         Path directory,
         Optional<Path> packagedHome,
         UnaryOperator<Path> access) {
-    /** For commands that open all files with the rights of this process. */
-    public Environment(
-            Clock clock,
-            SecureRandom random,
-            Map<String, String> variables,
-            Path directory,
-            Optional<Path> packagedHome) {
-        this(clock, Poller.SYSTEM, random, variables, directory, packagedHome, UnaryOperator.identity());
-    }
-
-    /** For commands that run inside another command or a test: they never find the packaged member. */
-    public Environment(Clock clock, SecureRandom random, Map<String, String> variables, Path directory) {
-        this(clock, random, variables, directory, Optional.empty());
-    }
-
     /** The home of the member that the packaged service runs. */
     public static final String PACKAGED_HOME = "/var/lib/raftkms";
 
@@ -73,9 +58,11 @@ public record Environment(
     public static Environment ofProcess() {
         return new Environment(
                 Clock.systemUTC(),
+                Poller.SYSTEM,
                 new SecureRandom(),
                 System.getenv(),
                 Path.of("").toAbsolutePath(),
-                Optional.of(Path.of(PACKAGED_HOME)));
+                Optional.of(Path.of(PACKAGED_HOME)),
+                UnaryOperator.identity());
     }
 }
