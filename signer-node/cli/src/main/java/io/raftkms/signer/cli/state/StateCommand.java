@@ -203,7 +203,7 @@ public final class StateCommand extends CommandGroup {
 
         private EnrolRequest request() {
             if (start.newChain != null) {
-                return new EnrolRequest(key.chainId(), key.publicKey(), start.newChain.initialHeight, null, null, null);
+                return EnrolRequest.newChain(key.chainId(), key.publicKey(), start.newChain.initialHeight);
             }
             require(
                     (start.floor.round == null) == (start.floor.step == null),

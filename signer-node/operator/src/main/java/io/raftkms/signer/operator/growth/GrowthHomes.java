@@ -142,10 +142,6 @@ final class GrowthHomes {
         }
     }
 
-    Growth write(Growth planned, Path directory) {
-        return write(planned, directory, List.of());
-    }
-
     /** The chains that the old cluster defines, with the addresses at which the new members reach their nodes. */
     List<ChainDefinition> definitions() {
         return defined.stream()
