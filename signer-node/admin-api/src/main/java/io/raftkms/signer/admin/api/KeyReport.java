@@ -42,39 +42,6 @@ public record KeyReport(
         @JsonInclude(JsonInclude.Include.NON_NULL) Boolean withoutStateFile,
         @JsonInclude(JsonInclude.Include.NON_NULL) Boolean secondSigner,
         @JsonInclude(JsonInclude.Include.NON_NULL) Boolean recovering) {
-
-    /** As an older release reports it. */
-    public KeyReport(
-            String chainId,
-            String keyType,
-            String publicKey,
-            String address,
-            String enrolment,
-            Mark mark,
-            int reservations,
-            String state,
-            Long pausedFrom,
-            Lowered lowering,
-            Boolean unconfirmed,
-            List<Guessed> guesses) {
-        this(
-                chainId,
-                keyType,
-                publicKey,
-                address,
-                enrolment,
-                mark,
-                reservations,
-                state,
-                pausedFrom,
-                lowering,
-                unconfirmed,
-                guesses,
-                null,
-                null,
-                null);
-    }
-
     public static final String SEALED = "sealed";
 
     public static KeyReport of(KeyState key) {

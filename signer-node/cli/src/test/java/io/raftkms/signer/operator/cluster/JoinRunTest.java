@@ -10,6 +10,7 @@ import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.signer.admin.api.GroupReport;
 import io.raftkms.signer.admin.api.RemoveMemberRequest;
 import io.raftkms.signer.admin.report.ClusterReport;
+import io.raftkms.signer.admin.report.SpareShares;
 import io.raftkms.signer.cli.cluster.SampleMembers;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -208,6 +209,11 @@ class JoinRunTest {
 
         void seconds(int after, Runnable event) {
             events.put(after, event);
+        }
+
+        @Override
+        public void askLeader(RemoveMemberRequest request) {
+            SpareShares.requireInAdvance(status(), request);
         }
 
         @Override

@@ -102,11 +102,6 @@ public final class FirstMarks {
                         + " If the chain's height is below " + upTo.getAsLong() + ", use --height " + upTo.getAsLong());
     }
 
-    /** The sentence of {@link #advice}. */
-    public String command(KeyId key) {
-        return advice(key).sentence();
-    }
-
     /** The keys of the lost cluster, if {@code cluster recover} made this home. */
     public List<ChainKey> recovered() {
         return keysOf(HomeOrigin.RECOVER);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.signer.admin.calls.Poller;
 import io.raftkms.signer.marks.rpc.FakeNode;
 import io.raftkms.signer.marks.rpc.NodeRpc;
 import io.raftkms.signer.marks.rpc.TestRpc;
@@ -12,6 +13,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -161,10 +163,14 @@ class BlockWatchTest {
 
     @Test
     void nodesThatStayAwayEndTheWatchWithTheirReason() {
+        AtomicLong nanos = new AtomicLong();
         BlockWatch impatient = new BlockWatch(
-                List.of(TestRpc.node(node.uri())), "chain-1", Duration.ofMillis(1), Duration.ZERO, System::nanoTime);
+                List.of(TestRpc.node(node.uri())),
+                "chain-1",
+                Duration.ofSeconds(10),
+                new Poller(nanos::get, time -> nanos.addAndGet(time.toNanos())));
 
-        assertThatThrownBy(() -> impatient.watch(OURS, 3, LIMIT, new Heard() {
+        assertThatThrownBy(() -> impatient.watch(OURS, 3, Duration.ofHours(1), new Heard() {
                     @Override
                     public void noSignature(long height) {
                         super.noSignature(height);
@@ -183,8 +189,7 @@ class BlockWatchTest {
 
     private void watch(List<FakeNode> nodes, int blocks, Duration limit) {
         List<NodeRpc> asked = nodes.stream().map(one -> TestRpc.node(one.uri())).toList();
-        new BlockWatch(asked, "chain-1", Duration.ofMillis(1), System::nanoTime)
-                .watch(OURS, blocks, limit, new Heard());
+        new BlockWatch(asked, "chain-1", Duration.ofMillis(1), Poller.SYSTEM).watch(OURS, blocks, limit, new Heard());
     }
 
     private class Heard implements WatchProgress {
