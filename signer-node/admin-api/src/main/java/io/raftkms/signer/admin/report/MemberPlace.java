@@ -29,21 +29,4 @@ public record MemberPlace(
         List<Guessed> guesses,
         String site,
         Drill drill,
-        List<ShareFacts> shares) {
-    /** For a member without a site. */
-    public MemberPlace(
-            boolean drained,
-            long appliedIndex,
-            int entryVersion,
-            List<String> drift,
-            boolean neverLeader,
-            String whyLeader,
-            List<Guessed> guesses) {
-        this(drained, appliedIndex, entryVersion, drift, neverLeader, whyLeader, guesses, null, null, null);
-    }
-
-    /** For a follower that may lead. */
-    public MemberPlace(boolean drained, long appliedIndex, int entryVersion, List<String> drift) {
-        this(drained, appliedIndex, entryVersion, drift, false, null, null);
-    }
-}
+        List<ShareFacts> shares) {}

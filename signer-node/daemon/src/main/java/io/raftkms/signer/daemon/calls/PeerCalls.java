@@ -296,9 +296,6 @@ public final class PeerCalls {
             List<String> publicKeys,
             @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> unused,
             @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean seals) {
-        public AskedKeys(List<String> publicKeys) {
-            this(publicKeys, List.of());
-        }
 
         public AskedKeys(List<String> publicKeys, List<String> unused) {
             this(publicKeys, unused, false);

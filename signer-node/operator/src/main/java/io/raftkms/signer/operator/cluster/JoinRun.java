@@ -11,7 +11,6 @@ import io.raftkms.signer.admin.api.RemoveMemberRequest;
 import io.raftkms.signer.admin.calls.Poller;
 import io.raftkms.signer.admin.report.ClusterReport;
 import io.raftkms.signer.admin.report.ConfigurationPaths;
-import io.raftkms.signer.admin.report.SpareShares;
 import io.raftkms.signer.operator.cluster.JoinStep.Consent;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -45,11 +44,6 @@ final class JoinRun {
         void sendKeys();
 
         void moveLeadership(Optional<String> to);
-
-        @Override
-        default void askLeader(RemoveMemberRequest request) {
-            SpareShares.requireInAdvance(status(), request);
-        }
 
         GroupReport remove(RemoveMemberRequest request);
 
