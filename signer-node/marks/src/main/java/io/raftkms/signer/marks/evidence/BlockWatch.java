@@ -32,7 +32,7 @@ public final class BlockWatch {
     private final List<NodeRpc> given;
     private final String chainId;
     private final Duration between;
-    private final Duration patience;
+
     private final Poller poller;
 
     /**
@@ -40,23 +40,16 @@ public final class BlockWatch {
      * @param between pause between two checks
      */
     public BlockWatch(List<NodeRpc> nodes, String chainId, Duration between, Poller poller) {
-        this(nodes, chainId, between, PATIENCE, poller);
-    }
-
-    public BlockWatch(List<NodeRpc> nodes, String chainId, Duration between, LongSupplier nanoTime) {
-        this(nodes, chainId, between, PATIENCE, nanoTime);
-    }
-
-    BlockWatch(List<NodeRpc> nodes, String chainId, Duration between, Duration patience, LongSupplier nanoTime) {
-        this(nodes, chainId, between, patience, new Poller(nanoTime, Poller.SYSTEM.sleep()));
-    }
-
-    private BlockWatch(List<NodeRpc> nodes, String chainId, Duration between, Duration patience, Poller poller) {
         this.given = List.copyOf(nodes);
         this.chainId = chainId;
         this.between = between;
-        this.patience = patience;
+
         this.poller = poller;
+    }
+
+    /** With this clock, and the system's sleep. */
+    public BlockWatch(List<NodeRpc> nodes, String chainId, Duration between, LongSupplier nanoTime) {
+        this(nodes, chainId, between, new Poller(nanoTime, Poller.SYSTEM.sleep()));
     }
 
     /**
@@ -129,7 +122,7 @@ public final class BlockWatch {
 
         private final Set<NodeRpc> failing = new HashSet<>();
         private final Set<NodeRpc> behind = new HashSet<>();
-        private Poller.Wait silence = poller.start(patience);
+        private Poller.Wait silence = poller.start(PATIENCE);
 
         /** @param trouble receives a line about each node that begins to fail or falls behind */
         WatchedNodes(Consumer<String> trouble) {
@@ -157,7 +150,7 @@ public final class BlockWatch {
                 throw new IOException(String.join("; ", reasons));
             }
             reasons.forEach(trouble);
-            silence = poller.start(patience);
+            silence = poller.start(PATIENCE);
             return newest.getAsLong();
         }
 
@@ -185,7 +178,7 @@ public final class BlockWatch {
                 }
                 try {
                     Sighting sighting = check(node, address, height);
-                    silence = poller.start(patience);
+                    silence = poller.start(PATIENCE);
                     if (sighting != Sighting.NOT_KNOWN_YET) {
                         failing.remove(node);
                         behind.remove(node);
@@ -204,7 +197,7 @@ public final class BlockWatch {
             }
             if (reasons.size() == nodes.size() && silence.isOver()) {
                 throw new IOException(
-                        "no node has answered for " + patience.toSeconds() + " s; " + String.join("; ", reasons));
+                        "no node has answered for " + PATIENCE.toSeconds() + " s; " + String.join("; ", reasons));
             }
             return found;
         }
