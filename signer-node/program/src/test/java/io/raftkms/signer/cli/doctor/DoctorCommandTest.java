@@ -17,13 +17,13 @@ import io.raftkms.signer.admin.report.ClusterReport;
 import io.raftkms.signer.admin.report.MemberFacts;
 import io.raftkms.signer.admin.report.MemberFactsBuilder;
 import io.raftkms.signer.admin.report.SampleStatus;
-import io.raftkms.signer.cli.options.NewClusterCommand;
 import io.raftkms.signer.config.ClusterSettings;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.config.ConfigurationFile;
 import io.raftkms.signer.config.ConfigurationReading;
 import io.raftkms.signer.home.keys.KeyInventory;
 import io.raftkms.signer.home.keys.PushedKeys;
+import io.raftkms.signer.operator.init.NewCluster;
 import io.raftkms.signer.program.AdminAnswers;
 import io.raftkms.signer.program.CommandRun;
 import io.raftkms.signer.program.Home;
@@ -259,7 +259,7 @@ class DoctorCommandTest {
     }
 
     private String publicKey() {
-        SecretSeed seed = NewClusterCommand.consensusKey(home.key());
+        SecretSeed seed = NewCluster.consensusKey(home.key());
         try {
             return HexFormat.of().formatHex(seed.ed25519PublicKey().bytes().toByteArray());
         } finally {
