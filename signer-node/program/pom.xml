@@ -192,7 +192,7 @@
       </dependencies>
     </profile>
     <profile>
-      <!-- mvn -DwithoutCloud -DskipTests -pl signer-node/cli -am package: the program without the libraries of AWS and Google. -->
+      <!-- mvn -DwithoutCloud -DskipTests -pl signer-node/program -am package: the program without the libraries of AWS and Google. -->
       <id>without-cloud</id>
       <activation>
         <property>

@@ -3,6 +3,7 @@ package io.raftkms.chaos.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkms.chaos.simulation.Simulation.History;
+import io.raftkms.testing.Effort;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * {@code -Draftkms.simulation.seed=N} it begins at that seed.
  */
 class MarkSimulationTest {
-    private static final int FIXED_SEEDS = 100;
+    private static final int FIXED_SEEDS = Effort.count(15, 100);
 
     private Fixtures fixtures;
 
@@ -72,8 +73,10 @@ class MarkSimulationTest {
                             + failed);
         }
         assertThat(reports).isEmpty();
-        assertThat(done).containsOnlyKeys(Action.values());
-        assertThat(events).containsOnlyKeys(Event.values());
+        if (Effort.isFull() || !duration.isZero()) {
+            assertThat(done).containsOnlyKeys(Action.values());
+            assertThat(events).containsOnlyKeys(Event.values());
+        }
     }
 
     @ParameterizedTest

@@ -13,9 +13,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
 class CommitNoticeTest {
     private static final Timeouts RARE_HEARTBEATS = new Timeouts(Duration.ofSeconds(2), Duration.ofMillis(2200));
     /** A member with these never stands for election in a test. */

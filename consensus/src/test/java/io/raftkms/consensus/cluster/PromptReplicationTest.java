@@ -12,10 +12,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Heartbeats would hide an entry that nobody sends, so the leader of this test sends none. */
+@Tag("slow")
 class PromptReplicationTest {
     private static final Timeouts FIRST_LEADER = new Timeouts(Duration.ofSeconds(2), Duration.ofMillis(2200));
     private static final Timeouts NO_HEARTBEATS = new Timeouts(Duration.ofMinutes(5), Duration.ofMinutes(10));

@@ -14,8 +14,10 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.ratis.thirdparty.io.grpc.ConnectivityState;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class RaftConnectionsTest extends OwnCluster {
     @BeforeEach
     void startThreeMembers() {

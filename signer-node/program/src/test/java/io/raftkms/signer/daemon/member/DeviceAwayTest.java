@@ -25,12 +25,14 @@ import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A member whose key is in a Vault that is away when the member starts, or takes over changed files. */
 @Timeout(value = 1, unit = TimeUnit.MINUTES)
+@Tag("slow")
 class DeviceAwayTest {
     private static final FakeService.Answer SEALED = new FakeService.Answer(503, "{\"errors\":[\"Vault is sealed\"]}");
     private static final FakeService.Answer DENIED = new FakeService.Answer(403, "{\"errors\":[]}");
