@@ -24,14 +24,12 @@ import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The leader of a forwarded vote dies after the commit and before its reply. */
-@Tag("lifecycle")
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
 class LeaderDeathTest {
     private static final Vote VOTE = Requests.prevote(5);
