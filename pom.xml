@@ -194,6 +194,12 @@
       </dependency>
       <dependency>
         <groupId>io.raftkms</groupId>
+        <artifactId>raftkms-simulator</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.raftkms</groupId>
         <artifactId>raftkms-signing</artifactId>
         <version>${project.version}</version>
         <type>test-jar</type>
