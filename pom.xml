@@ -604,8 +604,9 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- Assertions of tomlj fail for text that it then reports as wrong; members run without assertions. -->
-          <argLine>${raftkms.jvm.args} ${raftkms.test.compiler} ${raftkms.test.coverage} -XX:+UseSerialGC -da:org.tomlj...</argLine>
+          <!-- Assertions of tomlj fail for text that it then reports as wrong; members run without assertions.
+               Every module starts new processes, and verifying the same libraries in each takes a tenth of their time. -->
+          <argLine>${raftkms.jvm.args} ${raftkms.test.compiler} ${raftkms.test.coverage} -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -XX:+UseSerialGC -da:org.tomlj...</argLine>
           <!-- Members in tests mostly wait for each other: two classes at a time, each in a process of its own. With
                more than there are processors, elections miss their time. -->
           <forkCount>2</forkCount>

@@ -143,6 +143,15 @@
   </dependencies>
 
   <build>
+    <!-- The module has no other main files, and Maven warns of an empty jar. -->
+    <resources>
+      <resource>
+        <directory>.</directory>
+        <includes>
+          <include>README.md</include>
+        </includes>
+      </resource>
+    </resources>
     <plugins>
       <plugin>
         <!-- All of this module is test code: the scripts run it from the jar of its test classes, with target/lib beside it. -->

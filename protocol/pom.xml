@@ -50,6 +50,13 @@
       <artifactId>junit-platform-launcher</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- ArchUnit logs, and SLF4J warns if nobody listens. -->
+    <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-nop</artifactId>
+      <version>${slf4j.version}</version>
+      <scope>test</scope>
+    </dependency>
     <!-- Property tests of codecs. -->
     <dependency>
       <groupId>net.jqwik</groupId>

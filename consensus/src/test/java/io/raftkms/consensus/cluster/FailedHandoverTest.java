@@ -18,10 +18,12 @@ import org.apache.ratis.thirdparty.com.google.common.util.concurrent.MoreExecuto
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A busy machine can cause an election at any time, so each scene is repeated until it has run without one. */
+@Tag("slow")
 class FailedHandoverTest {
     private static final Duration LIMIT = Duration.ofSeconds(3);
 

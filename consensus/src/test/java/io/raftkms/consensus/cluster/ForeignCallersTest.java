@@ -65,9 +65,11 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
 class ForeignCallersTest {
     /** Refused calls end at once, so only a stalled machine can reach this deadline. */
     private static final Duration DEADLINE = Duration.ofSeconds(20);

@@ -13,9 +13,11 @@ import java.util.Optional;
 import org.apache.ratis.server.RaftServer;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
 class OneMemberTest {
     @AutoClose
     private RaftCluster cluster;

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Each refused start reports its fault and leaves nothing open. */
+@Tag("slow")
 class StartFaultsTest extends OwnCluster {
     private static final Duration HOUR = Duration.ofHours(1);
 

@@ -16,6 +16,7 @@ import io.raftkms.consensus.rule.RecentReservations;
 import io.raftkms.consensus.rule.Reservation;
 import io.raftkms.protocol.Sha256;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.testing.Effort;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -60,7 +61,7 @@ class SnapshotCodecTest {
 
     @Test
     void refusesEveryFlippedBit() {
-        for (int place = 0; place < BYTES.length; place++) {
+        for (int place = 0; place < BYTES.length; place += Effort.isFull() ? 1 : 9) {
             for (int bit = 0; bit < 8; bit++) {
                 byte[] damaged = BYTES.clone();
                 damaged[place] ^= (byte) (1 << bit);

@@ -12,12 +12,14 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 import io.raftkms.consensus.model.IntruderSpec.Event;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** What holds if partners give their signature shares before the commit, which safeguards that needs, and its limits. */
+@Tag("slow")
 class EarlyShareModelTest {
     private static final int MOST_STATES = 1_000_000;
     private static final String LOST = "A vote is lost";

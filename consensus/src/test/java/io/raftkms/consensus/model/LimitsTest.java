@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkms.consensus.model.Bounds.Option;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Cases that the promises do not cover, even with every safeguard in force. docs/internals/threat-model.md
  * describes the same limits.
  */
+@Tag("slow")
 class LimitsTest {
     private static final int MOST_STATES = 1_000_000;
 

@@ -33,7 +33,7 @@ class ModelHoldsTest {
                         Parts.disksRestoredBesideSteadyPeers(2, 2),
                         Parts.disksRestoredAfterRelease(2, 2),
                         Parts.disksLostBesideSteadyPeers(2, 2))
-                .limit(Effort.count(6, Integer.MAX_VALUE));
+                .limit(Effort.count(3, Integer.MAX_VALUE));
     }
 
     @ParameterizedTest

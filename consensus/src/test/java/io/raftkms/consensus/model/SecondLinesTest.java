@@ -10,9 +10,11 @@ import static io.raftkms.consensus.model.Safeguard.WATERMARK_COMPARED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Safeguards that back each other up, and the safeguards of the formation. */
+@Tag("slow")
 class SecondLinesTest {
     private static final int MOST_STATES = 1_000_000;
 

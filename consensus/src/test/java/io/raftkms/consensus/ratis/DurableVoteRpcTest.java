@@ -36,9 +36,11 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.util.TimeDuration;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
 class DurableVoteRpcTest {
     private static final RaftGroupId GROUP = RaftGroupId.valueOf(RatisLog.GROUP);
 

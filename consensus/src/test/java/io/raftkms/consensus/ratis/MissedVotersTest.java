@@ -12,10 +12,12 @@ import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.server.RaftServer;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The log of member a names a, b and c. Member d was added while a was away. */
+@Tag("slow")
 class MissedVotersTest {
     private static final MemberId D = MemberId.parse("d#000000000000000d");
     private static final GroupConfiguration NEWEST =

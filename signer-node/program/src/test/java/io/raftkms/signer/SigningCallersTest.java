@@ -10,12 +10,14 @@ import io.raftkms.signer.signing.keys.VerifiedKey;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Lists every class that can make a consensus key sign. A new caller could cause a double signature, so
  * have it reviewed, and explain it in docs/internals/threat-model.md.
  */
+@Tag("slow")
 class SigningCallersTest {
     @Test
     void onlyTheReleaseAndTheExportOfAMarkAskAVerifiedKey() {

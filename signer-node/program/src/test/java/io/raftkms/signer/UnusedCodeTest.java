@@ -11,6 +11,7 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine.Command;
 
@@ -18,6 +19,7 @@ import picocli.CommandLine.Command;
  * Finds constructors and methods of the product that no product code calls. If only tests need one, move it to a
  * builder or a fixture of the tests. Overriding methods and the accessors of records are not checked.
  */
+@Tag("slow")
 class UnusedCodeTest {
     private static final Set<String> EXCEPTIONS = Set.of(
             // Tests observe or control the inner state of a part through these.
@@ -43,9 +45,6 @@ class UnusedCodeTest {
             "RefusalReason.number()",
             "RefusalReason.ofNumber(int)",
             "SimulatedNode.keyType()",
-            // Shortcuts that nothing needs. Delete each one together with its line.
-            "GivenKey.whole(SecretSeed)",
-            "NewClusterCommand.consensusKey(Path)",
             // The page of messages is generated from it.
             "MessageCode.explanation()",
             // The harness and the mutants in chaos-tests call these.

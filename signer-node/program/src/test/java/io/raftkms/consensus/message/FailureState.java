@@ -6,10 +6,16 @@ import io.raftkms.signer.Project;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** A row of {@code states.md}, which describes the columns. */
 record FailureState(String documentedAt, String effect, String note, String tests) {
+    private static final Map<String, MessageCode> BY_CODE =
+            Stream.of(MessageCode.values()).collect(Collectors.toMap(MessageCode::code, message -> message));
+
     static List<FailureState> readAll() throws IOException {
         return Files.readAllLines(Project.root().resolve("signer-node/program/src/test/resources/states.md")).stream()
                 .filter(line -> line.startsWith("| "))
@@ -40,9 +46,7 @@ record FailureState(String documentedAt, String effect, String note, String test
     }
 
     static MessageCode code(String printed) {
-        return Stream.of(MessageCode.values())
-                .filter(message -> message.code().equals(printed))
-                .findFirst()
+        return Optional.ofNullable(BY_CODE.get(printed))
                 .orElseThrow(() -> new AssertionError("unknown message code " + printed));
     }
 }

@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -38,6 +39,7 @@ class DecodersTest {
 
     /** Finds every class that calls one of {@link Readers}. If a class is in neither list, it needs a decoder here. */
     @Test
+    @Tag("slow")
     void everyClassThatReadsForeignBytesHasADecoder() {
         Set<String> listed = Stream.concat(
                         Decoders.all().stream().map(Decoder::reads).flatMap(List::stream),

@@ -8,11 +8,13 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** If a thread dies, the process ends with the exit code for that kind of error. */
+@Tag("slow")
 class UncaughtErrorTest {
     @ParameterizedTest
     @CsvSource({"java.lang.IllegalStateException, 30, RK-3005", "java.lang.OutOfMemoryError, 31, RK-3101"})

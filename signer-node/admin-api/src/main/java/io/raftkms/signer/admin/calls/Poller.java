@@ -42,14 +42,14 @@ public record Poller(LongSupplier nanoTime, Sleep sleep) {
     /**
      * Sleeps.
      *
-     * @throws CommandException {@code NO_LEADER} if the thread is interrupted; it then stays interrupted
+     * @throws CommandException {@code OUTCOME_UNKNOWN} if the thread is interrupted; it then stays interrupted
      */
     public void pause(Duration time) {
         try {
             sleep.sleep(time);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new CommandException(MessageCode.NO_LEADER, "interrupted while waiting", e);
+            throw new CommandException(MessageCode.OUTCOME_UNKNOWN, "interrupted while waiting", e);
         }
     }
 

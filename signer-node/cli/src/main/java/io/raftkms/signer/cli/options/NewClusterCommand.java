@@ -4,7 +4,6 @@ import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.tls.RelayIdentity;
 import io.raftkms.protocol.ConsensusPublicKey;
-import io.raftkms.protocol.files.SecretSeed;
 import io.raftkms.signer.cli.console.BaseCommand;
 import io.raftkms.signer.cli.console.ResultOption;
 import io.raftkms.signer.config.ValidatorSettings;
@@ -230,9 +229,5 @@ public abstract class NewClusterCommand extends BaseCommand {
                 Optional.ofNullable(environment.path(key)),
                 threshold.split(environment.random()),
                 this::network);
-    }
-
-    public static SecretSeed consensusKey(Path file) {
-        return NewCluster.consensusKey(file);
     }
 }

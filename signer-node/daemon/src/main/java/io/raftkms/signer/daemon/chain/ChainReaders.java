@@ -40,8 +40,10 @@ public final class ChainReaders {
     }
 
     /**
-     * As {@link #reader(String, Duration)}, for reads that must agree with the validator's own node. It asks the nodes
-     * behind the relays first, even if the chain has addresses.
+     * A new reader, for reads that must agree with the validator's own node; empty if the chain has no RPC. It asks the
+     * nodes behind the relays first, even if the chain has addresses.
+     *
+     * @param limit for one call of one node
      */
     public Optional<ChainRpc> ownNodeFirst(String chainId, Duration limit) {
         return present(chainId).map(sources -> sources.ownNodeFirst(relayed, limit));

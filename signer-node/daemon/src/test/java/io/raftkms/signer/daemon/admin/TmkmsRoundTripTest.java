@@ -22,12 +22,13 @@ import io.raftkms.protocol.signbytes.SignBytes.Proposal;
 import io.raftkms.protocol.signbytes.SignBytes.Vote;
 import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.signer.FakeMember;
+import io.raftkms.signer.Project;
 import io.raftkms.signer.RecordedKey;
 import io.raftkms.signer.admin.api.EnrolmentReport;
 import io.raftkms.signer.admin.api.ExportRequest;
 import io.raftkms.signer.admin.api.ImportRequest;
 import io.raftkms.signer.marks.plan.ExitRule;
-import java.io.InputStream;
+import java.nio.file.Files;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -138,10 +139,10 @@ class TmkmsRoundTripTest {
     }
 
     private static byte[] vector(String name) throws Exception {
-        try (InputStream in = TmkmsRoundTripTest.class.getResourceAsStream(
-                "/io/raftkms/signer/fuzz/DecodersFuzzTestInputs/tmkmsState/" + name)) {
-            return in.readAllBytes();
-        }
+        return Files.readAllBytes(Project.root()
+                .resolve(
+                        "signer-node/program/src/test/resources/io/raftkms/signer/fuzz/DecodersFuzzTestInputs/tmkmsState")
+                .resolve(name));
     }
 
     private static HeightRoundStep after(HeightRoundStep at) {

@@ -24,6 +24,7 @@ import java.util.concurrent.Executor;
 import java.util.function.LongConsumer;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The leader's background work on a chain with an rpc address, and a node behind a relay. */
 @Timeout(60)
+@Tag("slow")
 class WitnessesTest {
     @AutoClose
     private final WatchedChain chain = new WatchedChain();

@@ -37,6 +37,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -118,6 +119,7 @@ class KeyReceiverTest {
     }
 
     @Test
+    @Tag("slow")
     void twoHundredEncryptedKeysAndSharesHaveTwoSaltsAndOpenWithOnePassphrase() throws Exception {
         Path passphrase = Files.writeString(home.resolve("pass"), "open sesame\r\n");
         Files.setPosixFilePermissions(passphrase, PosixFilePermissions.fromString("rw-------"));

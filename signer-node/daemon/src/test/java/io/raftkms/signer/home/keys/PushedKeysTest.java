@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -63,6 +64,7 @@ class PushedKeysTest {
     }
 
     @Test
+    @Tag("slow")
     void aFullStoreTakesAKeyAgainWhenAFileWasMovedOut() throws Exception {
         store.writer().store(key);
         Path first = store.keyFile(key.publicKey());

@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -149,6 +150,7 @@ class YubiHsmDeviceTest {
     }
 
     @Test
+    @Tag("slow")
     void hangingDeviceIsGivenUpSoonAfterTheDeadline() throws Exception {
         try (YubiHsmDevice device = device()) {
             device.open();
@@ -235,6 +237,7 @@ class YubiHsmDeviceTest {
     }
 
     @Test
+    @Tag("slow")
     void saysThatNoSessionIsFree() {
         for (int i = 0; i < 16; i++) {
             assertThat(device()).satisfies(YubiHsmDevice::open);

@@ -124,7 +124,7 @@ public final class DemoCluster implements AutoCloseable {
         while (true) {
             String leader = awaitLeader();
             try (AdminClient client = client(leader)) {
-                client.call(AdminRoute.INIT, new EnrolRequest(chainId, null, 1L, null, null, null));
+                client.call(AdminRoute.INIT, EnrolRequest.newChain(chainId, null, 1L));
                 return leader;
             } catch (CommandException failed) {
                 // Three members that start on one busy machine may hold more than one election. Repeating an equal

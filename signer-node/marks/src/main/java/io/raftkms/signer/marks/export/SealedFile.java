@@ -36,7 +36,12 @@ public final class SealedFile {
         return state.signBytes();
     }
 
-    /** As {@link #filePv}, in one of the formats of {@link ExportFormat#isNodeFile}. */
+    /**
+     * The file in one of the formats of {@link ExportFormat#isNodeFile}. If it does not contain the bytes, a node signs
+     * nothing at that position.
+     *
+     * @param signature signature of {@link #signBytes}; must be present exactly if they are
+     */
     public byte[] nodeFile(ExportFormat format, Optional<ByteString> signature) {
         if (signature.isPresent() != signBytes().isPresent()) {
             throw new IllegalArgumentException("sign bytes and their signature must be exported together");

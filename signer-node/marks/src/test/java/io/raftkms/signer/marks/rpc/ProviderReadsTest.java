@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The first reads of a new reader, as a command makes them, behind a provider's proxy. */
 @Timeout(60)
+@Tag("slow")
 class ProviderReadsTest {
     private static final String CHAIN = "chain-1";
     private static final String OWN = "AB".repeat(20);

@@ -77,11 +77,6 @@ public final class GivenKey implements AutoCloseable {
         return typed;
     }
 
-    /** @param seed belongs to the result */
-    public static GivenKey whole(SecretSeed seed) {
-        return whole(seed, null);
-    }
-
     /**
      * @param seed belongs to the result
      * @param threshold null unless the key is to be split

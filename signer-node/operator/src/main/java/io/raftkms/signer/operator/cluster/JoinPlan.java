@@ -16,8 +16,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The next step of adding or replacing a member, from the status and the leader's verdict on the removal. Nothing is stored between two runs,
- * so an interrupted command is simply run again, on any member with keys. The first row that matches decides.
+ * The next step of adding or replacing a member, from the status and the leader's verdict on the removal. Nothing is
+ * stored between two runs, so an interrupted command is simply run again, on any member with keys. The first row that
+ * matches decides.
  *
  * <table>
  *   <caption>The next step</caption>
@@ -152,8 +153,10 @@ final class JoinPlan {
             if (old.isPresent()) {
                 leaderJudges = leader.require(
                         new RemoveMemberRequest(old.get().name(), null, goal.allowNoSpare(), newcomer), report);
-            } else if (signs) {
-                SpareShares.requireDealers(report, Optional.empty(), newcomer);
+            }
+            if (signs) {
+                // The consents are planned from this member's view, so that view must show the dealers too.
+                SpareShares.requireDealers(report, goal.old().filter(name -> old.isPresent()), newcomer);
             }
             return signs ? shares.obstacle() : Optional.empty();
         } catch (CommandException refused) {

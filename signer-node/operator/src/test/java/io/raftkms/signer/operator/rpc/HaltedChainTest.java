@@ -15,6 +15,7 @@ import java.time.ZoneOffset;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -64,6 +65,7 @@ class HaltedChainTest {
     }
 
     @Test
+    @Tag("slow")
     void haltIsFoundOnceTheNewestBlockIsLate() {
         node.times(100, FakeNode.GENESIS.plusSeconds(100), Duration.ofMillis(1));
 

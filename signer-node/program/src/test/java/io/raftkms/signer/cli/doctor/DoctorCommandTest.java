@@ -43,6 +43,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -147,6 +148,7 @@ class DoctorCommandTest {
 
     /** Its system accepts connections, so this looked like a wrong certificate. */
     @Test
+    @Tag("slow")
     void frozenMemberIsToldFromAWrongCertificate() throws IOException {
         try (ServerSocketChannel raft = listening();
                 ServerSocketChannel peer = listening()) {

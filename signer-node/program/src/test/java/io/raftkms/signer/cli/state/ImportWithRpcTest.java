@@ -29,12 +29,14 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code state import --rpc}: nobody signs now, but the chain has signatures of the key up to block 90. */
 @Timeout(value = 1, unit = TimeUnit.MINUTES)
+@Tag("slow")
 class ImportWithRpcTest {
     private final RecordedKey key = new RecordedKey(1);
 

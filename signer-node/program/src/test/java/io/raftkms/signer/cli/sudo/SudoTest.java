@@ -16,10 +16,12 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The program as a process of root, on the home of another user. */
+@Tag("slow")
 class SudoTest {
     private static final int OWNER = 60_001;
     private static final int CALLER = 60_002;

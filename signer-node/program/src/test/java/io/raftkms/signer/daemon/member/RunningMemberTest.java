@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** How a real member starts and stops. */
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
+@Tag("slow")
 class RunningMemberTest {
     private static final double SIGNATURES_PER_SECOND = 50;
     private static final long HEIGHTS = 30;

@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,6 +37,7 @@ import picocli.CommandLine;
 
 /** Commands that act as a validator node; links of a member dial them. */
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
+@Tag("slow")
 class ConformanceCommandTest {
     @AutoClose
     private final LinkFixture fixture = new LinkFixture();

@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * here; {@code chaos-tests/suites/hosts} has real hosts.
  */
 @EnabledOnOs(OS.LINUX)
+@Tag("slow")
 class HostScriptsTest {
     /** Notes each step as "NAME STEP", with "spent" once the original cannot start, and answers from files. */
     private static final String SSH = """

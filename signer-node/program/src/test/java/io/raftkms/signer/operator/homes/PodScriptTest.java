@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The readiness probe of {@code member.sh}, with its paths in a temporary directory. A script plays the program. */
 @EnabledOnOs(OS.LINUX)
+@Tag("slow")
 class PodScriptTest {
     private static final String PROGRAM = """
             #!/bin/sh

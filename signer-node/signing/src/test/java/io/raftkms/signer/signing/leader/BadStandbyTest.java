@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Measures what a bad standby costs. The chain has 5 s blocks, and the validator proposes every fifth. Alone, the healthy
  * node gets 12 proposals and 120 votes signed in 60 heights.
  */
+@Tag("slow")
 class BadStandbyTest {
     private static final int HEIGHTS = 60;
     private static final long BLOCK_MS = 5_000;

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** A pair of nonces that is used twice gives a share away. Each way to that is compiled in, and {@link NonceProbe} must find it. */
 @Timeout(300)
+@Tag("slow")
 class NonceVariantsTest {
     private static final Path SOURCES = Path.of("src/main/java/io/raftkms/signer/signing/threshold");
     private static final String SEEDED =
