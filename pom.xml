@@ -605,8 +605,9 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <!-- Assertions of tomlj fail for text that it then reports as wrong; members run without assertions.
-               Every module starts new processes, and verifying the same libraries in each takes a tenth of their time. -->
-          <argLine>${raftkms.jvm.args} ${raftkms.test.compiler} ${raftkms.test.coverage} -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -XX:+UseSerialGC -da:org.tomlj...</argLine>
+               Every module starts new processes, and verifying the same libraries in each is a waste. The JVM would
+               warn of Jazzer's boot class path. -->
+          <argLine>${raftkms.jvm.args} ${raftkms.test.compiler} ${raftkms.test.coverage} -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -XX:-PrintWarnings -XX:+UseSerialGC -da:org.tomlj...</argLine>
           <!-- Members in tests mostly wait for each other: two classes at a time, each in a process of its own. With
                more than there are processors, elections miss their time. -->
           <forkCount>2</forkCount>
@@ -618,6 +619,8 @@
             <!-- Without the 0, Maven takes the placeholder for a property of its own, and leaves it empty. -->
             <raftkms.test.fork>0${surefire.forkNumber}</raftkms.test.fork>
             <raftkms.excluded.groups>${raftkms.excluded.groups}</raftkms.excluded.groups>
+            <!-- Otherwise both processes write the same file. -->
+            <jqwik.database>target/jqwik-0${surefire.forkNumber}</jqwik.database>
             <raftkms.test.quiet>${raftkms.test.quiet}</raftkms.test.quiet>
           </systemPropertyVariables>
           <printSummary>${raftkms.test.loud}</printSummary>

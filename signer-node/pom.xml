@@ -32,12 +32,6 @@
   </modules>
 
   <dependencies>
-    <!-- Property tests. -->
-    <dependency>
-      <groupId>net.jqwik</groupId>
-      <artifactId>jqwik</artifactId>
-      <scope>test</scope>
-    </dependency>
     <!-- Waiting for links and elections in tests without sleeps. -->
     <dependency>
       <groupId>org.awaitility</groupId>
@@ -80,5 +74,19 @@
         </plugin>
       </plugins>
     </pluginManagement>
+    <plugins>
+      <plugin>
+        <!-- This pom itself has no tests. -->
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <inherited>false</inherited>
+        <executions>
+          <execution>
+            <id>fixtures</id>
+            <phase>none</phase>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
   </build>
 </project>

@@ -16,6 +16,7 @@
   <properties>
     <!-- Where the program is put together: its jar, lib/, native/ and dist/. -->
     <raftkms.program>${project.basedir}/../target</raftkms.program>
+    <raftkms.javac.fork>true</raftkms.javac.fork>
   </properties>
 
   <dependencies>
@@ -104,12 +105,19 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
-        <configuration>
-          <!-- Only sun.misc.Signal can receive SIGHUP, and no annotation suppresses javac's warning about it. -->
-          <compilerArgs combine.children="append">
-            <arg>-XDignore.symbol.file</arg>
-          </compilerArgs>
-        </configuration>
+        <executions>
+          <execution>
+            <!-- Only sun.misc.Signal can receive SIGHUP. No annotation suppresses the warning about it, and this option
+                 works only in a compiler with its own process. -->
+            <id>default-compile</id>
+            <configuration>
+              <fork>${raftkms.javac.fork}</fork>
+              <compilerArgs combine.children="append">
+                <arg>-XDignore.symbol.file</arg>
+              </compilerArgs>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -239,6 +247,10 @@
     <profile>
       <!-- The other half is in the parent. -->
       <id>lint</id>
+      <properties>
+        <!-- Error Prone needs the options in .mvn/jvm.config. -->
+        <raftkms.javac.fork>false</raftkms.javac.fork>
+      </properties>
       <build>
         <plugins>
           <plugin>

@@ -69,6 +69,12 @@
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
+    <!-- Property tests. -->
+    <dependency>
+      <groupId>net.jqwik</groupId>
+      <artifactId>jqwik</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

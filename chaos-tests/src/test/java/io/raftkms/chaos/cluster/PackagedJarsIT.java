@@ -12,7 +12,7 @@ class PackagedJarsIT {
     @Test
     void noneIsSignedAndMultiReleaseJarsStayMultiRelease() throws IOException {
         int severalVersions = 0;
-        for (Path file : Program.find().jars()) {
+        for (Path file : Program.of(Path.of(System.getProperty("raftkms.home"))).jars()) {
             try (JarFile jar = new JarFile(file.toFile())) {
                 assertThat(jar.stream().map(entry -> entry.getName()))
                         .as(file.toString())

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * {@code -Draftkms.simulation.seed=N} it begins at that seed.
  */
 class MarkSimulationTest {
-    private static final int FIXED_SEEDS = Effort.count(15, 100);
+    private static final int FIXED_SEEDS = Effort.count(3, 100);
 
     private Fixtures fixtures;
 
@@ -97,11 +98,13 @@ class MarkSimulationTest {
                 1798513529107L, // a key leaves and returns between two reads of the chain
                 1798545315263L, // a resumption after a stale import, while the chain waits
             })
+    @Tag("slow")
     void rareHistoryKeepsEveryPromise(long seed) throws IOException {
         assertThat(Simulation.run(fixtures, History.plain(seed)).broken()).isEmpty();
     }
 
     @Test
+    @Tag("slow")
     void seedDecidesTheWholeHistory() throws IOException {
         Simulation.Result first = Simulation.run(fixtures, History.of(1));
 

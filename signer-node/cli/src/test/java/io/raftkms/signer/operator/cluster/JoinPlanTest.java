@@ -116,8 +116,13 @@ class JoinPlanTest {
     }
 
     @Test
-    void onlyTheLeadersVerdictCounts() {
-        assertThat(beforeAdding("a b:down c", request -> {})).isEqualTo("add");
+    void consentsArePlannedOnlyFromAViewThatShowsTheDealers() {
+        assertThat(beforeAdding("a b:down c", request -> {})).isEqualTo("wait SHARES_TOO_FEW");
+    }
+
+    @Test
+    void theLeaderDecidesAboutTheRemoval() {
+        assertThat(beforeAdding("a b c", request -> {})).isEqualTo("add");
         assertThat(beforeAdding("a b c", refusing(MessageCode.SHARES_TOO_FEW))).isEqualTo("wait SHARES_TOO_FEW");
         assertThat(beforeAdding("a b c", refusing(MessageCode.OUTCOME_UNKNOWN))).isEqualTo("wait OUTCOME_UNKNOWN");
     }

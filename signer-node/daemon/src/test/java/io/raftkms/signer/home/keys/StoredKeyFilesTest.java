@@ -179,6 +179,8 @@ class StoredKeyFilesTest {
         deletion(configuration).carryOut();
 
         assertThat(linked).hasBinaryContent(content);
+        // JUnit warns of a link that leaves its temporary directory.
+        Files.delete(home.resolve("node"));
     }
 
     @Test

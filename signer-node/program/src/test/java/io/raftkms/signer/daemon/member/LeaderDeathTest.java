@@ -13,6 +13,7 @@ import io.raftkms.protocol.signbytes.SignBytes.Vote;
 import io.raftkms.signer.signing.leader.ForwardedReplies;
 import io.raftkms.signer.signing.leader.Requests;
 import io.raftkms.signer.signing.leader.SignatureResult;
+import io.raftkms.testing.Effort;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
@@ -27,7 +29,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** The leader of a forwarded vote dies after the commit and before its reply. */
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
@@ -51,8 +53,12 @@ class LeaderDeathTest {
         assertThat(members).flatExtracting(one -> one.faults).isEmpty();
     }
 
+    static Stream<Boolean> successors() {
+        return Stream.of(false, true).limit(Effort.count(1, 2));
+    }
+
     @ParameterizedTest(name = "who forwarded leads next: {0}")
-    @ValueSource(booleans = {false, true})
+    @MethodSource("successors")
     void isAnsweredByTheNextLeaderWithTheSignatureThatWasNeverSent(boolean forwarderLeadsNext) {
         ForwardingMember leader = enrol();
         ForwardingMember forwarder = others(leader).get(0);

@@ -31,10 +31,12 @@ import java.util.Optional;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Which servers get the token. */
+@Tag("slow")
 class VaultTrustTest {
     private static final Duration YEAR = Duration.ofDays(365);
     private static final char[] NO_PASSWORD = {};
