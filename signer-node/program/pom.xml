@@ -112,6 +112,7 @@
             <id>default-compile</id>
             <configuration>
               <fork>${raftkms.javac.fork}</fork>
+              <executable>${java.home}/bin/javac</executable>
               <compilerArgs combine.children="append">
                 <arg>-XDignore.symbol.file</arg>
               </compilerArgs>

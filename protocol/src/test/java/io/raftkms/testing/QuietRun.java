@@ -92,14 +92,15 @@ public final class QuietRun implements TestExecutionListener {
         void end() {
             System.setOut(out);
             System.setErr(err);
-            out.printf(
+            // In one piece, because another process prints to the same console.
+            out.println(String.format(
                     Locale.ROOT,
-                    "%-6s %4d tests %5.1f s  %s%s%n",
+                    "%-6s %4d tests %5.1f s  %s%s",
                     failed == 0 ? "ok" : "FAILED",
                     passed + failed,
                     Duration.ofNanos(System.nanoTime() - began).toMillis() / 1000.0,
                     name,
-                    skipped == 0 ? "" : " (" + skipped + " skipped)");
+                    skipped == 0 ? "" : " (" + skipped + " skipped)"));
         }
     }
 
