@@ -3,11 +3,10 @@ package io.raftkms.consensus.tls;
 import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.message.Remedy;
+import io.raftkms.protocol.files.PemBlocks;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -20,15 +19,14 @@ import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.Arrays;
-import java.util.Base64;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** Reads certificates and private keys from PEM files. */
 public final class PemFiles {
-    private static final Pattern KEY =
-            Pattern.compile("-----BEGIN PRIVATE KEY-----([A-Za-z0-9+/=\\s]+)-----END PRIVATE KEY-----");
+    private static final PemBlocks KEYS = new PemBlocks("key", "PRIVATE KEY");
+    private static final PemBlocks CERTIFICATES =
+            new PemBlocks("certificate", "CERTIFICATE", "X509 CERTIFICATE", "TRUSTED CERTIFICATE", "PKCS7", "CMS");
+    private static final byte ASN1_SEQUENCE = 0x30;
     /** The maximum file size. A chain of a few certificates needs only a few kilobytes. */
     private static final int MAX_BYTES = 256 * 1024;
 
@@ -43,16 +41,62 @@ public final class PemFiles {
     /** Like {@link #certificates(Path)}, for a file that has already been read. */
     public static List<X509Certificate> certificates(Path file, byte[] pem) throws MemberFaultException {
         try {
-            List<X509Certificate> chain =
-                    CertificateFactory.getInstance("X.509").generateCertificates(new ByteArrayInputStream(pem)).stream()
-                            .map(X509Certificate.class::cast)
-                            .toList();
+            List<X509Certificate> chain = certificatesIn(pem);
             if (chain.isEmpty()) {
                 throw invalid(file, "holds no certificate", null);
             }
             return chain;
+        } catch (IllegalArgumentException e) {
+            throw invalid(file, "holds " + e.getMessage(), e);
+        }
+    }
+
+    /**
+     * Every certificate in PEM text or in binary DER, in order; empty if there is none.
+     *
+     * @throws IllegalArgumentException with words that can follow "holds", if any certificate is damaged
+     */
+    public static List<X509Certificate> certificatesIn(byte[] saved) {
+        List<byte[]> blocks = CERTIFICATES.in(saved);
+        // No text begins like a long sequence, because the second byte is not valid UTF-8.
+        if (blocks.isEmpty() && saved.length > 1 && saved[0] == ASN1_SEQUENCE && saved[1] < 0) {
+            CERTIFICATES.requireShallow(saved);
+            blocks = List.of(saved);
+        }
+        return blocks.stream().flatMap(block -> parsed(block).stream()).toList();
+    }
+
+    private static List<X509Certificate> parsed(byte[] asn1) {
+        try {
+            // Java would search any other bytes for PEM text.
+            if (asn1.length == 0 || asn1[0] != ASN1_SEQUENCE) {
+                throw new CertificateException("not an ASN.1 sequence");
+            }
+            List<X509Certificate> found =
+                    CertificateFactory.getInstance("X.509")
+                            .generateCertificates(new ByteArrayInputStream(asn1))
+                            .stream()
+                            .map(X509Certificate.class::cast)
+                            .toList();
+            requireNoRest(asn1, found);
+            return found;
         } catch (CertificateException e) {
-            throw invalid(file, "is not a PEM file of certificates", e);
+            throw new IllegalArgumentException("a damaged certificate: a part of it is missing or has changed", e);
+        }
+    }
+
+    /** Java ignores what follows the certificates, which may be the rest of another one. PKCS#7 has a frame of its own. */
+    private static void requireNoRest(byte[] asn1, List<X509Certificate> found) throws CertificateException {
+        int at = 0;
+        for (X509Certificate certificate : found) {
+            byte[] encoded = certificate.getEncoded();
+            if (!Arrays.equals(encoded, 0, encoded.length, asn1, at, Math.min(asn1.length, at + encoded.length))) {
+                return;
+            }
+            at += encoded.length;
+        }
+        if (asn1.length - at > "\r\n".length()) {
+            throw new CertificateException("more bytes follow the certificate");
         }
     }
 
@@ -72,18 +116,17 @@ public final class PemFiles {
      * @param pem the file's content; the caller is responsible for wiping it
      */
     public static PrivateKey privateKey(Path file, byte[] pem) throws MemberFaultException {
-        byte[] encoded = new byte[0];
+        List<byte[]> keys = List.of();
         try {
-            Matcher matcher = KEY.matcher(StandardCharsets.US_ASCII.decode(ByteBuffer.wrap(pem)));
-            if (!matcher.find()) {
+            keys = KEYS.in(pem);
+            if (keys.isEmpty()) {
                 throw invalid(file, "holds no unencrypted PKCS#8 key (BEGIN PRIVATE KEY)", null);
             }
-            encoded = Base64.getMimeDecoder().decode(matcher.group(1));
-            return decode(file, encoded);
+            return decode(file, keys.get(0));
         } catch (IllegalArgumentException e) {
-            throw invalid(file, "contains invalid base64", e);
+            throw invalid(file, "holds " + e.getMessage(), e);
         } finally {
-            Arrays.fill(encoded, (byte) 0);
+            keys.forEach(key -> Arrays.fill(key, (byte) 0));
         }
     }
 

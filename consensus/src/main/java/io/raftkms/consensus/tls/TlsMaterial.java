@@ -5,11 +5,11 @@ import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.message.Remedy;
+import io.raftkms.consensus.storage.SavedFile;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -375,9 +375,8 @@ record TlsMaterial(
             }
             Set<BigInteger> serials = new HashSet<>();
             int number = 0;
-            for (String line : lines(file)) {
+            for (String text : lines(file)) {
                 number++;
-                String text = line.strip();
                 if (!text.isEmpty() && !text.startsWith("#")) {
                     serials.add(serial(file, number, text.split("\\s", 2)[0]));
                 }
@@ -402,7 +401,7 @@ record TlsMaterial(
                 if (Files.size(file) > MAX_BYTES) {
                     throw invalid(file, "is larger than " + MAX_BYTES + " bytes", null);
                 }
-                return Files.readAllLines(file, StandardCharsets.UTF_8);
+                return SavedFile.lines(file);
             } catch (IOException e) {
                 throw invalid(file, "cannot be read: " + e.getMessage(), e);
             }

@@ -57,15 +57,17 @@ import org.bouncycastle.crypto.params.ParametersWithIV;
  * @param publicKey empty for a file written by OpenSSL
  */
 public record EncryptedKeyFile(ScryptAes encryption, ByteString ciphertext, Optional<ConsensusPublicKey> publicKey) {
-    private static final String BEGIN = "-----BEGIN ENCRYPTED PRIVATE KEY-----";
-    private static final String END = "-----END ENCRYPTED PRIVATE KEY-----";
+    private static final String LABEL = "ENCRYPTED PRIVATE KEY";
+    private static final String BEGIN = "-----BEGIN " + LABEL + "-----";
+    private static final String END = "-----END " + LABEL + "-----";
     private static final String PUBLIC_KEY = "Public key: ";
-    private static final Pattern PUBLIC_KEY_LINE = Pattern.compile("(?m)^" + PUBLIC_KEY + "((?:\\w+:)?)(\\S*)\\s*$");
+    private static final Pattern PUBLIC_KEY_LINE = Pattern.compile(PUBLIC_KEY + "((?:\\w+:)?)([^\\s\\\\]*)");
+    private static final PemBlocks BLOCKS = new PemBlocks("key", LABEL);
     private static final int LINE = 64;
 
     /** Returns whether the content looks like an encrypted key, even if it is damaged. */
     public static boolean isEncryptedKey(byte[] content) {
-        return ForeignText.indexOf(content, BEGIN.getBytes(StandardCharsets.US_ASCII)) >= 0;
+        return ForeignText.indexOf(content, ("BEGIN " + LABEL).getBytes(StandardCharsets.US_ASCII)) >= 0;
     }
 
     /** Encrypts a key. The caller keeps ownership of the key. */
@@ -97,19 +99,7 @@ public record EncryptedKeyFile(ScryptAes encryption, ByteString ciphertext, Opti
      */
     public static EncryptedKeyFile parse(byte[] content) throws FileFormatException {
         FileKind.ENCRYPTED_KEY.check(content);
-        String text = new String(content, StandardCharsets.ISO_8859_1);
-        int begin = text.indexOf(BEGIN);
-        if (begin < 0) {
-            throw damaged("a file without an encrypted key");
-        }
-        int body = begin + BEGIN.length();
-        // Search after the BEGIN line, because the BEGIN and END lines could overlap in their dashes.
-        int end = text.indexOf(END, body);
-        if (end < 0) {
-            throw damaged("a truncated file");
-        }
-        String base64 = text.substring(body, end).replaceAll("\\s", "");
-        byte[] der = decoded(base64);
+        byte[] der = firstBlock(content);
         try {
             EncryptedPrivateKeyInfo info = EncryptedPrivateKeyInfo.getInstance(ASN1Primitive.fromByteArray(der));
             ScryptAes encryption = ScryptAes.of(info.getEncryptionAlgorithm());
@@ -117,15 +107,25 @@ public record EncryptedKeyFile(ScryptAes encryption, ByteString ciphertext, Opti
             if (ciphertext.isEmpty() || ciphertext.size() % ScryptAes.BLOCK != 0) {
                 throw damaged("a truncated key");
             }
-            return new EncryptedKeyFile(encryption, ciphertext, publicKey(text.substring(0, begin)));
+            return new EncryptedKeyFile(encryption, ciphertext, publicKey(SavedText.lenientText(content)));
         } catch (IOException | RuntimeException e) {
             // Bouncy Castle has no specific exception for input that it cannot parse.
             throw damaged("damaged content inside the base64 text");
         }
     }
 
-    private static Optional<ConsensusPublicKey> publicKey(String head) throws FileFormatException {
-        Matcher line = PUBLIC_KEY_LINE.matcher(head);
+    private static byte[] firstBlock(byte[] content) throws FileFormatException {
+        try {
+            return BLOCKS.in(content).stream()
+                    .findFirst()
+                    .orElseThrow(() -> damaged("a file without an encrypted key"));
+        } catch (IllegalArgumentException e) {
+            throw damaged(e.getMessage());
+        }
+    }
+
+    private static Optional<ConsensusPublicKey> publicKey(String text) throws FileFormatException {
+        Matcher line = PUBLIC_KEY_LINE.matcher(text).region(0, Math.max(0, text.indexOf(LABEL)));
         if (!line.find()) {
             return Optional.empty();
         }

@@ -82,7 +82,7 @@ public final class ChainsFile {
 
     /** @throws CommandException with every problem of the file, and its line and column */
     public static List<Chain> read(Path file) {
-        ConfigurationReading reading = ConfigurationFile.readImported(file, ChainsFile::tables);
+        ConfigurationReading reading = ConfigurationFile.read(file, ChainsFile::tables);
         if (reading instanceof ConfigurationReading.OfChains valid) {
             return valid.chains();
         }

@@ -2,15 +2,14 @@ package io.raftkms.signer.config;
 
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.message.Remedy;
+import io.raftkms.consensus.storage.SavedFile;
+import io.raftkms.protocol.files.SavedText;
 import io.raftkms.signer.config.ConfigurationReading.Problem;
 import io.raftkms.signer.config.ConfigurationReading.Spot;
 import io.raftkms.signer.config.Section.Reading;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
-import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -19,6 +18,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.tomlj.Toml;
@@ -30,9 +30,8 @@ import org.tomlj.TomlTable;
 public final class ConfigurationFile {
     static final TomlTable EMPTY = Toml.parse("");
 
-    private static final int MAX_BYTES = 1 << 20;
+    private static final int MAX_BYTES = SavedFile.MAX_BYTES;
     private static final Pattern QUOTED = Pattern.compile("^Unexpected '.{2,}',(?= expected )", Pattern.DOTALL);
-    private static final char BYTE_ORDER_MARK = '\uFEFF';
 
     private ConfigurationFile() {}
 
@@ -52,18 +51,7 @@ public final class ConfigurationFile {
                 given, (toml, reading) -> toml.contains("relay") ? ofRelay(toml, reading) : ofMember(toml, reading));
     }
 
-    /** Commands copy the files of members and relays as UTF-8, so these files may have no other encoding. */
-    private static ConfigurationReading read(Path given, BiFunction<TomlTable, Reading, ConfigurationReading> tables) {
-        return read(given, false, tables);
-    }
-
-    /** For a file that is only imported, and may therefore be UTF-16 too. */
-    static ConfigurationReading readImported(Path given, BiFunction<TomlTable, Reading, ConfigurationReading> tables) {
-        return read(given, true, tables);
-    }
-
-    private static ConfigurationReading read(
-            Path given, boolean imported, BiFunction<TomlTable, Reading, ConfigurationReading> tables) {
+    static ConfigurationReading read(Path given, BiFunction<TomlTable, Reading, ConfigurationReading> tables) {
         Path file = given.toAbsolutePath().normalize();
         if (Files.isDirectory(file)) {
             return unreadable(file + " is a directory; " + meantBy(file));
@@ -76,10 +64,10 @@ public final class ConfigurationFile {
             if (bytes.length > MAX_BYTES) {
                 return unreadable(file + " is larger than " + MAX_BYTES + " bytes, the limit for a configuration file");
             }
-            String text = text(bytes, imported ? encoding(bytes) : StandardCharsets.UTF_8);
-            int tooDeep = Nesting.tooDeepAt(text);
-            if (tooDeep >= 0) {
-                return nestedTooDeep(text, tooDeep);
+            String text = SavedText.text(bytes);
+            Optional<ConfigurationReading> excess = beyondLimits(text);
+            if (excess.isPresent()) {
+                return excess.get();
             }
             TomlParseResult toml = Toml.parse(text);
             if (!toml.hasErrors() && toml.isEmpty()) {
@@ -89,7 +77,7 @@ public final class ConfigurationFile {
         } catch (NoSuchFileException e) {
             return invalid(MessageCode.CONFIGURATION_MISSING, file + " does not exist");
         } catch (CharacterCodingException e) {
-            return unreadable(file + " is not UTF-8 text");
+            return unreadable(file + " is not UTF-8 or UTF-16 text");
         } catch (IOException e) {
             return unreadable(file + " cannot be read: " + reason(e));
         }
@@ -102,28 +90,6 @@ public final class ConfigurationFile {
         return files.isEmpty()
                 ? "it contains no " + String.join(" or ", ConfigurationLocation.NAMES)
                 : "did you mean " + files.stream().map(Path::toString).collect(Collectors.joining(" or ")) + "?";
-    }
-
-    /** Decodes text as editors save it: UTF-8 or UTF-16, with or without a byte order mark. */
-    public static String text(byte[] bytes) throws CharacterCodingException {
-        return text(bytes, encoding(bytes));
-    }
-
-    private static String text(byte[] bytes, Charset encoding) throws CharacterCodingException {
-        String text = encoding.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
-        return text.indexOf(BYTE_ORDER_MARK) == 0 ? text.substring(1) : text;
-    }
-
-    /** Without a mark, a configuration begins with an ASCII character. */
-    private static Charset encoding(byte[] bytes) {
-        int first = bytes.length < 2 ? 0 : ByteBuffer.wrap(bytes).getChar();
-        int swapped = Character.reverseBytes((char) first);
-        if (first == BYTE_ORDER_MARK || (first > 0 && first < 0x80)) {
-            return StandardCharsets.UTF_16BE;
-        }
-        return swapped == BYTE_ORDER_MARK || (swapped > 0 && swapped < 0x80)
-                ? StandardCharsets.UTF_16LE
-                : StandardCharsets.UTF_8;
     }
 
     private static String reason(IOException failure) {
@@ -140,17 +106,25 @@ public final class ConfigurationFile {
      * @param file absolute path of the file: relative paths in the text start at its directory
      */
     public static ConfigurationReading parse(String text, Path file) {
-        int tooDeep = Nesting.tooDeepAt(text);
-        return tooDeep >= 0
-                ? nestedTooDeep(text, tooDeep)
-                : reading(Toml.parse(text), text, file, ConfigurationFile::ofMember);
+        return beyondLimits(text).orElseGet(() -> reading(Toml.parse(text), text, file, ConfigurationFile::ofMember));
     }
 
-    private static ConfigurationReading nestedTooDeep(String text, int at) {
+    private static Optional<ConfigurationReading> beyondLimits(String text) {
+        int tooDeep = Nesting.tooDeepAt(text);
+        if (tooDeep >= 0) {
+            return Optional.of(
+                    stopAt(text, tooDeep, "brackets are nested more than " + Nesting.LIMIT + " levels deep"));
+        }
+        int tooWide = Nesting.tooWideAt(text);
+        return tooWide < 0
+                ? Optional.empty()
+                : Optional.of(stopAt(text, tooWide, "the file has too many settings and values to be a configuration"));
+    }
+
+    private static ConfigurationReading stopAt(String text, int at, String limit) {
         String before = text.substring(0, at);
         int line = 1 + (int) before.chars().filter(c -> c == '\n').count();
         Spot spot = new Spot(line, at - before.lastIndexOf('\n'));
-        String limit = "brackets are nested more than " + Nesting.LIMIT + " levels deep";
         return new ConfigurationReading.Invalid(List.of(new Problem(spot, MessageCode.CONFIGURATION_SYNTAX, limit)));
     }
 
@@ -217,12 +191,18 @@ public final class ConfigurationFile {
     }
 
     /**
-     * Measures how deep the brackets and braces of a TOML text are nested. The parser's time and stack grow with the depth,
-     * and a configuration needs a depth of three.
+     * Measures how deep the brackets and braces of a TOML text are nested, and how many tokens it has. The parser's time
+     * and stack grow with the depth, and its heap with the tokens. A configuration needs a depth of three.
      */
     static final class Nesting {
         /** Text that is nested deeper than this is not parsed. */
         static final int LIMIT = 32;
+
+        /** The parser needs up to 1 KB of the heap for a token. A chain has about 70, and a cluster at most 1,024 chains. */
+        static final int MAX_TOKENS = 100_000;
+
+        /** A key is one token. Elsewhere, each letter may be a token of its own. */
+        private static final Pattern WORD = Pattern.compile("[a-z_]{1,32}+(?= ?=)|[A-Za-z0-9_]{1,4}");
 
         private Nesting() {}
 
@@ -252,6 +232,40 @@ public final class ConfigurationFile {
                 }
             }
             return -1;
+        }
+
+        /** The position at which the text exceeds {@link #MAX_TOKENS}, -1 if it does not. */
+        static int tooWideAt(String text) {
+            Matcher word = WORD.matcher(text);
+            int tokens = 0;
+            int at = 0;
+            while (at < text.length()) {
+                char c = text.charAt(at);
+                int end = at + 1;
+                if (c == '#') {
+                    end = endOfLine(text, at);
+                } else if (c == '"' || c == '\'') {
+                    end = Math.min(text.length(), endOfString(text, at));
+                } else if (word.region(at, text.length()).lookingAt()) {
+                    end = word.end();
+                }
+                tokens += c == ' ' || c == '\t' ? 0 : 1 + breaks(text, at + 1, end - 1);
+                if (tokens > MAX_TOKENS) {
+                    return at;
+                }
+                at = end;
+            }
+            return -1;
+        }
+
+        /** The characters inside a string or comment at which the parser begins a new token. */
+        private static int breaks(String text, int from, int to) {
+            int breaks = 0;
+            for (int at = from; at < to; at++) {
+                char c = text.charAt(at);
+                breaks += Character.isISOControl(c) || c == '\\' || c == '"' || c == '\'' ? 1 : 0;
+            }
+            return breaks;
         }
 
         private static int endOfLine(String text, int from) {

@@ -1,5 +1,6 @@
 package io.raftkms.signer.config;
 
+import io.raftkms.consensus.storage.SavedFile;
 import io.raftkms.protocol.network.Network;
 import io.raftkms.signer.config.ClusterSettings.ClusterMemberTable;
 import io.raftkms.signer.config.ConfigurationReading.Spot;
@@ -9,7 +10,6 @@ import io.raftkms.signer.config.Section.Reading;
 import io.raftkms.signer.config.Section.Table;
 import io.raftkms.signer.signing.link.ValidatorAddress;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -49,7 +49,7 @@ public final class ConfigurationListing {
      */
     public static String text(Configuration configuration) throws IOException {
 
-        return text(Toml.parse(ConfigurationFile.text(Files.readAllBytes(configuration.file()))), configuration);
+        return text(Toml.parse(SavedFile.text(configuration.file())), configuration);
     }
 
     static String text(TomlTable file, Configuration configuration) {

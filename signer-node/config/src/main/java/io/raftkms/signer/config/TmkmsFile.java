@@ -69,7 +69,7 @@ public final class TmkmsFile {
 
     /** @throws CommandException if the file cannot be read, or is not TOML */
     public static TmkmsFile read(Path file) {
-        ConfigurationReading read = ConfigurationFile.readImported(
+        ConfigurationReading read = ConfigurationFile.read(
                 file, (toml, reading) -> new ConfigurationReading.OfTmkms(new TmkmsFile(reading.file(), toml)));
         if (read instanceof ConfigurationReading.OfTmkms valid) {
             return valid.file();

@@ -1,6 +1,8 @@
 package io.raftkms.signer.io;
 
 import io.raftkms.consensus.PlainCause;
+import io.raftkms.consensus.storage.SavedFile;
+import io.raftkms.consensus.tls.PemFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -23,8 +25,6 @@ public record ExtraAuthorities(List<X509Certificate> certificates) {
     /** An old and a new CA with the largest usual keys. The text must fit into the definition of a chain. */
     public static final int LONGEST_PEM = 5 * 1024;
 
-    private static final int LARGEST_FILE = 1024 * 1024;
-
     public ExtraAuthorities {
         certificates = certificates.stream().distinct().toList();
     }
@@ -32,10 +32,10 @@ public record ExtraAuthorities(List<X509Certificate> certificates) {
     /** The certificates in a PEM file. Anything else in it is left out. */
     public static ExtraAuthorities read(Path file) {
         try {
-            if (Files.size(file) > LARGEST_FILE || !Files.isRegularFile(file)) {
+            if (Files.size(file) > SavedFile.MAX_BYTES || !Files.isRegularFile(file)) {
                 throw new IllegalArgumentException(file + " is not a PEM file of certificates");
             }
-            return parse(Files.readString(file, StandardCharsets.ISO_8859_1), file.toString());
+            return parse(SavedFile.bytes(file, SavedFile.MAX_BYTES), file.toString());
         } catch (IOException e) {
             throw new IllegalArgumentException(PlainCause.of(e), e);
         }
@@ -43,18 +43,18 @@ public record ExtraAuthorities(List<X509Certificate> certificates) {
 
     /** @param pem null for {@link #NONE} */
     public static ExtraAuthorities ofPem(String pem) {
-        return pem == null ? NONE : parse(pem, "the text of rpc_ca");
+        return pem == null ? NONE : parse(pem.getBytes(StandardCharsets.UTF_8), "the text of rpc_ca");
     }
 
-    private static ExtraAuthorities parse(String pem, String source) {
-        List<String> blocks = HostTrust.blocks(pem).toList();
-        if (blocks.isEmpty()) {
-            throw new IllegalArgumentException(source + " contains no PEM certificate");
+    private static ExtraAuthorities parse(byte[] pem, String source) {
+        List<X509Certificate> parsed;
+        try {
+            parsed = PemFiles.certificatesIn(pem);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(source + " contains " + e.getMessage(), e);
         }
-        List<X509Certificate> parsed =
-                blocks.stream().flatMap(HostTrust::parsed).toList();
-        if (parsed.size() < blocks.size()) {
-            throw new IllegalArgumentException(source + " contains a damaged certificate");
+        if (parsed.isEmpty()) {
+            throw new IllegalArgumentException(source + " contains no PEM certificate");
         }
         ExtraAuthorities authorities = new ExtraAuthorities(parsed);
         if (authorities.pem().length() > LONGEST_PEM) {

@@ -1,6 +1,8 @@
 package io.raftkms.signer.io;
 
-import java.io.ByteArrayInputStream;
+import io.raftkms.consensus.storage.SavedFile;
+import io.raftkms.consensus.tls.PemFiles;
+import io.raftkms.protocol.files.SavedText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.Socket;
@@ -11,7 +13,6 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
 import java.security.KeyStoreException;
 import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.util.HashSet;
 import java.util.List;
@@ -163,22 +164,18 @@ final class HostTrust extends X509ExtendedTrustManager {
 
     private static Stream<String> blocks(StoreFile file) {
         try {
-            return blocks(Files.readString(file.path(), StandardCharsets.ISO_8859_1));
+            String pem = SavedText.lenientText(SavedFile.bytes(file.path(), MOST_BYTES));
+            return CERTIFICATE.matcher(pem).results().map(MatchResult::group);
         } catch (IOException removed) {
             return Stream.empty();
         }
     }
 
-    static Stream<String> blocks(String pem) {
-        return CERTIFICATE.matcher(pem).results().map(MatchResult::group);
-    }
-
     /** A certificate that Java cannot read must not make the others unusable. */
-    static Stream<X509Certificate> parsed(String pem) {
+    private static Stream<X509Certificate> parsed(String pem) {
         try {
-            return Stream.of((X509Certificate) CertificateFactory.getInstance("X.509")
-                    .generateCertificate(new ByteArrayInputStream(pem.getBytes(StandardCharsets.ISO_8859_1))));
-        } catch (CertificateException damaged) {
+            return PemFiles.certificatesIn(pem.getBytes(StandardCharsets.UTF_8)).stream();
+        } catch (IllegalArgumentException damaged) {
             return Stream.empty();
         }
     }

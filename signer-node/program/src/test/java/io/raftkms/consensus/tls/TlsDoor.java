@@ -25,6 +25,11 @@ public final class TlsDoor {
                 () -> RevokedCertificates.readNextTo(ca).hexSerialNumbers());
     }
 
+    /** The serial numbers in the list next to this file. */
+    public static List<String> serials(Path ca) throws MemberFaultException {
+        return RevokedCertificates.readNextTo(ca).hexSerialNumbers();
+    }
+
     public static void key(Path file) throws Exception {
         Refusal.orResult(MemberFaultException.class, () -> PemFiles.privateKey(file));
     }

@@ -21,6 +21,7 @@ final class Readers {
     /** Classes that need no decoder, each with the reason. */
     static final Map<String, String> OUTSIDE = Map.ofEntries(
             entry("consensus.storage.DurableFiles", "copies and forces files, whatever is in them"),
+            entry("consensus.storage.SavedFile", "hands the bytes to SavedText, which the readers of text use"),
             entry("consensus.storage.DataDirectory", "/proc/locks, from the kernel"),
             entry("consensus.storage.GroupFile", "asks Ratis' own decoder for one field; LogInspection reads the rest"),
             entry("signer.operator.doctor.MachineChecks", "/proc and cgroup files, from the kernel"),
@@ -84,8 +85,7 @@ final class Readers {
             entry("signer.devices.ledger.LedgerDevice", "/sys, from the kernel"),
             entry("signer.operator.recovery.OldMember", "hands the bytes to RecoveryFile"),
             entry("signer.marks.origin.HomeOrigin", "the home's own notes, handed to Jackson"),
-            entry("signer.home.StartLine", "a unit file of systemd, searched for the home's path"),
-            entry("signer.daemon.member.ClockWatch", "a certificate of the configuration, handed to Java"));
+            entry("signer.home.StartLine", "a unit file of systemd, searched for the home's path"));
 
     private static final Set<String> OF_FILES =
             Set.of("readAllBytes", "readString", "readAllLines", "lines", "newInputStream", "newBufferedReader");
@@ -117,6 +117,7 @@ final class Readers {
                 || name.equals("<init>") && CONSTRUCTORS.contains(owner)
                 || OF_MAPPERS.contains(name) && owner.startsWith("com.fasterxml.jackson.")
                 || OF_FILES.contains(name) && owner.equals("java.nio.file.Files")
+                || owner.equals("io.raftkms.consensus.storage.SavedFile")
                 || name.equals("load") && owner.equals("java.util.Properties")
                 || name.equals("parse") && owner.equals("org.tomlj.Toml")
                 || name.equals("newInstance") && owner.endsWith(".protobuf.CodedInputStream")

@@ -4,6 +4,7 @@ import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.protocol.Sha256;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
@@ -63,9 +64,16 @@ public record RecoveryFile(int raftkmsRecovery, String sha256, RecoveryRecord re
      */
     public static RecoveryRecord read(Path file) throws IOException {
         try {
-            return decode(Files.readAllBytes(file));
+            return decode(content(file));
         } catch (IllegalArgumentException e) {
             throw new CommandException(MessageCode.RECOVERY_FILE_REFUSED, file + ": " + e.getMessage(), e);
+        }
+    }
+
+    /** Reads enough of a file for {@link #decode}. */
+    public static byte[] content(Path file) throws IOException {
+        try (InputStream in = Files.newInputStream(file)) {
+            return in.readNBytes(MAX_BYTES + 1);
         }
     }
 

@@ -6,6 +6,7 @@ import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.storage.DataDirectory;
 import io.raftkms.consensus.storage.DurableFiles;
+import io.raftkms.consensus.storage.SavedFile;
 import io.raftkms.consensus.tls.RelayIdentity;
 import io.raftkms.signer.admin.api.RevokeReport;
 import io.raftkms.signer.admin.api.RevokeRequest;
@@ -15,7 +16,6 @@ import io.raftkms.signer.daemon.status.ClusterView;
 import io.raftkms.signer.signing.peer.PeerService;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -60,7 +60,7 @@ public final class RevokedRelays implements PeerService<Set<String>, Boolean> {
         this.blocking = blocking;
         String problem = null;
         try {
-            names = RelayNames.parse(Files.readString(file));
+            names = RelayNames.parse(String.join("\n", SavedFile.lines(file)));
         } catch (NoSuchFileException none) {
             LOG.debug("no relay is revoked");
         } catch (IOException | IllegalArgumentException e) {

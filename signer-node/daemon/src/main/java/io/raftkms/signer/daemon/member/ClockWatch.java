@@ -1,9 +1,11 @@
 package io.raftkms.signer.daemon.member;
 
+import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.tls.PemFiles;
 import io.raftkms.signer.admin.calls.AdminTransport;
 import io.raftkms.signer.admin.report.MemberFacts;
 import io.raftkms.signer.config.Configuration;
@@ -11,13 +13,7 @@ import io.raftkms.signer.daemon.PeriodicCheck;
 import io.raftkms.signer.daemon.admin.AdminServer;
 import io.raftkms.signer.daemon.calls.PeerCalls;
 import io.vertx.core.Vertx;
-import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
-import java.security.cert.X509Certificate;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -110,11 +106,10 @@ final class ClockWatch {
     }
 
     private static Optional<Instant> validFrom(Path certificate) {
-        try (InputStream file = Files.newInputStream(certificate)) {
-            X509Certificate first =
-                    (X509Certificate) CertificateFactory.getInstance("X.509").generateCertificate(file);
-            return Optional.of(first.getNotBefore().toInstant());
-        } catch (IOException | CertificateException unusable) {
+        try {
+            return Optional.of(
+                    PemFiles.certificates(certificate).get(0).getNotBefore().toInstant());
+        } catch (MemberFaultException unusable) {
             return Optional.empty(); // the start itself says why
         }
     }

@@ -26,7 +26,7 @@ public final class SignedBundle {
         if (file.length > MAX_BYTES) {
             throw new IllegalArgumentException("it is not a bundle: it is larger than " + MAX_BYTES + " bytes");
         }
-        SignedStatement signed = SignedStatement.open(file, "a bundle");
+        SignedStatement signed = SignedStatement.openSaved(file, "a bundle");
         Bundle bundle = Bundle.decode(signed.statement());
         signed.requireBy(bundle.clusterId(), bundle.member(), bundle.madeAt(), List.of(ca));
         return bundle;

@@ -2,8 +2,9 @@ package io.raftkms.signer.marks.export;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.raftkms.consensus.tls.CertificateSubject;
+import io.raftkms.consensus.tls.PemFiles;
+import io.raftkms.protocol.files.SavedText;
 import io.raftkms.signer.io.Json;
-import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
@@ -83,6 +84,43 @@ public final class SignedStatement {
         return new SignedStatement(statement, signerOf(statement, Arrays.copyOfRange(lines, end + 1, lines.length)));
     }
 
+    /**
+     * Like {@link #open}, for a JSON statement that a person has saved. Statements are signed without white space between
+     * their tokens, so removing that space restores the signed bytes, however an editor has laid them out. Only the
+     * restored bytes are verified and returned.
+     */
+    static SignedStatement openSaved(byte[] saved, String kind) {
+        byte[] text = SavedText.plain(saved);
+        int length = 0;
+        int statementEnd = 0;
+        int depth = 0;
+        boolean inString = false;
+        boolean escaped = false;
+        for (byte next : text) {
+            // JSON has no line break inside a string, so a mail program has put it there. Outside strings, only
+            // special spaces are not ASCII.
+            if (next == '\n' || next == '\r' || (!inString && (next <= ' ' || next == '>'))) {
+                continue;
+            }
+            text[length++] = next;
+            if (inString) {
+                inString = escaped || next != '"';
+                escaped = !escaped && next == '\\';
+            } else if (next == '"') {
+                inString = true;
+            } else if (next == '{') {
+                depth++;
+            } else if (next == '}' && --depth == 0 && statementEnd == 0) {
+                statementEnd = length;
+            }
+        }
+        if (statementEnd == 0 || statementEnd == length || text[0] != '{') {
+            throw new IllegalArgumentException("it is not " + kind + ": expected two lines of JSON, and nothing else");
+        }
+        byte[] statement = Arrays.copyOf(text, statementEnd);
+        return new SignedStatement(statement, signerOf(statement, Arrays.copyOfRange(text, statementEnd, length)));
+    }
+
     public byte[] statement() {
         return statement.clone();
     }
@@ -94,8 +132,9 @@ public final class SignedStatement {
     private static X509Certificate signerOf(byte[] statement, byte[] line) {
         try {
             Seal seal = Json.STRICT.readValue(line, Seal.class);
-            X509Certificate certificate = (X509Certificate) CertificateFactory.getInstance("X.509")
-                    .generateCertificate(new ByteArrayInputStream(seal.certificate));
+            X509Certificate certificate = PemFiles.certificatesIn(seal.certificate).stream()
+                    .findFirst()
+                    .orElseThrow(() -> new GeneralSecurityException("the certificate is missing"));
             // The algorithm's name in the file is only for people: the algorithm is determined by the key.
             Signature signature = Signature.getInstance(algorithm(certificate.getPublicKey()));
             signature.initVerify(certificate);

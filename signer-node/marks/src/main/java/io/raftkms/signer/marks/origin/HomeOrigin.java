@@ -4,7 +4,6 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import io.raftkms.signer.admin.api.ChainKey;
 import io.raftkms.signer.io.Json;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -67,8 +66,7 @@ public record HomeOrigin(int format, String note, String madeBy, String clusterI
 
     static <T> Optional<T> read(Path file, Class<T> type) throws IOException {
         try {
-            String text = Files.readString(file, StandardCharsets.UTF_8);
-            return Optional.of(Json.LENIENT.readValue(text, type));
+            return Optional.of(Json.LENIENT.readValue(Files.readAllBytes(file), type));
         } catch (NoSuchFileException e) {
             return Optional.empty();
         } catch (JsonProcessingException | IllegalArgumentException e) {

@@ -3,8 +3,11 @@ package io.raftkms.signer.operator.homes;
 import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.storage.SavedFile;
 import io.raftkms.consensus.tls.MemberCertificates.CertificateFacts;
 import io.raftkms.consensus.tls.PemFiles;
+import io.raftkms.protocol.files.PemBlocks;
+import io.raftkms.protocol.files.SavedText;
 import io.raftkms.signer.home.authority.AuthorityChange;
 import io.raftkms.signer.home.authority.AuthorityFile;
 import io.raftkms.signer.operator.homes.NewFiles.StagedDirectory;
@@ -133,7 +136,9 @@ public final class AuthorityDirectory {
                 Optional<Path> list =
                         oldDirectory.map(from -> from.resolve(name)).filter(Files::isRegularFile);
                 if (list.isPresent()) {
-                    NewFiles.writeReadable(staged.path().resolve(name), Files.readString(list.get()));
+                    NewFiles.writeReadable(
+                            staged.path().resolve(name),
+                            SavedText.lenientText(SavedFile.bytes(list.get(), SavedFile.MAX_BYTES)));
                 }
             }
             staged.publish();
@@ -156,7 +161,8 @@ public final class AuthorityDirectory {
     }
 
     static PrivateKey key(Path file) throws UnusableMaterialException {
-        List<PrivateKeyInfo> keys = PemText.of(file).objects(PrivateKeyInfo.class);
+        List<PrivateKeyInfo> keys =
+                PemText.of(file).objects(new PemBlocks("key", "PRIVATE KEY"), PrivateKeyInfo::getInstance);
         if (keys.size() != 1) {
             throw new UnusableMaterialException(file + " holds no unencrypted PKCS#8 key");
         }

@@ -2,6 +2,7 @@ package io.raftkms.signer.operator.homes;
 
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.names.SocketAddressText;
+import io.raftkms.consensus.storage.SavedFile;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.config.KeySettings;
 import io.raftkms.signer.config.KeySettings.SoftsignSettings;
@@ -42,8 +43,8 @@ public final class CarriedSettings {
      */
     public CarriedSettings(Configuration survivor, List<KeySettings> unusable, Set<String> defined) throws IOException {
         this.survivor = survivor;
-        String text = Files.readString(survivor.file(), StandardCharsets.UTF_8)
-                .replaceAll("([\"'])" + Pattern.quote(survivor.home() + "/"), "$1");
+        String text =
+                SavedFile.text(survivor.file()).replaceAll("([\"'])" + Pattern.quote(survivor.home() + "/"), "$1");
         this.template = TABLE.splitAsStream(text)
                 .map(table -> without(unusable, defined, table))
                 .collect(Collectors.joining());

@@ -1,6 +1,7 @@
 package io.raftkms.signer.operator.homes;
 
 import io.raftkms.consensus.MemberId;
+import io.raftkms.protocol.files.PemBlocks;
 import io.raftkms.signer.operator.homes.CertificateAuthority.CertificateSignatures;
 import java.io.IOException;
 import java.io.StringWriter;
@@ -23,6 +24,7 @@ import org.bouncycastle.asn1.ASN1OctetString;
 import org.bouncycastle.asn1.DERGeneralizedTime;
 import org.bouncycastle.asn1.DERSequence;
 import org.bouncycastle.asn1.DERTaggedObject;
+import org.bouncycastle.asn1.pkcs.CertificationRequest;
 import org.bouncycastle.asn1.pkcs.PKCSObjectIdentifiers;
 import org.bouncycastle.asn1.x500.RDN;
 import org.bouncycastle.asn1.x500.X500Name;
@@ -106,7 +108,9 @@ public record CertificateRequest(MemberId member, String clusterId, String host,
 
     static JcaPKCS10CertificationRequest verified(PemText text)
             throws UnusableMaterialException, GeneralSecurityException {
-        List<PKCS10CertificationRequest> found = text.objects(PKCS10CertificationRequest.class);
+        List<PKCS10CertificationRequest> found = text.objects(
+                new PemBlocks("certificate request", "CERTIFICATE REQUEST", "NEW CERTIFICATE REQUEST"),
+                der -> new PKCS10CertificationRequest(CertificationRequest.getInstance(der)));
         if (found.size() != 1) {
             throw new UnusableMaterialException(text.source() + " holds no certificate request");
         }

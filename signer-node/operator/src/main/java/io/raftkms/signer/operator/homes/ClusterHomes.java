@@ -4,6 +4,7 @@ import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.storage.Identity;
+import io.raftkms.consensus.storage.SavedFile;
 import io.raftkms.protocol.files.SecretSeed;
 import io.raftkms.protocol.files.ShareFile;
 import io.raftkms.protocol.files.SoftsignFormat;
@@ -15,7 +16,6 @@ import io.raftkms.signer.operator.homes.NewFiles.StagedDirectory;
 import io.raftkms.signer.operator.homes.NoiseIdentities.SharedKeys;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -221,7 +221,7 @@ public final class ClusterHomes {
 
     private static Derived grown(ClusterPlan plan, Configuration like, Map<String, String> validators, MemberPlan self)
             throws IOException {
-        String template = Files.readString(like.file(), StandardCharsets.UTF_8);
+        String template = SavedFile.text(like.file());
         for (Map.Entry<String, String> other : validators.entrySet()) {
             template = template.replace('"' + other.getKey() + '"', '"' + other.getValue() + '"');
         }

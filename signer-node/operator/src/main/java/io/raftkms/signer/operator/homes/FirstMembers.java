@@ -2,6 +2,7 @@ package io.raftkms.signer.operator.homes;
 
 import io.raftkms.consensus.MemberSettings;
 import io.raftkms.consensus.names.HostPort;
+import io.raftkms.consensus.storage.SavedFile;
 import io.raftkms.signer.config.ClusterSettings;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.config.ConfigurationLocation;
@@ -125,8 +126,7 @@ public final class FirstMembers {
 
     private static Configuration configuration(Path ca, String name) throws IOException {
         Path file = of(ca, name).resolve(HomeLayout.CONFIGURATION);
-        Configuration configuration =
-                Derived.of(Files.readString(file, StandardCharsets.UTF_8)).configuration();
+        Configuration configuration = Derived.of(SavedFile.text(file)).configuration();
         if (configuration.cluster().isEmpty()) {
             throw new IOException(file + " has no [cluster] table");
         }

@@ -2,16 +2,18 @@ package io.raftkms.signer.operator.homes;
 
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.protocol.files.PemBlocks;
+import io.raftkms.protocol.files.SavedText;
 import io.raftkms.signer.admin.api.AdminJson;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.List;
 
 /**
  * An invitation as text that survives a pipe, a terminal and a clipboard. Between a first and a last line, it has in
@@ -21,9 +23,11 @@ import java.util.Base64;
  * <p>No failure quotes the input or has a cause, because the message of a parser could quote it.
  */
 public final class InvitationText {
-    public static final String BEGIN = "-----BEGIN RAFTKMS INVITATION-----";
-    static final String END = "-----END RAFTKMS INVITATION-----";
+    private static final String LABEL = "RAFTKMS INVITATION";
+    public static final String BEGIN = "-----BEGIN " + LABEL + "-----";
+    static final String END = "-----END " + LABEL + "-----";
 
+    private static final PemBlocks BLOCKS = new PemBlocks("invitation", LABEL);
     private static final byte FORMAT = 1;
     private static final int HASH_BYTES = 32;
     private static final int LINE = 64;
@@ -66,21 +70,10 @@ public final class InvitationText {
      */
     public static Invitation read(InputStream in, String source) throws IOException {
         String text = upToEnd(in, source);
-        int begin = text.lastIndexOf(BEGIN);
-        int end = text.indexOf(END);
-        if (begin < 0 && end < 0) {
-            throw unusable(source + (text.isBlank() ? " is empty" : " contains no invitation"));
-        }
-        if (begin < 0 || end < begin + BEGIN.length()) {
-            throw unusable("the invitation in " + source + " is incomplete: its " + (begin < 0 ? "first" : "last")
-                    + " line is missing");
-        }
-        byte[] all = {};
+        byte[] all = lastBlock(text, source);
         byte[] content = {};
         byte[] json = {};
         try {
-            all = Base64.getDecoder()
-                    .decode(text.substring(begin + BEGIN.length(), end).replaceAll("\\s", ""));
             content = Arrays.copyOf(all, Math.max(1, all.length - HASH_BYTES));
             if (!Arrays.equals(sha256(content), Arrays.copyOfRange(all, content.length, content.length + HASH_BYTES))
                     || all.length != content.length + HASH_BYTES) {
@@ -104,6 +97,21 @@ public final class InvitationText {
         }
     }
 
+    /** An incomplete attempt to paste the invitation may come before it. */
+    private static byte[] lastBlock(String text, String source) {
+        List<byte[]> blocks;
+        try {
+            blocks = BLOCKS.inText(text.substring(Math.max(0, text.lastIndexOf(BEGIN))));
+        } catch (IllegalArgumentException e) {
+            throw unusable(source + " contains " + e.getMessage());
+        }
+        if (blocks.isEmpty()) {
+            throw unusable(source + (text.isBlank() ? " is empty" : " contains no invitation"));
+        }
+        return blocks.get(0);
+    }
+
+    /** UTF-16 does not come from a terminal, and is read to the end of the input. */
     private static String upToEnd(InputStream in, String source) throws IOException {
         ByteArrayOutputStream read = new ByteArrayOutputStream();
         StringBuilder line = new StringBuilder();
@@ -114,13 +122,13 @@ public final class InvitationText {
             read.write(next);
             if (next != '\n') {
                 line.append((char) next);
-            } else if (line.indexOf(END) >= 0) {
+            } else if (line.indexOf("-END " + LABEL) >= 0) {
                 break;
             } else {
                 line.setLength(0);
             }
         }
-        return read.toString(StandardCharsets.ISO_8859_1);
+        return SavedText.lenientText(read.toByteArray());
     }
 
     static byte[] sha256(byte[] content) {

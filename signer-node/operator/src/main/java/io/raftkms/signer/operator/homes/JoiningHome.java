@@ -3,7 +3,9 @@ package io.raftkms.signer.operator.homes;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings;
 import io.raftkms.consensus.storage.Identity;
+import io.raftkms.consensus.storage.SavedFile;
 import io.raftkms.protocol.files.FileKind;
+import io.raftkms.protocol.files.SavedText;
 import io.raftkms.protocol.files.ShareFile;
 import io.raftkms.signer.config.ClusterSettings;
 import io.raftkms.signer.config.Configuration;
@@ -14,7 +16,6 @@ import io.raftkms.signer.operator.homes.NewFiles.StagedDirectory;
 import io.raftkms.signer.signing.keys.KeyFaultException;
 import io.raftkms.signer.signing.keys.SecretFile;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -32,7 +33,7 @@ import java.util.Set;
 public final class JoiningHome {
     private static final String REVOKED = "revoked.txt";
     static final String REVOKED_FILE = HomeLayout.TLS + "/" + REVOKED;
-    private static final long MAX_REVOKED_BYTES = 256 * 1024;
+    private static final int MAX_REVOKED_BYTES = 256 * 1024;
 
     /**
      * What the new home still needs. Paths are relative to it, unless they are outside.
@@ -79,7 +80,7 @@ public final class JoiningHome {
         members.add(joiner.settings(listener));
         Map<MemberId, String> sites = new HashMap<>(cluster.sites());
         joiner.site().ifPresent(site -> sites.put(joiner.id(), site));
-        String template = Files.readString(like.file(), StandardCharsets.UTF_8);
+        String template = SavedFile.text(like.file());
         Derived made = NewConfiguration.basedOn(
                 like, template, "created to join a running cluster", cluster.id(), members, sites, true, joiner);
         List<MissingShareFile> unwritten = new ArrayList<>();
@@ -108,7 +109,7 @@ public final class JoiningHome {
             // The new member may come before the keys, and lead when they are enrolled.
             Path origin = like.home().resolve(HomeOrigin.FILE);
             if (Files.exists(origin)) {
-                NewFiles.writeReadable(home.resolve(HomeOrigin.FILE), Files.readString(origin, StandardCharsets.UTF_8));
+                NewFiles.writeReadable(home.resolve(HomeOrigin.FILE), SavedFile.text(origin));
             }
             HomeLayout.writeIdentity(home, new Identity(cluster.id(), joiner.id(), true));
             staged.publish();
@@ -142,10 +143,7 @@ public final class JoiningHome {
         for (Path authority : authorities) {
             Path file = authority.resolveSibling(REVOKED);
             try {
-                if (Files.size(file) > MAX_REVOKED_BYTES) {
-                    throw new IOException(file + " is larger than " + MAX_REVOKED_BYTES + " bytes");
-                }
-                lines.addAll(Files.readAllLines(file, StandardCharsets.UTF_8));
+                lines.addAll(SavedText.lines(SavedFile.bytes(file, MAX_REVOKED_BYTES)));
             } catch (NoSuchFileException none) {
                 continue;
             }

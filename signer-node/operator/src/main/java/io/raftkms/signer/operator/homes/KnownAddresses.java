@@ -1,5 +1,8 @@
 package io.raftkms.signer.operator.homes;
 
+import io.raftkms.consensus.storage.DurableFiles;
+import io.raftkms.consensus.storage.SavedFile;
+import io.raftkms.protocol.files.SavedText;
 import io.raftkms.signer.config.ConfigurationFile;
 import io.raftkms.signer.config.ConfigurationLocation;
 import io.raftkms.signer.config.ConfigurationReading;
@@ -10,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -70,7 +74,7 @@ public final class KnownAddresses {
     }
 
     private static List<String> lines(Path file) throws IOException {
-        return Files.exists(file) ? Files.readAllLines(file, StandardCharsets.ISO_8859_1) : List.of();
+        return Files.exists(file) ? SavedFile.lines(file) : List.of();
     }
 
     private static List<Matcher> matching(List<String> lines, Pattern pattern) {
@@ -83,7 +87,13 @@ public final class KnownAddresses {
         if (!Files.exists(file)) {
             NewFiles.writeSecret(file, HEADER.getBytes(StandardCharsets.US_ASCII));
         }
-        String before = Files.readString(file, StandardCharsets.ISO_8859_1);
+        byte[] saved = SavedFile.bytes(file, SavedFile.MAX_BYTES);
+        byte[] plain = SavedText.plain(saved);
+        if (!Arrays.equals(saved, plain)) {
+            // The new lines must have the encoding of the others.
+            DurableFiles.replace(file, plain);
+        }
+        String before = SavedText.lenientText(plain);
         String added = members.stream()
                 .map(member -> member.id().name() + " " + member.host() + " " + member.raftPort() + " "
                         + member.peerPort() + " " + member.httpPort())

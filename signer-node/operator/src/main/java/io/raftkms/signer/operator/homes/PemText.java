@@ -1,19 +1,19 @@
 package io.raftkms.signer.operator.homes;
 
+import io.raftkms.consensus.tls.PemFiles;
+import io.raftkms.protocol.files.PemBlocks;
+import io.raftkms.protocol.files.SavedText;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
-import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
-import org.bouncycastle.cert.X509CertificateHolder;
-import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
-import org.bouncycastle.openssl.PEMParser;
+import java.util.Objects;
+import java.util.function.Function;
 
 /**
  * PEM text of limited size, from a file or from a pipe.
@@ -53,7 +53,7 @@ public record PemText(String source, String text) {
             if (bytes.length > MAX_BYTES) {
                 throw new UnusableMaterialException(source + " is larger than " + MAX_BYTES + " bytes");
             }
-            return new PemText(source, new String(bytes, StandardCharsets.US_ASCII));
+            return new PemText(source, SavedText.lenientText(bytes));
         } catch (IOException e) {
             throw unreadable(source, e);
         }
@@ -61,15 +61,11 @@ public record PemText(String source, String text) {
 
     /** May be empty. */
     public List<X509Certificate> certificates() throws UnusableMaterialException {
-        List<X509Certificate> certificates = new ArrayList<>();
-        for (X509CertificateHolder holder : objects(X509CertificateHolder.class)) {
-            try {
-                certificates.add(new JcaX509CertificateConverter().getCertificate(holder));
-            } catch (GeneralSecurityException e) {
-                throw new UnusableMaterialException(source + " holds a damaged certificate: " + e.getMessage(), e);
-            }
+        try {
+            return PemFiles.certificatesIn(text.getBytes(StandardCharsets.UTF_8));
+        } catch (IllegalArgumentException e) {
+            throw new UnusableMaterialException(source + " holds " + e.getMessage(), e);
         }
-        return List.copyOf(certificates);
     }
 
     /** @throws UnusableMaterialException unless the text has certificates, and the first is that of a CA */
@@ -81,18 +77,22 @@ public record PemText(String source, String text) {
         return certificates;
     }
 
-    <T> List<T> objects(Class<T> type) throws UnusableMaterialException {
-        List<T> found = new ArrayList<>();
-        try (PEMParser parser = new PEMParser(new StringReader(text))) {
-            for (Object next = parser.readObject(); next != null; next = parser.readObject()) {
-                if (type.isInstance(next)) {
-                    found.add(type.cast(next));
-                }
-            }
-        } catch (IOException | RuntimeException e) {
-            throw unreadable(source, e);
+    /** The content of every block of this kind. */
+    <T> List<T> objects(PemBlocks kind, Function<byte[], T> parser) throws UnusableMaterialException {
+        List<byte[]> blocks;
+        try {
+            blocks = kind.in(text.getBytes(StandardCharsets.UTF_8));
+        } catch (IllegalArgumentException e) {
+            throw new UnusableMaterialException(source + " holds " + e.getMessage(), e);
         }
-        return found;
+        try {
+            return blocks.stream().map(parser).map(Objects::requireNonNull).toList();
+        } catch (RuntimeException e) {
+            // Bouncy Castle has no specific exception for input that it cannot parse.
+            throw new UnusableMaterialException(source + " is damaged: a part of it is missing or has changed", e);
+        } finally {
+            blocks.forEach(block -> Arrays.fill(block, (byte) 0));
+        }
     }
 
     private static UnusableMaterialException unreadable(String source, Exception cause) {

@@ -8,6 +8,7 @@ import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.names.HostPort;
 import io.raftkms.consensus.peer.WelcomeCalls;
 import io.raftkms.consensus.ratis.PortBinding;
+import io.raftkms.consensus.storage.SavedFile;
 import io.raftkms.consensus.tls.InvitedTls;
 import io.raftkms.signer.admin.api.Welcome;
 import io.raftkms.signer.admin.calls.Poller;
@@ -27,8 +28,6 @@ import io.raftkms.signer.operator.host.Environment;
 import io.raftkms.signer.operator.host.RootCommand;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -176,7 +175,7 @@ public final class HostJoin {
     /** Reads the configuration in a directory, as the member will read it in its home. */
     private Configuration configuration(Path directory) throws IOException {
         Path file = home.resolve(HomeLayout.CONFIGURATION);
-        String text = Files.readString(directory.resolve(HomeLayout.CONFIGURATION), StandardCharsets.UTF_8);
+        String text = SavedFile.text(directory.resolve(HomeLayout.CONFIGURATION));
         ConfigurationReading reading = ConfigurationFile.parse(text, file);
         if (reading instanceof ConfigurationReading.Invalid invalid) {
             throw new CommandException(Problem.failures(file, invalid.problems()));

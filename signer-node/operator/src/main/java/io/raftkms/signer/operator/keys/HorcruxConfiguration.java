@@ -4,7 +4,8 @@ import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.message.Remedy;
-import io.raftkms.signer.config.ConfigurationFile;
+import io.raftkms.consensus.storage.SavedFile;
+import io.raftkms.protocol.files.SavedText;
 import io.raftkms.signer.operator.text.Text;
 import java.io.IOException;
 import java.io.InputStream;
@@ -46,8 +47,10 @@ public final class HorcruxConfiguration {
     public static final String NO_THRESHOLD =
             " is a Horcrux shard, and there is no config.yaml with its threshold next to it; add --threshold";
 
-    private static final int MAX_BYTES = 1 << 20;
+    private static final int MAX_BYTES = SavedFile.MAX_BYTES;
     private static final int MAX_DEPTH = 32;
+    /** A cosigner's file has about a hundred keys and values. Each takes some hundred bytes of the heap. */
+    private static final int MAX_EVENTS = 20_000;
 
     private final Path file;
     private final Optional<Node> root;
@@ -62,7 +65,7 @@ public final class HorcruxConfiguration {
             if (bytes.length > MAX_BYTES) {
                 throw bad("it is larger than " + MAX_BYTES + " bytes");
             }
-            this.root = parse(ConfigurationFile.text(bytes));
+            this.root = parse(SavedText.text(bytes));
         } catch (CharacterCodingException e) {
             throw bad("it is neither UTF-8 nor UTF-16 text");
         } catch (IOException e) {
@@ -123,7 +126,9 @@ public final class HorcruxConfiguration {
         for (String key : path) {
             nodes = nodes.flatMap(
                             node -> node instanceof SequenceNode list ? list.getValue().stream() : Stream.of(node))
-                    .flatMap(node -> under(node, key));
+                    .distinct() // Aliases would multiply the nodes at each level.
+                    .flatMap(node -> under(node, key))
+                    .distinct();
         }
         return nodes.map(HorcruxConfiguration::text)
                 .filter(value -> !value.isEmpty())
@@ -152,7 +157,7 @@ public final class HorcruxConfiguration {
         LoadSettings settings =
                 LoadSettings.builder().setSchema(new CoreSchema()).build();
         try {
-            requireShallow(new Parse(settings).parseString(text));
+            requireWithinLimits(new Parse(settings).parseString(text));
             Iterator<Node> documents =
                     new Compose(settings).composeAllFromString(text).iterator();
             return documents.hasNext() ? Optional.of(documents.next()) : Optional.empty();
@@ -166,10 +171,14 @@ public final class HorcruxConfiguration {
         }
     }
 
-    /** The tree is built by recursion, so it must be shallow, and no collection may contain itself. */
-    private void requireShallow(Iterable<Event> events) {
+    /** The tree is built by recursion and in memory, so it must be shallow and small, and no collection may contain itself. */
+    private void requireWithinLimits(Iterable<Event> events) {
         Deque<Optional<Anchor>> open = new ArrayDeque<>();
+        int count = 0;
         for (Event event : events) {
+            if (++count > MAX_EVENTS) {
+                throw bad("it has too many settings and values to be a Horcrux configuration");
+            }
             if (event instanceof CollectionEndEvent) {
                 open.pop();
             } else if (event instanceof CollectionStartEvent start) {

@@ -146,7 +146,7 @@ public record OldMember(String name, List<PeerAddress> addresses) {
             for (Path place : directories(directory.toAbsolutePath().getParent())) {
                 Path file = place.resolve(RecoveryFile.NAME);
                 try {
-                    RecoveryRecord record = RecoveryFile.decode(Files.readAllBytes(file));
+                    RecoveryRecord record = RecoveryFile.decode(RecoveryFile.content(file));
                     if (record.oldClusterId().equals(lost)) {
                         found.add(new EarlierRecovery(file, record.newClusterId(), members(place)));
                     }

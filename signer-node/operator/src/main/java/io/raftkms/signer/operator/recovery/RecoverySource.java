@@ -11,6 +11,7 @@ import io.raftkms.consensus.storage.DataDirectory;
 import io.raftkms.consensus.storage.Identity;
 import io.raftkms.consensus.storage.LogInspection;
 import io.raftkms.consensus.storage.RunRecord;
+import io.raftkms.consensus.storage.SavedFile;
 import io.raftkms.consensus.storage.StateInspection;
 import io.raftkms.protocol.Sha256;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
@@ -91,7 +92,8 @@ public record RecoverySource(
     boolean hasRevoked(String relay) {
         Path file = new DataDirectory(path).revokedRelays();
         try {
-            return Files.exists(file) && Files.readAllLines(file).contains(relay);
+            return Files.exists(file)
+                    && SavedFile.text(file).lines().map(String::strip).anyMatch(relay::equals);
         } catch (IOException unreadable) {
             return true;
         }

@@ -7,6 +7,7 @@ import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.names.SocketAddressText;
 import io.raftkms.consensus.storage.DurableFiles;
+import io.raftkms.consensus.storage.SavedFile;
 import io.raftkms.consensus.tls.CertificateSubject;
 import io.raftkms.consensus.tls.PemFiles;
 import io.raftkms.consensus.tls.PinnedAuthorities;
@@ -17,7 +18,6 @@ import io.raftkms.signer.operator.homes.Credential;
 import io.raftkms.signer.operator.homes.RelayHome;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
@@ -99,7 +99,7 @@ public record RelayMove(Path home, String name, List<SocketAddressText> members,
     }
 
     private String withMembers(Path file) throws IOException {
-        Matcher list = MEMBERS.matcher(Files.readString(file));
+        Matcher list = MEMBERS.matcher(SavedFile.text(file));
         if (!list.find()) {
             throw new CommandException(MessageCode.CONFIGURATION_BAD_VALUE, file + " has no list of members");
         }

@@ -6,16 +6,13 @@ import io.raftkms.consensus.storage.FileOwner;
 import io.raftkms.protocol.files.FileFormatException;
 import io.raftkms.protocol.files.FileKind;
 import io.raftkms.protocol.files.Passphrase;
+import io.raftkms.protocol.files.SavedText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
-import java.nio.CharBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.channels.ReadableByteChannel;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
@@ -294,73 +291,5 @@ public final class SecretFile {
             return "its directory does not exist";
         }
         return e.getMessage();
-    }
-
-    /**
-     * Normalizes text saved by editors and shells. On Windows, lines end with a carriage return, and a file can begin
-     * with a byte order mark or use UTF-16. Editors do not display any of this, but a token that receives such a PIN
-     * counts it as a failed attempt.
-     */
-    static final class SavedText {
-        private static final byte[] UTF_8_MARK = {(byte) 0xef, (byte) 0xbb, (byte) 0xbf};
-        private static final byte[] UTF_16LE_MARK = {(byte) 0xff, (byte) 0xfe};
-        private static final byte[] UTF_16BE_MARK = {(byte) 0xfe, (byte) 0xff};
-
-        private SavedText() {}
-
-        /**
-         * Converts the text to UTF-8, removing the byte order mark and any carriage return at the end of a line.
-         *
-         * @param content the input, which the caller must wipe
-         * @return a new array, which the caller must also wipe
-         */
-        static byte[] plain(byte[] content) {
-            byte[] utf8 = utf8(content);
-            byte[] plain = new byte[utf8.length];
-            int length = 0;
-            for (int i = 0; i < utf8.length; i++) {
-                boolean endsLine = utf8[i] == '\r' && (i + 1 == utf8.length || utf8[i + 1] == '\n');
-                if (!endsLine) {
-                    plain[length++] = utf8[i];
-                }
-            }
-            Arrays.fill(utf8, (byte) 0);
-            byte[] whole = Arrays.copyOf(plain, length);
-            Arrays.fill(plain, (byte) 0);
-            return whole;
-        }
-
-        private static byte[] utf8(byte[] content) {
-            if (beginsWith(content, UTF_8_MARK)) {
-                return Arrays.copyOfRange(content, UTF_8_MARK.length, content.length);
-            }
-            if (beginsWith(content, UTF_16LE_MARK)) {
-                return ofUtf16(content, StandardCharsets.UTF_16LE);
-            }
-            return beginsWith(content, UTF_16BE_MARK) ? ofUtf16(content, StandardCharsets.UTF_16BE) : content.clone();
-        }
-
-        private static boolean beginsWith(byte[] content, byte[] mark) {
-            return content.length >= mark.length && Arrays.equals(content, 0, mark.length, mark, 0, mark.length);
-        }
-
-        /**
-         * Returns the content unchanged if it is not valid in this encoding, so that the parser can report the problem.
-         */
-        private static byte[] ofUtf16(byte[] content, Charset encoding) {
-            ByteBuffer text = ByteBuffer.wrap(content, UTF_16LE_MARK.length, content.length - UTF_16LE_MARK.length);
-            CharBuffer characters;
-            try {
-                characters = encoding.newDecoder().decode(text);
-            } catch (CharacterCodingException e) {
-                return content.clone();
-            }
-            ByteBuffer encoded = StandardCharsets.UTF_8.encode(characters);
-            byte[] utf8 = new byte[encoded.remaining()];
-            encoded.get(utf8);
-            Arrays.fill(encoded.array(), (byte) 0);
-            Arrays.fill(characters.array(), '\0');
-            return utf8;
-        }
     }
 }

@@ -2,7 +2,7 @@ package io.raftkms.signer.signing.keys;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkms.signer.signing.keys.SecretFile.SavedText;
+import io.raftkms.protocol.files.SavedText;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;

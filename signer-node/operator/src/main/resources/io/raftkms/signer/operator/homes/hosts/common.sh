@@ -51,9 +51,18 @@ cd "$(dirname "${BASH_SOURCE[0]}")"
 exec 9<.
 flock -n 9 || fail "install.sh or upgrade.sh is already running in $PWD"
 
+# Prints hosts.txt as plain text, whichever encoding and line ends an editor has given it.
+hosts_text() {
+  case $(head -c 2 hosts.txt | tr -d '\000') in
+    $'\xff\xfe' | $'\xfe\xff') iconv -f UTF-16 -t UTF-8 hosts.txt ;;
+    *) tr -d '\000' <hosts.txt ;;
+  esac | sed $'s/\xef\xbb\xbf//g; s/\xc2\xa0/ /g; s/\r$//' | tr '\r' '\n'
+}
+listed=$(hosts_text) || fail "hosts.txt is not UTF-8 or UTF-16 text"
+
 cluster='' fingerprint='' members=() relays=()
 declare -A host_of=() member_on=()
-while read -r word first second rest || [ -n "$word" ]; do
+while read -r word first second rest; do
   case $word in
     '' | '#'*) ;;
     cluster) cluster=$first ;;
@@ -74,7 +83,7 @@ while read -r word first second rest || [ -n "$word" ]; do
       ;;
     *) fail "hosts.txt: a line must begin with cluster, ca, member or relay, not with $word" ;;
   esac
-done <hosts.txt
+done < <(printf '%s\n' "$listed")
 [[ -n $cluster && -n $fingerprint && ${#members[@]} -gt 0 ]] || fail "hosts.txt must contain a cluster line, a ca line and at least one member line"
 for host in "${new_relays[@]}"; do
   [[ " ${relays[*]} " = *" $host "* ]] || relays+=("$host")
@@ -82,7 +91,12 @@ done
 
 # Adds the host of a relay to hosts.txt, so that the next upgrade includes it.
 remember_relay() {
-  awk -v host="$1" '$1 == "relay" && $2 == host { found = 1 } END { exit !found }' hosts.txt || printf '\nrelay %s\n' "$1" >>hosts.txt
+  local text
+  text=$(hosts_text)
+  printf '%s\n' "$text" | awk -v host="$1" '$1 == "relay" && $2 == host { found = 1 } END { exit !found }' && return
+  # The new line must have the encoding of the others.
+  printf '%s\n' "$text" | cmp -s - hosts.txt || printf '%s\n' "$text" >hosts.txt
+  printf '\nrelay %s\n' "$1" >>hosts.txt
 }
 
 # feed HOST NAME STEP [ARGUMENT...]: runs a step of on-host.sh as root there, for a member or for ":relay". The step reads this
