@@ -152,7 +152,10 @@ class PlannedWorkLifecycle {
         for (Member member : cluster.members()) {
             String before = Files.readString(member.configuration());
             String without = before.replace(LEADER_ALONE, "");
-            String after = wanted ? without.replace(PROFILE, PROFILE + LEADER_ALONE) : without;
+            // The file of a member that has joined already has this setting.
+            String after = wanted && !without.contains("\nlinks = ")
+                    ? without.replace(PROFILE, PROFILE + LEADER_ALONE)
+                    : without;
             if (!after.equals(before)) {
                 Files.writeString(member.configuration(), after);
                 member.process().close();

@@ -22,8 +22,10 @@ import io.raftkms.signer.signing.link.LinkMode;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The cluster, and the settings of this member in it: {@code [cluster]}.
@@ -224,6 +226,14 @@ public record ClusterSettings(
         return sites;
     }
 
+    /** The value of {@code profile} that selects exactly these timeouts; empty if no profile does. */
+    public static Optional<String> profileOf(Timeouts timeouts) {
+        return Stream.of(Profile.values())
+                .filter(profile -> profile.timeouts.equals(timeouts))
+                .map(profile -> profile.name().toLowerCase(Locale.ROOT))
+                .findFirst();
+    }
+
     private static Optional<Timeouts> readTimeouts(Section section) {
         Optional<Profile> profile = section.read(PROFILE);
         Optional<Integer> min = section.read(TIMEOUT_MIN);
@@ -233,7 +243,10 @@ public record ClusterSettings(
         }
         if (section.has(PROFILE)) {
             section.problem(
-                    PROFILE, CONFIGURATION_CONFLICT, "set either profile, or both timeout_min_ms and timeout_max_ms");
+                    PROFILE,
+                    CONFIGURATION_CONFLICT,
+                    "set either profile or the timeouts. To use this profile, delete the lines timeout_min_ms and"
+                            + " timeout_max_ms under [cluster]");
         }
         if (section.has(TIMEOUT_MIN) != section.has(TIMEOUT_MAX)) {
             Key<Integer> given = section.has(TIMEOUT_MIN) ? TIMEOUT_MIN : TIMEOUT_MAX;

@@ -388,7 +388,7 @@ class ConfigurationProblemsTest {
                                 + member("a", 1, ""),
                         "4:1",
                         MessageCode.CONFIGURATION_CONFLICT,
-                        "either"),
+                        "delete the lines timeout_min_ms and timeout_max_ms"),
                 mistake(
                         "one timeout",
                         CLUSTER + "timeout_min_ms = 100\n" + member("a", 1, ""),

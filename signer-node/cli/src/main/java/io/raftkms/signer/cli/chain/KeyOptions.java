@@ -1,9 +1,12 @@
 package io.raftkms.signer.cli.chain;
 
+import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.protocol.threshold.KeyShare;
 import io.raftkms.signer.cli.console.PublicKeyArgument;
 import io.raftkms.signer.cli.options.ConfirmedReceivers;
+import io.raftkms.signer.cli.sudo.Descriptors;
 import io.raftkms.signer.operator.chain.CommandRun;
 import io.raftkms.signer.operator.chain.GivenKey;
 import io.raftkms.signer.operator.chain.KeyPush;
@@ -82,11 +85,17 @@ final class KeyOptions implements KeySource {
         if (publicKey != null) {
             return GivenKey.typed(PublicKeyArgument.parse(spec, publicKey), form);
         }
-        boolean piped = file.toString().equals("-");
+        boolean piped = file.toString().equals("-") || Descriptors.isStandardInput(file);
         require(
                 !piped || System.console() == null,
                 "--key - reads the key from a pipe, such as `gpg -d key.gpg | " + Remedy.named("chain add")
                         + " …`. A key typed into a terminal would be visible");
+        if (!piped && Descriptors.isPipe(file)) {
+            throw new CommandException(
+                    MessageCode.FILE_UNREADABLE,
+                    file + " is a pipe, not a file",
+                    "Pipe the key into the command, and give `--key -`.");
+        }
         return piped ? GivenKey.ofStandardInput(System.in, form) : GivenKey.ofFile(environment.path(file), form);
     }
 

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -72,7 +73,7 @@ public final class Account {
                     .map(Account::new)
                     .ifPresent(owner -> {
                         owner.joinGroups();
-                        owner.become();
+                        owner.become(System.getenv());
                     });
         }
     }
@@ -105,14 +106,37 @@ public final class Account {
         call("setresgid", gid, gid, gid);
     }
 
-    /** Sets the real, effective and saved user, so there is no way back. */
-    void become() {
+    /**
+     * Sets the real, effective and saved user, so there is no way back.
+     *
+     * @param variables the environment variables of this process
+     */
+    void become(Map<String, String> variables) {
         call("setresuid", uid, uid, uid);
         if (libc.getFunction("setuid").invokeInt(new Object[] {ROOT}) == 0) {
             throw refused("the process keeps root's capabilities");
         }
         System.setProperty("user.name", name.orElse("?"));
         System.setProperty("user.home", directory);
+        if (name.isPresent()) {
+            awsFiles(directory, variables)
+                    .forEach((key, file) -> System.setProperty(key, System.getProperty(key, file)));
+        }
+    }
+
+    /**
+     * The system properties that lead the AWS SDK to a user's files, unless a variable names others. The SDK prefers HOME to
+     * {@code user.home}. HOME is still root's, and Java cannot change it.
+     */
+    static Map<String, String> awsFiles(String directory, Map<String, String> variables) {
+        Map<String, String> properties = new HashMap<>();
+        if (!variables.containsKey("AWS_CONFIG_FILE")) {
+            properties.put("aws.configFile", directory + "/.aws/config");
+        }
+        if (!variables.containsKey("AWS_SHARED_CREDENTIALS_FILE")) {
+            properties.put("aws.sharedCredentialsFile", directory + "/.aws/credentials");
+        }
+        return properties;
     }
 
     private void call(String function, Object... arguments) {

@@ -234,9 +234,12 @@ final class CallerFiles extends FileSystemProvider {
         return Files.getFileAttributeView(plain(path), type, options);
     }
 
+    /** Ignores a change of the owner, which only the server chooses. A command that is still root could give a key away. */
     @Override
     public void setAttribute(Path path, String attribute, Object value, LinkOption... options) throws IOException {
-        Files.setAttribute(plain(path), attribute, value, options);
+        if (!attribute.matches("unix:(uid|gid)")) {
+            Files.setAttribute(plain(path), attribute, value, options);
+        }
     }
 
     @Override

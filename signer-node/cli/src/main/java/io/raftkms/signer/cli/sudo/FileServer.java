@@ -190,7 +190,9 @@ public final class FileServer {
                 }
             }
             case CREATE_DIRECTORY ->
-                give(Files.createDirectory(resolve(path, false, mayWrite(path) || isOnTheWay(path)), mode(request)));
+                give(
+                        path,
+                        Files.createDirectory(resolve(path, false, mayWrite(path) || isOnTheWay(path)), mode(request)));
             case DELETE -> Files.delete(resolve(path, false, mayWrite(path)));
             case MOVE -> {
                 Path target = absolute(new String(request.bytes(), UTF_8));
@@ -271,14 +273,21 @@ public final class FileServer {
         }
         options.add(StandardOpenOption.CREATE_NEW);
         FileChannel created = FileChannel.open(real, options, mode(request));
-        give(real);
+        give(path, real);
         return created;
     }
 
-    /** A file in the directory of another user, such as a node's home, is meant for that user. */
-    private void give(Path created) throws IOException {
+    /**
+     * A key belongs to the caller. Any other file in the directory of another user, such as a state file in a node's home,
+     * is meant for that user.
+     *
+     * @param named the path in the request, which leads to {@code created}
+     */
+    private void give(Path named, Path created) throws IOException {
         Inode directory = Inode.of(created.getParent());
-        Caller receiver = directory.uid() == Account.ROOT ? caller : new Caller(directory.uid(), directory.gid());
+        boolean forCaller =
+                directory.uid() == Account.ROOT || grants.stream().anyMatch(grant -> grant.keepsForCaller(named));
+        Caller receiver = forCaller ? caller : new Caller(directory.uid(), directory.gid());
         try {
             Files.setAttribute(created, "unix:gid", receiver.gid(), NOFOLLOW_LINKS);
             Files.setAttribute(created, "unix:uid", receiver.uid(), NOFOLLOW_LINKS);

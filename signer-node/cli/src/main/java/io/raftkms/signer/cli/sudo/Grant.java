@@ -18,6 +18,9 @@ record Grant(Kind kind, Path path) {
         /** Read and write the path, everything below it, and its temporary files next to it. */
         WRITE,
 
+        /** Like {@link #WRITE}, but everything new belongs to the caller, whoever owns the directory. */
+        WRITE_KEY,
+
         /** Create JSON files directly in this directory, and read the ones that raftkms names by itself. */
         WRITE_REPORT
     }
@@ -29,25 +32,30 @@ record Grant(Kind kind, Path path) {
                         || file.equals(path.resolveSibling("config.yaml"))
                         || file.equals(path.resolveSibling("handover.json"));
             case READ_ANY -> true;
-            case WRITE, WRITE_REPORT -> allowsWriting(file);
+            case WRITE, WRITE_KEY, WRITE_REPORT -> allowsWriting(file);
         };
     }
 
     boolean allowsWriting(Path file) {
-        Path directory = kind == Kind.WRITE ? path.getParent() : path;
+        Path directory = kind == Kind.WRITE_REPORT ? path : path.getParent();
         String name = directory != null && file.startsWith(directory) && !file.equals(directory)
                 ? file.getName(directory.getNameCount()).toString()
                 : "";
         return switch (kind) {
             case READ, READ_ANY -> false;
-            case WRITE -> file.startsWith(path) || isStaged(name) || isCompanion(name);
+            case WRITE, WRITE_KEY -> file.startsWith(path) || isStaged(name) || isCompanion(name);
             case WRITE_REPORT -> isStaged(name) || name.matches("(raftkms-drill-.*|.*-height-\\d+-final-.*)\\.json");
         };
     }
 
     /** Whether an output needs this directory, so that it may be created and fsynced. */
     boolean leadsThrough(Path directory) {
-        return (kind == Kind.WRITE || kind == Kind.WRITE_REPORT) && path.startsWith(directory);
+        return kind != Kind.READ && kind != Kind.READ_ANY && path.startsWith(directory);
+    }
+
+    /** Whether this new file or directory can hold a key. */
+    boolean keepsForCaller(Path created) {
+        return kind == Kind.WRITE_KEY && (allowsWriting(created) || leadsThrough(created));
     }
 
     private static boolean isStaged(String name) {

@@ -61,9 +61,18 @@ final class PathArguments {
         return paths.getOrDefault(role, List.of());
     }
 
+    /** Whether the command works on a home only because this path lies in it, as a key file for a member does. */
+    boolean selectsHome(Path path) {
+        return command.findOption("-c") == null && homes().ownerAround(path).isPresent();
+    }
+
+    private Homes homes() {
+        return new Homes(Caller.of(environment.variables()), environment.packagedHome());
+    }
+
     /** Empty if the command stays root. */
     Optional<Inode> owner() {
-        Homes homes = new Homes(Caller.of(environment.variables()), environment.packagedHome());
+        Homes homes = homes();
         String name = PathRoles.name(command);
         if (PathRoles.KEEPS_ROOT.contains(name)) {
             return Optional.empty();

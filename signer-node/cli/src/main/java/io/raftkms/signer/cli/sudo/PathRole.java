@@ -17,6 +17,12 @@ enum PathRole {
     /** Like {@link #INPUT}, but its content names more files to read, as a tmkms.toml does. */
     INDEX,
 
-    /** A file or directory of the caller that the command creates or changes. */
-    OUTPUT
+    /**
+     * A file or directory that the command creates or changes. In the directory of another user, such as a node's home, a
+     * new file belongs to that user.
+     */
+    OUTPUT,
+
+    /** Like {@link #OUTPUT}, but it receives a private key. New files belong to the caller, whoever owns the directory. */
+    KEY_OUTPUT
 }

@@ -4,6 +4,7 @@ import static io.raftkms.signer.cli.sudo.PathRole.DATA;
 import static io.raftkms.signer.cli.sudo.PathRole.HOME;
 import static io.raftkms.signer.cli.sudo.PathRole.INDEX;
 import static io.raftkms.signer.cli.sudo.PathRole.INPUT;
+import static io.raftkms.signer.cli.sudo.PathRole.KEY_OUTPUT;
 import static io.raftkms.signer.cli.sudo.PathRole.OUTPUT;
 
 import java.nio.file.Path;
@@ -37,9 +38,10 @@ final class PathRoles {
         declare(INPUT, "IN", "SHARE", "BUNDLE", "CERTIFICATE", "STATE.json");
         declare(INPUT, "softsign show PATH", "yubihsm keys import FILE", "state recover FILE", "join FILE");
         declare(INPUT, "audit verify DIR", "audit export DIR", "audit conflicts DIR");
-        declare(OUTPUT, "--out", "--ca", "--backup", "--report", "--keep", "--observe", "bench --json", "OUT");
-        declare(OUTPUT, "softsign keygen PATH", "softsign empty-share PATH", "softsign split DIR");
-        declare(OUTPUT, "softsign set-threshold SHARE", "yubihsm keys export FILE");
+        declare(OUTPUT, "--ca", "--report", "--keep", "--observe", "bench --json", "softsign empty-share PATH");
+        declare(OUTPUT, "state export --out", "chain remove --out", "chain rename --out", "cluster cert renew --out");
+        declare(KEY_OUTPUT, "--out", "--backup", "OUT", "softsign keygen PATH", "softsign split DIR");
+        declare(KEY_OUTPUT, "softsign set-threshold SHARE", "yubihsm keys export FILE");
     }
 
     private PathRoles() {}

@@ -6,7 +6,6 @@ import io.raftkms.signer.cli.console.ResultOption;
 import io.raftkms.signer.operator.host.Environment;
 import io.raftkms.signer.signing.keys.ProcessGroups;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -25,11 +24,16 @@ import picocli.CommandLine.ParseResult;
  * becomes that user. A configuration can name a PKCS#11 module, and a home can contain links, so root must read neither.
  */
 public final class Sudo {
+    /** No file belongs to this user id. */
+    private static final int NO_OWNER = -1;
+
     private final Environment process;
+    private final KeyWarnings warnings;
     private volatile UnaryOperator<Path> access = UnaryOperator.identity();
 
     public Sudo(Environment process) {
         this.process = process;
+        this.warnings = new KeyWarnings(Caller.of(process.variables()));
     }
 
     /** The environment for the commands. Its paths reach the caller's files after the change of user. */
@@ -51,7 +55,13 @@ public final class Sudo {
                 return run.execute(parsed);
             }
             try {
-                boolean changed = Account.isRoot() && becomeOwner(command);
+                PathArguments arguments = new PathArguments(command.getCommandSpec(), process);
+                if (process.variables().containsKey("SUDO_UID")) {
+                    arguments
+                            .with(PathRole.INPUT)
+                            .forEach(input -> Descriptors.requireOpen(input, command.getCommandSpec()));
+                }
+                boolean changed = Account.isRoot() && becomeOwner(command, arguments);
                 if (changed || isServiceUserUnderSudo()) {
                     prefixAdvice(command, commands);
                 }
@@ -73,31 +83,63 @@ public final class Sudo {
                 || (parsed.hasSubcommand() && asksForHelp(parsed.subcommand()));
     }
 
-    private boolean becomeOwner(CommandLine command) {
-        PathArguments arguments = new PathArguments(command.getCommandSpec(), process);
-        Optional<Account> found = arguments.owner().map(Account::new);
-        if (found.isEmpty()) {
-            return false;
-        }
-        Account owner = found.get();
-        owner.joinGroups();
+    private boolean becomeOwner(CommandLine command, PathArguments arguments) {
+        Optional<Account> owner = arguments.owner().map(Account::new);
         try {
-            List<Grant> grants = grants(arguments, owner.uid());
-            if (PathRoles.WRITES_HERE.contains(PathRoles.name(command.getCommandSpec()))) {
-                grants.add(new Grant(Grant.Kind.WRITE_REPORT, process.directory()));
-            }
-            if (!grants.isEmpty()) {
-                Process server = FileServer.start(owner.uid(), grants);
-                CallerFiles files = new CallerFiles(server.getInputStream(), server.getOutputStream());
-                access = path -> isNamed(path, grants) ? files.view(path) : path;
-                arguments.replaceAll(typed -> isNamed(process.path(typed), grants) ? files.view(typed) : typed);
+            if (owner.isPresent()) {
+                owner.get().joinGroups();
+                serveOwner(command, arguments, owner.get().uid());
+            } else {
+                serveRoot(command, arguments);
             }
         } catch (IOException e) {
             throw new CommandException(
                     MessageCode.FILE_UNREADABLE, "cannot prepare to open your files as root: " + e.getMessage(), e);
         }
-        owner.become();
-        return true;
+        owner.ifPresent(account -> account.become(process.variables()));
+        return owner.isPresent();
+    }
+
+    private void serveOwner(CommandLine command, PathArguments arguments, int owner) throws IOException {
+        List<Grant> grants = grants(arguments, owner);
+        if (PathRoles.WRITES_HERE.contains(PathRoles.name(command.getCommandSpec()))) {
+            grants.add(new Grant(Grant.Kind.WRITE_REPORT, process.directory()));
+        }
+        for (Path key : arguments.with(PathRole.KEY_OUTPUT)) {
+            if (grants.contains(new Grant(Grant.Kind.WRITE_KEY, key))) {
+                warnings.foreignDirectory(key).ifPresent(command.getErr()::println);
+            } else if (!arguments.selectsHome(key)) {
+                warnings.writtenBy(owner, key).ifPresent(command.getErr()::println);
+            }
+        }
+        serve(arguments, owner, grants);
+    }
+
+    /**
+     * A command that stays root gives each new file to the owner of its directory. Under sudo, the server therefore writes
+     * the keys that go into another user's directory. Without sudo, root may be working for that user, as in a container.
+     */
+    private void serveRoot(CommandLine command, PathArguments arguments) throws IOException {
+        if (Caller.of(process.variables()).uid() == Account.ROOT) {
+            return;
+        }
+        List<Grant> grants = new ArrayList<>();
+        for (Path key : arguments.with(PathRole.KEY_OUTPUT)) {
+            warnings.foreignDirectory(key).ifPresent(warning -> {
+                command.getErr().println(warning);
+                grants.add(new Grant(Grant.Kind.WRITE_KEY, key));
+            });
+        }
+        serve(arguments, NO_OWNER, grants);
+    }
+
+    private void serve(PathArguments arguments, int owner, List<Grant> grants) throws IOException {
+        if (!grants.isEmpty()) {
+            Process server = FileServer.start(owner, grants);
+            CallerFiles files = new CallerFiles(server.getInputStream(), server.getOutputStream());
+            access = path -> isNamed(path, grants) ? files.view(path) : path;
+            arguments.replaceAll(typed -> isNamed(process.path(typed), grants) ? files.view(typed) : typed);
+        }
     }
 
     private static boolean isNamed(Path path, List<Grant> grants) {
@@ -108,10 +150,10 @@ public final class Sudo {
     private static List<Grant> grants(PathArguments arguments, int owner) throws IOException {
         Set<Integer> groups = ProcessGroups.ofThisProcess().ids();
         List<Grant> grants = new ArrayList<>();
-        for (PathRole role : List.of(PathRole.INPUT, PathRole.INDEX, PathRole.OUTPUT)) {
+        for (PathRole role : List.of(PathRole.INPUT, PathRole.INDEX, PathRole.OUTPUT, PathRole.KEY_OUTPUT)) {
             for (Path path : arguments.with(role)) {
-                if (path.toString().matches("/dev/(stdin|fd/\\d+)|/proc/self/fd/\\d+")) {
-                    sharePipe(path, owner);
+                if (Descriptors.isDescriptor(path)) {
+                    Descriptors.sharePipe(path, owner);
                 } else if (!isControlled(path, owner, groups)) {
                     grants.add(new Grant(kind(role, path, owner), path));
                 }
@@ -123,6 +165,9 @@ public final class Sudo {
     private static Grant.Kind kind(PathRole role, Path path, int owner) {
         if (role == PathRole.OUTPUT) {
             return Grant.Kind.WRITE;
+        }
+        if (role == PathRole.KEY_OUTPUT) {
+            return Grant.Kind.WRITE_KEY;
         }
         boolean ownerWrote = Stream.of(path, path.resolve("tmkms.toml"), path.resolve("config.yaml"))
                 .flatMap(file -> Inode.find(file).stream())
@@ -136,15 +181,6 @@ public final class Sudo {
                     .stopped();
         } catch (IOException reportedByTheCommand) {
             return false;
-        }
-    }
-
-    /** Linux checks the owner of a pipe when a process opens its own descriptor by name. */
-    private static void sharePipe(Path descriptor, int owner) throws IOException {
-        Path link = descriptor.endsWith("stdin") ? Path.of("/dev/fd/0") : descriptor;
-        if (Files.isSymbolicLink(link)
-                && Files.readSymbolicLink(link).toString().startsWith("pipe:")) {
-            Files.setAttribute(link, "unix:uid", owner);
         }
     }
 

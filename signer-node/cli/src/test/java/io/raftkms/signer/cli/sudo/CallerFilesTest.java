@@ -34,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The server and its client in one process, and the choice of the owner. Only root can give files to other users. */
 class CallerFilesTest {
     private static final int OWNER = 60_001;
+    private static final int OTHER = 60_004;
     private static final Caller CALLER = new Caller(60_002, 60_003);
 
     @TempDir
@@ -83,6 +84,47 @@ class CallerFilesTest {
         assertThat(written.mode() & 0777).isEqualTo(0600);
         assertThatThrownBy(() -> DurableFiles.create(given, new byte[1]))
                 .isInstanceOf(FileAlreadyExistsException.class);
+    }
+
+    @Test
+    void keyInTheDirectoryOfAnotherUserBelongsToTheCaller() throws IOException {
+        Path shared = own(Files.createDirectory(directory.resolve("shared")), OTHER);
+        Path backup = shared.resolve("new/backup.json");
+        Path given = serve(Grant.Kind.WRITE_KEY, backup).view(backup);
+        Path unfinished = given.resolveSibling("backup.json.1.unfinished");
+
+        Files.createDirectory(given.getParent());
+        assertThat(Inode.of(backup.getParent()).uid()).isEqualTo(CALLER.uid());
+        own(backup.getParent(), OTHER);
+        DurableFiles.replace(unfinished, new byte[] {7});
+
+        assertThat(Inode.of(backup.resolveSibling("backup.json.1.unfinished")).uid())
+                .isEqualTo(CALLER.uid());
+    }
+
+    @Test
+    void stateFileBelongsToTheOwnerOfItsDirectory() throws IOException {
+        Path state =
+                own(Files.createDirectory(directory.resolve("node")), OTHER).resolve("state.json");
+
+        DurableFiles.create(serve(Grant.Kind.WRITE, state).view(state), new byte[] {7});
+
+        assertThat(Inode.of(state).uid()).isEqualTo(OTHER);
+    }
+
+    @Test
+    void warnsOnlyOfTheDirectoryOfAThirdUser() throws IOException {
+        Path shared = own(Files.createDirectory(directory.resolve("shared")), OTHER);
+        Path ofCaller = own(Files.createDirectory(directory.resolve("caller")), CALLER.uid());
+        KeyWarnings warnings = new KeyWarnings(CALLER);
+
+        assertThat(List.of(
+                        shared, shared.resolve("new/key"), link("link", shared).resolve("key")))
+                .allSatisfy(key -> assertThat(warnings.foreignDirectory(key)).isPresent());
+        assertThat(warnings.foreignDirectory(Files.createDirectory(shared.resolve("empty"))))
+                .isPresent();
+        assertThat(warnings.foreignDirectory(ofCaller.resolve("key"))).isEmpty();
+        assertThat(warnings.foreignDirectory(directory.resolve("key"))).isEmpty();
     }
 
     @Test

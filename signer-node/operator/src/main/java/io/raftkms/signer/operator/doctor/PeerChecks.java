@@ -272,7 +272,11 @@ final class PeerChecks {
                     configured.max().toMillis());
             return configured.min().compareTo(timeouts.min()) >= 0
                     ? Finding.pass("profile", text)
-                    : Finding.warn("profile", text, "set profile = \"" + this + "\" under [cluster] on all members");
+                    : Finding.warn(
+                            "profile",
+                            text,
+                            "set profile = \"" + this
+                                    + "\" under [cluster] on all members, instead of any timeout_min_ms and timeout_max_ms");
         }
 
         /** As in the configuration file. */

@@ -7,6 +7,7 @@ import io.raftkms.consensus.names.SocketAddressText;
 import io.raftkms.protocol.files.SoftsignFormat;
 import io.raftkms.protocol.network.Network;
 import io.raftkms.signer.config.ChainSettings;
+import io.raftkms.signer.config.ClusterSettings;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.config.ConfigurationFile;
 import io.raftkms.signer.config.ConfigurationReading;
@@ -129,12 +130,24 @@ public final class NewConfiguration {
         append(toml, "id", clusterId);
         append(toml, "self", self.id().name());
         self.bind().ifPresent(bind -> append(toml, "bind", bind));
-        toml.append("# Distance between the members: lan, region or continent.\nprofile = \"lan\"\n");
+        appendTimeouts(toml, MemberSettings.Timeouts.LAN);
         if (allowEven) {
             toml.append("allow_even = true\n");
         }
         members.forEach(member -> appendMember(toml, member.settings(false), member.site()));
         appendHttp(toml, self);
+    }
+
+    /** Names the profile if there is one, so that the operator finds the same setting on every member. */
+    private static void appendTimeouts(StringBuilder toml, MemberSettings.Timeouts timeouts) {
+        Optional<String> profile = ClusterSettings.profileOf(timeouts);
+        if (profile.isPresent()) {
+            toml.append("# Distance between the members: lan, region or continent.\n");
+            append(toml, "profile", profile.get());
+        } else {
+            toml.append("timeout_min_ms = ").append(timeouts.min().toMillis()).append('\n');
+            toml.append("timeout_max_ms = ").append(timeouts.max().toMillis()).append('\n');
+        }
     }
 
     private static void appendMember(StringBuilder toml, MemberSettings.Member member, Optional<String> site) {
@@ -286,8 +299,7 @@ public final class NewConfiguration {
         append(toml, "id", clusterId);
         append(toml, "self", self.id().name());
         self.bind().ifPresent(bind -> append(toml, "bind", bind));
-        toml.append("timeout_min_ms = ").append(timeouts.min().toMillis()).append('\n');
-        toml.append("timeout_max_ms = ").append(timeouts.max().toMillis()).append('\n');
+        appendTimeouts(toml, timeouts);
         append(toml, "links", links);
         return toml;
     }

@@ -35,6 +35,21 @@ class PathRolesTest {
                 .isEmpty();
     }
 
+    /** In another user's directory, these files go to that user, so none of them may hold a key. */
+    @Test
+    void onlyOutputsWithoutKeysGoToTheOwnerOfTheirDirectory() {
+        assertThat(commands.stream()
+                        .filter(command -> command.args().stream()
+                                .filter(argument -> argument.isPositional()
+                                        || argument == command.findOption("--out")
+                                        || argument == command.findOption("--backup"))
+                                .filter(PathRoles::isPath)
+                                .anyMatch(path -> PathRoles.of(command, path).orElseThrow() == PathRole.OUTPUT))
+                        .map(PathRoles::name))
+                .containsOnly(
+                        "state export", "chain remove", "chain rename", "cluster cert renew", "softsign empty-share");
+    }
+
     @Test
     void commandsThatWriteHereExist() {
         assertThat(commands).map(PathRoles::name).containsAll(PathRoles.WRITES_HERE);

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 class SudoTest {
     private static final int OWNER = 60_001;
     private static final int CALLER = 60_002;
+    private static final int OTHER = 60_003;
 
     @TempDir
     private Path directory;
@@ -67,6 +68,24 @@ class SudoTest {
 
         Path link = Files.createSymbolicLink(home.resolve("link"), Files.copy(key, ofCaller.resolve("of-root.key")));
         assertThat(run("softsign", "show", link.toString()).output()).contains("RK-1103");
+    }
+
+    @Test
+    void keysInTheDirectoryOfAnotherUserBelongToTheCaller() throws Exception {
+        Path shared = Files.setAttribute(privateDirectory("shared"), "unix:uid", OTHER);
+        Path ofMember = Files.createFile(home.resolve("raftkms.toml")).resolveSibling("key");
+        Path withoutHome = shared.resolve("key");
+        Path fromHome = shared.resolve("key.json");
+
+        assertThat(run("softsign", "keygen", ofMember.toString()).output()).doesNotContain("warning");
+        assertThat(List.of(
+                        run("softsign", "keygen", withoutHome.toString()),
+                        run("softsign", "export", ofMember.toString(), fromHome.toString())))
+                .allSatisfy(outcome -> assertThat(outcome.output()).contains("warning: " + shared));
+
+        assertThat(Inode.of(ofMember).uid()).isEqualTo(OWNER);
+        assertThat(Inode.of(withoutHome).uid()).isEqualTo(CALLER);
+        assertThat(Inode.of(fromHome).uid()).isEqualTo(CALLER);
     }
 
     private Outcome run(String... arguments) throws IOException, InterruptedException {

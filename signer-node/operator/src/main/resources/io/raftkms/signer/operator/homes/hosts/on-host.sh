@@ -266,6 +266,8 @@ install_package() { # deb|tarball SUM; reads the package
     fi
     link "${place##*/}" /opt/raftkms
     link /opt/raftkms/bin/raftkms /usr/local/bin/raftkms
+    # On Red Hat, sudo does not search /usr/local/bin. A package's file stays, and /usr may be read-only.
+    [ -e /usr/bin/raftkms ] || [ ! -w /usr/bin ] || link /opt/raftkms/bin/raftkms /usr/bin/raftkms
     exclude_from_needrestart
     for file in raftkms.service raftkms-relay.service; do
       install -m 644 "$place/deploy/systemd/$file" "/etc/systemd/system/$file.new"
