@@ -17,6 +17,7 @@ import io.raftkms.signer.cli.join.ClusterInviteCommand;
 import io.raftkms.signer.cli.recovery.ClusterRecoverCommand;
 import io.raftkms.signer.cli.relay.ClusterRelayCommand;
 import io.raftkms.signer.cli.status.ClusterStatusCommand;
+import org.jspecify.annotations.NullMarked;
 import picocli.CommandLine.Command;
 
 /** {@code raftkms cluster …}. */
@@ -42,4 +43,5 @@ import picocli.CommandLine.Command;
             SharesCommand.class,
             ClusterFinalizeUpgradeCommand.class,
         })
+@NullMarked
 public final class ClusterCommand extends CommandGroup {}

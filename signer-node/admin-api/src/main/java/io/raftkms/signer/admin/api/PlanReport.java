@@ -1,6 +1,8 @@
 package io.raftkms.signer.admin.api;
 
 import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Answer of {@code AdminRoute.PLAN}: a plan in JSON. Without a failure, a question or a call, the intent is
@@ -12,17 +14,21 @@ import java.util.List;
  * @param waits whether the failure may go away by itself
  * @param calls what to submit, in this order
  */
+@NullMarked
 public record PlanReport(
         List<String> notes,
-        EnrolmentReport result,
-        String file,
-        FailureReport failure,
+        @Nullable EnrolmentReport result,
+        @Nullable String file,
+        @Nullable FailureReport failure,
         boolean waits,
-        Question question,
+        @Nullable Question question,
         List<Call> calls) {
     /** A statement that the operator has to make first. */
     public record Question(String statement, long height) {}
 
     /** A command, as the body of a route that the leaders of all releases serve. Exactly one field is set. */
-    public record Call(EnrolRequest enrol, ImportRequest importing, RaiseRequest raise) {}
+    public record Call(
+            @Nullable EnrolRequest enrol,
+            @Nullable ImportRequest importing,
+            @Nullable RaiseRequest raise) {}
 }

@@ -8,9 +8,12 @@ import io.raftkms.signer.operator.chain.ChainRemoval;
 import io.raftkms.signer.operator.chain.CommandRun;
 import io.raftkms.signer.operator.host.TerminalQuestion;
 import java.nio.file.Path;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The options of {@code chain remove} and {@code chain rename} for sealing a key and writing its final state. */
+@NullMarked
 final class RemovalOptions {
     @Option(
             names = "--out",
@@ -18,7 +21,7 @@ final class RemovalOptions {
             description = "Write the key's final signing state to this file. An existing file is never"
                     + " overwritten. By default, the file is created in the current directory, and its name"
                     + " contains the chain id and the last height.")
-    private Path out;
+    private @Nullable Path out;
 
     @Option(
             names = "--format",

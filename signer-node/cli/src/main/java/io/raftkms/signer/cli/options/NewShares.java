@@ -6,14 +6,18 @@ import io.raftkms.signer.cli.console.PublicKeyArgument;
 import io.raftkms.signer.operator.keys.ShareMaker;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** The options of every command that makes share files. */
+@NullMarked
 public final class NewShares {
     @Spec(Spec.Target.MIXEE)
+    @SuppressWarnings("NullAway.Init") // picocli sets it
     private CommandSpec spec;
 
     @Option(names = "--encrypt", description = "Encrypt the shares, and prompt for the passphrase.")
@@ -23,7 +27,7 @@ public final class NewShares {
             names = "--passphrase-file",
             paramLabel = "FILE",
             description = "Encrypt the shares with the passphrase in this file.")
-    private Path passphraseFile;
+    private @Nullable Path passphraseFile;
 
     public boolean encrypted() {
         return encrypt || passphraseFile != null;

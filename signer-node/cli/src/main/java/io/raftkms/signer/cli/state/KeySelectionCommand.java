@@ -7,26 +7,30 @@ import io.raftkms.signer.cli.console.PublicKeyArgument;
 import io.raftkms.signer.cli.options.MemberCommand;
 import io.raftkms.signer.operator.host.Environment;
 import java.io.PrintWriter;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /** {@code pause} and {@code resume} work on one key, on all keys of a chain, or on all keys. */
+@NullMarked
 abstract class KeySelectionCommand extends MemberCommand<PauseReport> {
     @Option(
             names = {"--chain-id", "--chain"},
             paramLabel = "ID",
             description = "Select the keys of this chain. Default: all enrolled keys.")
-    protected String chainId;
+    protected @Nullable String chainId;
 
     @Option(
             names = "--public-key",
             paramLabel = "KEY",
             description = "Select only the key with this public key, " + PublicKeyArgument.FORMS
                     + ". Default: all keys of the chain.")
-    private String publicKey;
+    private @Nullable String publicKey;
 
     @Spec
+    @SuppressWarnings("NullAway.Init") // picocli sets it
     private CommandSpec command;
 
     KeySelectionCommand(Environment environment) {
@@ -34,7 +38,7 @@ abstract class KeySelectionCommand extends MemberCommand<PauseReport> {
     }
 
     /** Null if the option was not given. */
-    final String publicKey() {
+    final @Nullable String publicKey() {
         return PublicKeyArgument.toChoose(command, publicKey);
     }
 
