@@ -1,6 +1,5 @@
 package io.raftkms.signer.admin.calls;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

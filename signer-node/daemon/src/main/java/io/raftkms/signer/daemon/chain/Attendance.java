@@ -1,6 +1,5 @@
 package io.raftkms.signer.daemon.chain;
 
-
 import io.raftkms.signer.admin.api.ChainObservation.KeyObservation;
 import io.raftkms.signer.daemon.chain.WatchedKey.CommitResult;
 import io.raftkms.signer.marks.rpc.Commit;

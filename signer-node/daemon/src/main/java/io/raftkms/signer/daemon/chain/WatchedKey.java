@@ -1,6 +1,5 @@
 package io.raftkms.signer.daemon.chain;
 
-
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.chain.RpcEvidence;
 import io.raftkms.consensus.rule.KeyId;
