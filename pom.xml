@@ -618,7 +618,7 @@
             <!-- Each takes its ports from a range of its own. -->
             <!-- Without the 0, Maven takes the placeholder for a property of its own, and leaves it empty. -->
             <raftkms.test.fork>0${surefire.forkNumber}</raftkms.test.fork>
-            <raftkms.excluded.groups>${raftkms.excluded.groups}</raftkms.excluded.groups>
+            <raftkms.test.excluded>${raftkms.excluded.groups}</raftkms.test.excluded>
             <!-- Otherwise both processes write the same file. -->
             <jqwik.database>target/jqwik-0${surefire.forkNumber}</jqwik.database>
             <raftkms.test.quiet>${raftkms.test.quiet}</raftkms.test.quiet>

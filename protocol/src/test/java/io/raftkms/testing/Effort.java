@@ -5,7 +5,7 @@ public final class Effort {
     private Effort() {}
 
     public static boolean isFull() {
-        return !System.getProperty("raftkms.excluded.groups", "").contains("slow");
+        return !System.getProperty("raftkms.test.excluded", "").contains("slow");
     }
 
     public static int count(int small, int full) {
