@@ -77,6 +77,8 @@
     <raftkms.jvm.args>-Dio.netty.allocator.type=pooled</raftkms.jvm.args>
     <!-- Tests of a few seconds: the second compiler would take longer than it saves. consensus/model takes it. -->
     <raftkms.test.compiler>-XX:TieredStopAtLevel=1</raftkms.test.compiler>
+    <!-- Set by modules whose tests need more than the default. -->
+    <raftkms.test.heap />
     <!-- Empty unless the coverage profile is active. -->
     <raftkms.test.coverage />
     <!-- Its warnings end no build and take half of the compile time; -Draftkms.errorprone= shows them. -->
@@ -607,7 +609,7 @@
           <!-- Assertions of tomlj fail for text that it then reports as wrong; members run without assertions.
                Every module starts new processes, and verifying the same libraries in each is a waste. The JVM would
                warn of Jazzer's boot class path. -->
-          <argLine>${raftkms.jvm.args} ${raftkms.test.compiler} ${raftkms.test.coverage} -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -XX:-PrintWarnings -XX:+UseSerialGC -da:org.tomlj...</argLine>
+          <argLine>${raftkms.jvm.args} ${raftkms.test.compiler} ${raftkms.test.heap} ${raftkms.test.coverage} -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -XX:-PrintWarnings -XX:+UseSerialGC -da:org.tomlj...</argLine>
           <!-- Members in tests mostly wait for each other: two classes at a time, each in a process of its own. With
                more than there are processors, elections miss their time. -->
           <forkCount>2</forkCount>

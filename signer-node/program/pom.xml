@@ -16,6 +16,8 @@
   <properties>
     <!-- Where the program is put together: its jar, lib/, native/ and dist/. -->
     <raftkms.program>${project.basedir}/../target</raftkms.program>
+    <!-- A growing heap causes full collections, which take so long that the members in a test lose their leader. -->
+    <raftkms.test.heap>-Xms1280m -XX:MetaspaceSize=256m</raftkms.test.heap>
     <raftkms.javac.fork>true</raftkms.javac.fork>
   </properties>
 
