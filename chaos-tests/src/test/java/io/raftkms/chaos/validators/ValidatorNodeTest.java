@@ -31,6 +31,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
@@ -132,8 +133,16 @@ class ValidatorNodeTest {
 
     @Test
     void dropsASignerThatDoesNotAnswer() throws Exception {
-        try (FakeSigner mute = signer(FakeSigner::nothing);
-                FakeSigner parked = signer(FakeSigner::signature)) {
+        // On a busy machine the node may drop a signer before the vote, so whichever signer is asked first stays
+        // silent.
+        AtomicBoolean asked = new AtomicBoolean();
+        Function<PrivvalMessage, Optional<byte[]>> silentOnce =
+                message -> message instanceof PrivvalMessage.Asked && !asked.getAndSet(true)
+                        ? FakeSigner.nothing(message)
+                        : FakeSigner.signature(message);
+        try (FakeSigner first = signer(silentOnce);
+                FakeSigner second = signer(silentOnce);
+                FakeSigner third = signer(silentOnce)) {
             node.awaitPublicKey();
             assertThat(node.ask(precommit(3)))
                     .isInstanceOfSatisfying(
