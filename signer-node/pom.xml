@@ -79,10 +79,10 @@
         <!-- This pom itself has no tests. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
-        <inherited>false</inherited>
         <executions>
           <execution>
             <id>fixtures</id>
+            <inherited>false</inherited>
             <phase>none</phase>
           </execution>
         </executions>

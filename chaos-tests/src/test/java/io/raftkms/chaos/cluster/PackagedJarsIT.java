@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.jar.JarFile;
 import org.junit.jupiter.api.Test;
 
@@ -26,5 +27,21 @@ class PackagedJarsIT {
             }
         }
         assertThat(severalVersions).isEqualTo(1);
+    }
+
+    /** The program reads its version there. */
+    @Test
+    void ownJarsNameTheirVersion() throws IOException {
+        List<Path> own = Program.of(Path.of(System.getProperty("raftkms.home"))).jars().stream()
+                .filter(file -> file.getFileName().toString().startsWith("raftkms-"))
+                .toList();
+        assertThat(own).isNotEmpty();
+        for (Path file : own) {
+            try (JarFile jar = new JarFile(file.toFile())) {
+                assertThat(jar.getManifest().getMainAttributes().getValue("Implementation-Version"))
+                        .as(file.toString())
+                        .isNotNull();
+            }
+        }
     }
 }
