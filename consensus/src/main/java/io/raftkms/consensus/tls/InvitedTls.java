@@ -36,6 +36,16 @@ public final class InvitedTls {
                 TlsMaterial.read(settings, settings.tls(), host, clock.instant()), settings.clusterId(), clock);
     }
 
+    /** Diagnoses connections from this host. */
+    public ConnectionProbe probe() {
+        return new ConnectionProbe(
+                new ReplaceableKey(material),
+                () -> material,
+                clusterId,
+                clock,
+                new MemberTrust(clusterId, () -> material, clock));
+    }
+
     /** @param peer is told which member the certificate at the other end names */
     public SslContext forChannel(Consumer<MemberId> peer) throws SSLException {
         ClusterTrust members = new ClusterTrust(

@@ -205,22 +205,8 @@ public final class MemberTls implements MemberCertificates {
     /** @param keys null to present no certificate */
     static CertificateFacts handshake(KeyManager keys, TrustManager trust, HostPort peer, Duration limit)
             throws IOException {
-        SSLContext context;
-        try {
-            context = SSLContext.getInstance(PROTOCOL);
-            context.init(keys == null ? new KeyManager[0] : new KeyManager[] {keys}, new TrustManager[] {trust}, null);
-        } catch (GeneralSecurityException e) {
-            throw new IOException("this Java runtime does not support " + PROTOCOL, e);
-        }
         try (Socket connection = HostConnection.open(peer.host(), peer.port(), limit);
-                SSLSocket socket = (SSLSocket)
-                        context.getSocketFactory().createSocket(connection, peer.host(), peer.port(), true)) {
-            socket.setSoTimeout(Math.toIntExact(limit.toMillis()));
-            SSLParameters parameters = socket.getSSLParameters();
-            parameters.setProtocols(new String[] {PROTOCOL});
-            parameters.setApplicationProtocols(new String[] {"h2"});
-            parameters.setEndpointIdentificationAlgorithm("HTTPS");
-            socket.setSSLParameters(parameters);
+                SSLSocket socket = client(keys, trust, connection, peer, limit)) {
             socket.startHandshake();
             // In TLS 1.3 this side completes the handshake before the other end has checked its certificate. The first
             // read shows the result: it fails if the other end refused, otherwise it returns the first HTTP/2 frame.
@@ -229,6 +215,32 @@ public final class MemberTls implements MemberCertificates {
             }
             return CertificateFacts.of((X509Certificate) socket.getSession().getPeerCertificates()[0]);
         }
+    }
+
+    /** Prepares TLS on a connection, as a channel would use it. */
+    static SSLSocket client(KeyManager keys, TrustManager trust, Socket connection, HostPort peer, Duration limit)
+            throws IOException {
+        SSLContext context;
+        try {
+            context = SSLContext.getInstance(PROTOCOL);
+            context.init(keys == null ? new KeyManager[0] : new KeyManager[] {keys}, new TrustManager[] {trust}, null);
+        } catch (GeneralSecurityException e) {
+            throw new IOException("this Java runtime does not support " + PROTOCOL, e);
+        }
+        SSLSocket socket =
+                (SSLSocket) context.getSocketFactory().createSocket(connection, peer.host(), peer.port(), true);
+        socket.setSoTimeout(Math.toIntExact(limit.toMillis()));
+        SSLParameters parameters = socket.getSSLParameters();
+        parameters.setProtocols(new String[] {PROTOCOL});
+        parameters.setApplicationProtocols(new String[] {"h2"});
+        parameters.setEndpointIdentificationAlgorithm("HTTPS");
+        socket.setSSLParameters(parameters);
+        return socket;
+    }
+
+    /** Diagnoses connections from this member. */
+    public ConnectionProbe probe() {
+        return new ConnectionProbe(keys, () -> material, settings.clusterId(), clock, trust);
     }
 
     /**
@@ -325,6 +337,8 @@ public final class MemberTls implements MemberCertificates {
         /** The revoked certificates whose calls have been reported. */
         private final Set<BigInteger> reported = ConcurrentHashMap.newKeySet();
 
+        private volatile List<X509Certificate> lastChain = List.of();
+
         /** One of the JDK's check methods. */
         private interface Check {
             void run(X509ExtendedTrustManager ordinary) throws CertificateException;
@@ -391,8 +405,14 @@ public final class MemberTls implements MemberCertificates {
             return material.get().trust().getAcceptedIssuers();
         }
 
+        /** The certificates that a server has presented last, whether they were trusted or not. */
+        List<X509Certificate> lastChain() {
+            return lastChain;
+        }
+
         /** A removed member may connect as a client, because the refusal of its calls tells it to exit. */
         private void checkServer(X509Certificate[] chain, Check rules) throws CertificateException {
+            lastChain = List.of(chain);
             check(chain, ordinary -> {
                 rules.run(ordinary);
                 if (known.isOfRemovedMember(chain[0])) {
@@ -465,7 +485,7 @@ public final class MemberTls implements MemberCertificates {
                     && (reason.contains("subject alternative") || reason.contains("No name matching"));
         }
 
-        private static MessageCode faultOf(CertificateException failure) {
+        static MessageCode faultOf(Exception failure) {
             for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
                 if (cause instanceof CertificateRevoked) {
                     return MessageCode.TLS_REVOKED;

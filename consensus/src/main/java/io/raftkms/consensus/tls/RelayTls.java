@@ -148,6 +148,11 @@ public final class RelayTls {
         }
     }
 
+    /** Diagnoses connections from this relay. */
+    public ConnectionProbe probe() {
+        return new ConnectionProbe(keys, () -> material, cluster, clock, trust);
+    }
+
     /** The context for channels to members. */
     public SslContext forChannels() {
         return context;

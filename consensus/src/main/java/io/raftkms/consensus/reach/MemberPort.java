@@ -1,0 +1,36 @@
+package io.raftkms.consensus.reach;
+
+import io.raftkms.consensus.MemberSettings.Member;
+import io.raftkms.consensus.names.HostPort;
+import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * One of the two ports of a member, as a caller dials it.
+ *
+ * @param member its name; empty if the caller knows only the address
+ * @param raft true for the Raft port, false for the peer port
+ */
+@NullMarked
+public record MemberPort(Optional<String> member, HostPort address, boolean raft) {
+    public static MemberPort peerOf(Member member) {
+        return new MemberPort(Optional.of(member.id().name()), new HostPort(member.host(), member.peerPort()), false);
+    }
+
+    public static MemberPort raftOf(Member member) {
+        return new MemberPort(Optional.of(member.id().name()), new HostPort(member.host(), member.raftPort()), true);
+    }
+
+    /** The peer port of whichever member has this address. */
+    public static MemberPort peerAt(HostPort address) {
+        return new MemberPort(Optional.empty(), address, false);
+    }
+
+    /** For example {@code the peer port of b (10.0.0.2:7001)}. */
+    @Override
+    public String toString() {
+        String where = HostPort.of(address.host(), address.port());
+        return "the " + (raft ? "Raft" : "peer") + " port "
+                + member.map(name -> "of " + name + " (" + where + ")").orElse(where);
+    }
+}
