@@ -30,6 +30,7 @@ import java.util.stream.Collectors;
  * @param configuration the path of its configuration file; null if the member does not report it
  * @param chains what else it knows about its chains
  * @param stored every key that it stores, whether a chain uses it or not; null if the member does not report them
+ * @param httpListen the address on which its HTTP server listens; null if the member does not report it
  * @param arrival present while the member's addition is the last change of membership; else null, and absent from the
  *     JSON
  */
@@ -48,6 +49,7 @@ public record MemberFacts(
         String configuration,
         ChainFacts chains,
         List<StoredKeyFacts> stored,
+        String httpListen,
         @JsonInclude(JsonInclude.Include.NON_NULL) Arrival arrival) {
     public MemberFacts {
         links = links == null ? List.of() : links;
@@ -74,6 +76,7 @@ public record MemberFacts(
                 configuration,
                 chains,
                 stored,
+                httpListen,
                 arrived.orElse(null));
     }
 

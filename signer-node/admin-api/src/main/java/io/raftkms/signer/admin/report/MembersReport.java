@@ -53,6 +53,7 @@ public record MembersReport(String self, String leader, List<ClusterReport.Membe
                                         .toList(),
                         chains.recovered()),
                 null,
+                all.httpListen(),
                 null);
     }
 

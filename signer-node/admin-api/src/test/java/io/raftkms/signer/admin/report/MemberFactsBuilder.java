@@ -15,6 +15,7 @@ public final class MemberFactsBuilder {
     private List<String> warnings;
     private String follows;
     private List<RelayReport> relays = List.of();
+    private String httpListen;
     private String configuration;
     private ChainFacts chains;
     private List<StoredKeyFacts> stored;
@@ -88,6 +89,11 @@ public final class MemberFactsBuilder {
         return this;
     }
 
+    public MemberFactsBuilder httpListen(String httpListen) {
+        this.httpListen = httpListen;
+        return this;
+    }
+
     public MemberFacts build() {
         return new MemberFacts(
                 version,
@@ -104,6 +110,7 @@ public final class MemberFactsBuilder {
                 configuration,
                 chains,
                 stored,
+                httpListen,
                 null);
     }
 }

@@ -155,6 +155,7 @@ final class ReportSketch {
                 "/" + name + "/raftkms.toml",
                 chains,
                 null,
+                null,
                 arrivals.get(name));
         boolean answers = !silent.contains(name);
         return new ClusterReport.Member(

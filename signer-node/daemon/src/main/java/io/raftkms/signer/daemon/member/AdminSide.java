@@ -3,6 +3,7 @@ package io.raftkms.signer.daemon.member;
 import io.raftkms.consensus.DaemonThreads;
 import io.raftkms.consensus.cluster.RatisClusterMember;
 import io.raftkms.consensus.ledger.LedgerState;
+import io.raftkms.consensus.names.SocketAddressText;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KnownVersions;
 import io.raftkms.signer.admin.api.ChainDefinition;
@@ -63,11 +64,11 @@ final class AdminSide {
                         vertx.close().toCompletionStage().toCompletableFuture().get(CLOSE_SECONDS, TimeUnit.SECONDS));
         List<RouteGroup> handlers = handlers(startup, parts, status, keyPush, reload);
         AdminServer admin = startup.open().add(AdminServer.of(vertx, status.view(), startup.metrics(), handlers));
-        listen(admin, startup.configuration());
+        status.facts().listensOn(listen(admin, startup.configuration()));
     }
 
-    /** Opens both sides and logs where they are. */
-    static void listen(AdminServer admin, Configuration configuration) {
+    /** Opens both sides and logs where they are. Returns the address of the HTTP server. */
+    static SocketAddressText listen(AdminServer admin, Configuration configuration) {
         admin.listenSocket(configuration.admin().socket());
         String host = configuration.http().listen().host();
         int port = admin.listenHttp(
@@ -77,6 +78,7 @@ final class AdminSide {
                 host,
                 port,
                 configuration.admin().socket());
+        return new SocketAddressText(host, port);
     }
 
     private static List<RouteGroup> handlers(

@@ -1,6 +1,7 @@
 package io.raftkms.signer.daemon.member;
 
 import io.raftkms.consensus.message.Advice;
+import io.raftkms.consensus.names.SocketAddressText;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KnownVersions;
 import io.raftkms.signer.admin.api.ChainKey;
@@ -32,6 +33,8 @@ final class LocalFacts {
     private final List<ChainKey> awaited;
     private final List<ChainKey> grown;
     private volatile List<String> strayKeyFiles = List.of();
+    /** Null until the HTTP server listens. */
+    private volatile String httpListen;
 
     LocalFacts(Startup startup, MemberParts parts) {
         this.startup = startup;
@@ -64,6 +67,11 @@ final class LocalFacts {
         });
     }
 
+    /** The port can differ from the configured one, which may be 0 or in use. */
+    void listensOn(SocketAddressText http) {
+        httpListen = http.toString();
+    }
+
     MemberFacts read() {
         return new MemberFacts(
                 startup.version(),
@@ -94,6 +102,7 @@ final class LocalFacts {
                                 parts.keys().current().definitions().values(),
                                 parts.chains().prepared().answered())),
                 parts.keys().inventory().facts(),
+                httpListen,
                 null);
     }
 

@@ -14,7 +14,7 @@ import io.raftkms.signer.home.authority.AuthorityFile;
 import java.util.List;
 
 /** The views of the whole cluster that this member shows, and its gauges. */
-record StatusParts(ClusterView view, AnswersView answers) {
+record StatusParts(ClusterView view, AnswersView answers, LocalFacts facts) {
     /** From here on, the peer port answers every call but forwarded commands. */
     static StatusParts publish(Startup startup, MemberParts parts) {
         ClusterParts cluster = parts.cluster();
@@ -42,7 +42,7 @@ record StatusParts(ClusterView view, AnswersView answers) {
                         () -> AuthorityChange.of(view.recent(), List.of()))
                 .start(cluster.checks());
         addGauges(startup, parts, view);
-        return new StatusParts(view, answers);
+        return new StatusParts(view, answers, facts);
     }
 
     private static void addGauges(Startup startup, MemberParts parts, ClusterView view) {
