@@ -1,55 +1,101 @@
 package io.raftkms.signer.daemon.leadership;
 
+import io.raftkms.consensus.Leadership;
+import io.raftkms.consensus.MemberId;
+import io.raftkms.signer.signing.keys.VerifiedKey;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 
 /**
- * Slows down a member that keeps giving up leadership because of its keys. A device that fails now and then on every
- * member would otherwise move leadership in a circle, and each move holds up the votes of all other chains. Thread-safe.
+ * Keeps leadership from moving in a circle because of keys. Only the leader's keys are under load, so under too much load
+ * the keys of every follower look better, and each move holds up the votes of all chains. A leader that has just taken
+ * over from another member therefore suspects that the fault has come with the leadership. Thread-safe.
  *
- * <p>The first {@value #FREE} handovers happen at once. Each later one waits until a pause has passed since the previous
- * one. The pause doubles each time.
+ * <table>
+ * <caption>When a leader hands over because a key fails. The first row that matches decides</caption>
+ * <tr><td>it did not take over from another member within the pause<td>at once
+ * <tr><td>the key has produced an invalid signature, or was failing before this member led<td>at once
+ * <tr><td>a threshold key is late<td>after the pause: the next leader would work with the same busy members
+ * <tr><td>the previous leader cannot sign with the key either, and this member has not handed over lately<td>at once: the
+ *     fault has stayed behind, so it is not caused by leading
+ * <tr><td>otherwise<td>when the key has failed for a tenth of the pause without interruption. That is enough for a
+ *     self-test, which a device passes if it was only overloaded
+ * </table>
+ *
+ * <p>The pause is 15 s, and doubles with each recent handover of this member, up to 60 s. So this class keeps a leader with
+ * a dead device for 1.5 s after the first failure, and for 6 s at worst. A missing key never waits here.
  */
 final class KeyHandovers {
-    static final int FREE = 2;
-    static final Duration FIRST_PAUSE = Duration.ofSeconds(5);
-    static final Duration LONGEST_PAUSE = Duration.ofSeconds(40);
-    /** After this time without a handover, counting starts again. */
-    static final Duration FORGOTTEN = Duration.ofMinutes(2);
+    static final Duration FIRST_PAUSE = Duration.ofSeconds(15);
+
+    /** After this time without a handover, counting starts again. Longer than a circle at the longest pause. */
+    static final Duration FORGOTTEN = Duration.ofMinutes(5);
+
+    private static final int MOST_DOUBLINGS = 2;
+    private static final int PAUSE_PER_PROOF = 10;
 
     private final LongSupplier nanoTime;
+    private Optional<MemberId> leader = Optional.empty();
+    private Optional<MemberId> previous = Optional.empty();
+    private long changedNanos;
     private long term = -1;
-    private int count;
-    private long lastNanos;
+    private long handoverTerm = -1;
+    private int handovers;
+    private long handoverNanos;
 
     KeyHandovers(LongSupplier nanoTime) {
         this.nanoTime = nanoTime;
-        this.lastNanos = nanoTime.getAsLong();
     }
 
-    /** Returns whether the leader of this Raft term may hand over now. All attempts in one term count as one handover. */
-    synchronized boolean allows(long leaderTerm) {
-        if (leaderTerm == term) {
-            return true;
+    /** Notes who leads. Must also be called while this member follows. */
+    synchronized void observe(Leadership now) {
+        term = now.term();
+        if (now.leader().isPresent() && !now.leader().equals(leader)) {
+            previous = leader;
+            leader = now.leader();
+            changedNanos = nanoTime.getAsLong();
         }
-        long now = nanoTime.getAsLong();
-        if (now - lastNanos >= FORGOTTEN.toNanos()) {
-            count = 0;
+        if (nanoTime.getAsLong() - handoverNanos >= FORGOTTEN.toNanos()) {
+            handovers = 0;
         }
-        if (now - lastNanos < pause().toNanos()) {
+    }
+
+    /**
+     * Returns whether the leader stays for now although this key fails.
+     *
+     * @param worksOn whether another member reports that it signs with the key
+     */
+    synchronized boolean waitsFor(VerifiedKey key, Predicate<MemberId> worksOn) {
+        VerifiedKey.Outage outage = key.outage().orElse(null);
+        Duration pause = FIRST_PAUSE.multipliedBy(1L << handovers);
+        Duration led = Duration.ofNanos(nanoTime.getAsLong() - changedNanos);
+        boolean isNew = previous.isPresent() && led.compareTo(pause) < 0;
+        if (!isNew || term == handoverTerm || key.report().badSignatures() > 0) {
             return false;
         }
-        term = leaderTerm;
-        count++;
-        lastNanos = now;
-        return true;
+        if (outage == null) {
+            return true;
+        }
+        if (outage.known().compareTo(led) > 0) {
+            return false;
+        }
+        if (key.isShared() && outage.late()) {
+            return true;
+        }
+        if (handovers == 0 && previous.filter(worksOn).isEmpty()) {
+            return false;
+        }
+        return outage.known().compareTo(pause.dividedBy(PAUSE_PER_PROOF)) < 0;
     }
 
-    private Duration pause() {
-        if (count < FREE) {
-            return Duration.ZERO;
+    /** Notes a handover because of a failing key. All attempts in one term count as one, and only the first waits. */
+    synchronized void begin() {
+        if (term != handoverTerm) {
+            handoverTerm = term;
+            handovers = Math.min(handovers + 1, MOST_DOUBLINGS);
+            handoverNanos = nanoTime.getAsLong();
         }
-        Duration pause = FIRST_PAUSE.multipliedBy(1L << Math.min(count - FREE, Byte.SIZE));
-        return pause.compareTo(LONGEST_PAUSE) < 0 ? pause : LONGEST_PAUSE;
     }
 }

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -40,8 +41,8 @@ import org.slf4j.LoggerFactory;
  *
  * A key counts as unusable when it has not signed for a second. After one signature that did not verify, it counts as
  * unusable for good. Only keys count that are enrolled and not sealed, so the key of a prepared chain or of a pending
- * rotation moves nothing. {@link JointTests} limits the self-tests of threshold keys, and {@link KeyHandovers} limits how
- * often leadership moves while some keys still work.
+ * rotation moves nothing. {@link JointTests} limits the self-tests of threshold keys, and {@link KeyHandovers} keeps
+ * leadership from moving in a circle.
  */
 public final class KeyWatch {
     private static final Logger LOG = LoggerFactory.getLogger(KeyWatch.class);
@@ -99,6 +100,8 @@ public final class KeyWatch {
     }
 
     public void start(ScheduledExecutorService scheduler) {
+        member.onLeadership(handovers::observe);
+        handovers.observe(member.leadership());
         PeriodicCheck.startNow(scheduler, CHECK_INTERVAL, "the key check", this::check);
         PeriodicCheck.start(scheduler, FAILURE_CHECK_INTERVAL, "the key check", this::checkForFailure);
     }
@@ -188,13 +191,42 @@ public final class KeyWatch {
             return;
         }
         if (better.isPresent()) {
-            if (!waitsForReloadOfOthers()
-                    && (signsNothing() || handovers.allows(member.leadership().term()))) {
-                moreKeys.accept(better.get());
+            if (!waitsForReloadOfOthers()) {
+                handOver(better.get());
             }
         } else if (compared++ % SEARCH_EVERY == 0) {
             successors.keysOnlyOnOthers().thenAccept(this::lacking);
         }
+    }
+
+    /** Asks who signs with which key only if a key may have to wait, because that needs the answers of all members. */
+    private void handOver(MemberId better) {
+        handovers.observe(member.leadership());
+        Map<KeyId, VerifiedKey> keys = configured.get();
+        Set<KeyId> failing = enrolled(key ->
+                keys.containsKey(key) && keys.get(key).trouble(Duration.ZERO).isPresent());
+        Runnable move = () -> {
+            if (!failing.isEmpty()) {
+                handovers.begin();
+            }
+            moreKeys.accept(better);
+        };
+        if (failing.stream().noneMatch(key -> handovers.waitsFor(keys.get(key), other -> true))) {
+            move.run();
+            return;
+        }
+        long term = member.leadership().term();
+        CompletableFuture<Void> unused = successors.keysOnlyOnOthers().thenAccept(elsewhere -> {
+            boolean helps = elsewhere.entrySet().stream()
+                    .filter(one -> one.getValue().contains(better.name()))
+                    .anyMatch(one -> !keys.containsKey(one.getKey())
+                            || !handovers.waitsFor(
+                                    keys.get(one.getKey()),
+                                    other -> one.getValue().contains(other.name())));
+            if (helps && member.leadership().term() == term) {
+                move.run();
+            }
+        });
     }
 
     private synchronized void noteRemoved(Map<KeyId, VerifiedKey> keys) {
@@ -215,14 +247,6 @@ public final class KeyWatch {
         noteRemoved(keys);
         return removed.containsAll(enrolled(
                 key -> !keys.containsKey(key) || keys.get(key).trouble(PATIENCE).isPresent()));
-    }
-
-    /** Whether no enrolled key works here, so that a handover cannot hold up any chain. */
-    private boolean signsNothing() {
-        Map<KeyId, VerifiedKey> keys = configured.get();
-        return enrolled(key ->
-                        keys.containsKey(key) && keys.get(key).trouble(PATIENCE).isEmpty())
-                .isEmpty();
     }
 
     private Set<KeyId> enrolled(Predicate<KeyId> which) {

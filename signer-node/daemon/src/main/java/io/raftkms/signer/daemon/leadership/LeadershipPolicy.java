@@ -18,7 +18,8 @@ import java.util.Set;
  * <tr><th>#<th>cause<th>applies if<th>asks<th>successor<th>moves
  * <tr><td>1<td>{@link Cause#KEYS}<td>an enrolled key is missing here, or does not sign<td>never: {@link KeyWatch} compares
  *     keys on every member, at once and then every 500 ms<td>signs with more keys, even if it should not lead<td>at once;
- *     but not for 2 s after a reload has taken an enrolled key away, because the other members may be next
+ *     but not for 2 s after a reload has taken an enrolled key away, because the other members may be next, and a new
+ *     leader first waits as {@link KeyHandovers} says
  * <tr><td>2<td>{@link Cause#WITNESS}<td>this member is a witness, so nothing is signed<td>every 250 ms<td>signs with more
  *     keys, or else could lead<td>if the successor is up to date
  * <tr><td>3<td>{@link Cause#UNFIT}<td>its disk is full or slow, it is drained, or it has {@code never_leader}; unless row 2

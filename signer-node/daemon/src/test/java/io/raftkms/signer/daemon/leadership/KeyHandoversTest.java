@@ -2,46 +2,361 @@ package io.raftkms.signer.daemon.leadership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
+import io.raftkms.consensus.ledger.Command;
+import io.raftkms.consensus.rule.Enrolment;
+import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.protocol.ConsensusPublicKey;
+import io.raftkms.signer.FakeMember;
+import io.raftkms.signer.ManualScheduler;
+import io.raftkms.signer.RecordedKey;
+import io.raftkms.signer.admin.api.AdminJson;
+import io.raftkms.signer.admin.report.MemberFacts;
+import io.raftkms.signer.admin.report.MemberFactsBuilder;
+import io.raftkms.signer.daemon.member.MemberKeys;
+import io.raftkms.signer.daemon.status.Successors;
+import io.raftkms.signer.signing.keys.ConsensusKey;
+import io.raftkms.signer.signing.keys.Cosigning;
+import io.raftkms.signer.signing.keys.KeyUnusableException;
+import io.raftkms.signer.signing.keys.ShareKeyFile;
+import io.raftkms.signer.signing.keys.ThresholdKey;
+import io.raftkms.signer.signing.keys.VerifiedKey;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
+/** Three members with real keys and watches on a fake clock. A node asks the leader for one signature after another. */
 class KeyHandoversTest {
-    private final AtomicLong nanos = new AtomicLong();
-    private final KeyHandovers handovers = new KeyHandovers(nanos::get);
+    private static final long STEP_MILLIS = 100;
+    private static final ByteString REQUEST = ByteString.copyFromUtf8("a large request");
+    private static final Duration HOLD = Duration.ofSeconds(4);
+    private static final Duration DEVICE_DEADLINE = Duration.ofSeconds(1);
+    private static final RecordedKey SIGNER = new RecordedKey(1);
+    private static final KeyId KEY = new KeyId("chain-1", SIGNER.publicKey());
+    private static final KeyId HEALTHY = new KeyId("chain-2", SIGNER.publicKey());
 
-    @Test
-    void repeatedHandoversWaitLongerButAlwaysHappen() {
-        List<Integer> waits = new ArrayList<>();
-        for (int term = 1; term <= 7; term++) {
-            waits.add(secondsUntilAllowed(term));
-            assertThat(handovers.allows(term))
-                    .as("another attempt in the same term")
-                    .isTrue();
-        }
+    private final List<Site> sites = new ArrayList<>();
+    private final TreeMap<Long, List<Runnable>> due = new TreeMap<>();
 
-        assertThat(waits).containsExactly(0, 0, 5, 10, 20, 40, 40);
+    /** The times of the handovers. */
+    private final List<Long> moves = new ArrayList<>();
+
+    private final Map<List<MemberFacts.Key>, byte[]> reports = new HashMap<>();
+    private long millis;
+    private long term;
+    private Site leader;
+
+    /** Which messages the key of whichever member leads does not sign in time. */
+    private Predicate<ByteString> lateOnLeader = bytes -> false;
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void lateRequestsDoNotMoveLeadershipWhileTheSharesPassTheirSelfTest(boolean withHealthyChain) {
+        start(true, withHealthyChain);
+        lateOnLeader = REQUEST::equals;
+        pass(80_000);
+
+        assertThat(moves).isEmpty();
+        assertThat(leader.member.candidacies).isEmpty();
     }
 
     @Test
-    void calmResetsThePause() {
-        for (int term = 1; term <= 4; term++) {
-            secondsUntilAllowed(term);
-        }
+    void sharesThatAreLateOnEveryLeaderMoveLeadershipLessAndLessOften() {
+        start(true, true);
+        lateOnLeader = bytes -> true;
+        pass(315_000);
 
-        nanos.addAndGet(KeyHandovers.FORGOTTEN.toNanos());
-
-        assertThat(List.of(secondsUntilAllowed(5), secondsUntilAllowed(6))).containsExactly(0, 0);
+        assertThat(secondsBetweenMoves()).startsWith(15L, 15L, 30L, 30L, 30L, 60L, 60L, 60L);
     }
 
-    private int secondsUntilAllowed(long term) {
-        int seconds = 0;
-        while (seconds < 1000 && !handovers.allows(term)) {
-            seconds++;
-            nanos.addAndGet(Duration.ofSeconds(1).toNanos());
+    @Test
+    void overloadedDevicesMoveLeadershipOnlyOnceAPause() {
+        start(false, true);
+        lateOnLeader = REQUEST::equals;
+        pass(80_000);
+
+        assertThat(secondsBetweenMoves()).hasSizeBetween(1, 4).allMatch(seconds -> seconds >= 15);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void hungDeviceMovesLeadershipAtItsFirstTimeoutAndSoDoesTheNext(boolean withHealthyChain) {
+        start(false, withHealthyChain);
+
+        assertThat(millisToLeaveHungDevice()).isLessThanOrEqualTo(1100);
+        pass(1000);
+        assertThat(millisToLeaveHungDevice()).isLessThanOrEqualTo(1100);
+        pass(60_000);
+        assertThat(leader).isSameAs(sites.get(2));
+    }
+
+    @Test
+    void newLeaderWithAHungDeviceWaitsForOneSelfTest() {
+        start(false, true);
+        lead(sites.get(1));
+        pass(1000);
+
+        assertThat(millisToLeaveHungDevice()).isBetween(2500L, 3100L);
+    }
+
+    @Test
+    void longestPauseKeepsADeadDeviceOnlyForSecondsAndLiftsItself() {
+        start(false, true);
+        lateOnLeader = bytes -> true;
+        pass(70_000);
+        assertThat(secondsBetweenMoves()).endsWith(7L, 7L, 7L);
+
+        lateOnLeader = bytes -> false;
+        pass(2000);
+        Site hung = leader;
+        assertThat(millisToLeaveHungDevice()).isLessThanOrEqualTo(7600);
+        hung.hangs = false;
+
+        pass(60_000);
+        hung = leader;
+        assertThat(millisToLeaveHungDevice()).isLessThanOrEqualTo(1100);
+        hung.hangs = false;
+
+        pass(KeyHandovers.FORGOTTEN.toMillis());
+        lead(hung);
+        pass(1000);
+        assertThat(millisToLeaveHungDevice()).isLessThanOrEqualTo(3100);
+    }
+
+    @Test
+    void newLeaderWhoseShareIsRefusedHandsOverSoon() {
+        start(true, true);
+        lead(sites.get(1));
+        pass(1000);
+        leader.refuses = true;
+        pass(2200);
+
+        assertThat(moves).hasSize(1);
+    }
+
+    @Test
+    void newLeaderWhoseShareWasLateBeforeHandsOverAtOnce() {
+        start(true, true);
+        lead(sites.get(1));
+        pass(1000);
+        leader.hangs = true;
+        Site hung = leader;
+        pass(8000);
+        assertThat(moves).isEmpty();
+        lead(sites.get(0));
+        pass(1000);
+
+        lead(hung);
+        pass(500);
+
+        assertThat(moves).hasSize(1);
+    }
+
+    @Test
+    void newLeaderThatLacksAKeyHandsOverAtOnce() {
+        start(false, true);
+        sites.get(1).keys.remove(HEALTHY);
+        pass(5000);
+        lead(sites.get(1));
+        pass(500);
+
+        assertThat(moves).hasSize(1);
+    }
+
+    @Test
+    void keyThatNobodyHasDoesNotShortenThePause() {
+        start(true, false);
+        sites.forEach(site -> site.enrol(HEALTHY));
+        lateOnLeader = bytes -> true;
+        pass(60_000);
+
+        assertThat(secondsBetweenMoves()).containsExactly(15L, 15L);
+    }
+
+    @Test
+    void timeoutDuringAStallOfTheMemberDoesNotCountAgainstItsDevice() {
+        start(false, true);
+        leader.hangs = true;
+        pass(STEP_MILLIS);
+        leader.hangs = false;
+
+        millis += 3000;
+        pass(5000);
+
+        assertThat(moves).isEmpty();
+        assertThat(leader.member.candidacies).isEmpty();
+    }
+
+    private void start(boolean shares, boolean withHealthyChain) {
+        for (int i = 0; i < 3; i++) {
+            sites.add(new Site(shares, withHealthyChain));
+        }
+        lead(sites.get(0));
+        pass(1000);
+    }
+
+    private long millisToLeaveHungDevice() {
+        Site hung = leader;
+        long begun = millis;
+        hung.hangs = true;
+        while (leader == hung && millis - begun < 100_000) {
+            pass(STEP_MILLIS);
+        }
+        return millis - begun;
+    }
+
+    private List<Long> secondsBetweenMoves() {
+        List<Long> seconds = new ArrayList<>();
+        for (int i = 1; i < moves.size(); i++) {
+            seconds.add((moves.get(i) - moves.get(i - 1)) / 1000);
         }
         return seconds;
+    }
+
+    private void lead(Site next) {
+        leader = next;
+        term++;
+        next.member.lead(term);
+        next.other(1).member.follow(FakeMember.C, term);
+        next.other(2).member.follow(FakeMember.B, term);
+    }
+
+    private void pass(long time) {
+        for (long end = millis + time; millis < end; ) {
+            leader.request();
+            millis += STEP_MILLIS;
+            while (!due.isEmpty() && due.firstKey() <= millis) {
+                due.pollFirstEntry().getValue().forEach(Runnable::run);
+            }
+            sites.forEach(Site::look);
+        }
+    }
+
+    private long nanos() {
+        return Duration.ofMillis(millis).toNanos();
+    }
+
+    /** A member, which knows the next two sites as b and c. It is also its own device, and its own partners. */
+    private final class Site implements ConsensusKey, Cosigning {
+        final FakeMember member = new FakeMember();
+        final Map<KeyId, VerifiedKey> keys = new HashMap<>();
+        boolean hangs;
+        boolean refuses;
+
+        private final ManualScheduler scheduler = new ManualScheduler();
+        private CompletableFuture<?> request = CompletableFuture.completedFuture(null);
+
+        Site(boolean shares, boolean withHealthyChain) {
+            VerifiedKey key = new VerifiedKey(
+                    shares ? new ThresholdKey(null) : this, KEY.publicKey(), KeyHandoversTest.this::nanos);
+            key.cosignWith(this);
+            keys.put(KEY, key);
+            if (withHealthyChain) {
+                keys.put(HEALTHY, new VerifiedKey(SIGNER, HEALTHY.publicKey(), KeyHandoversTest.this::nanos));
+            }
+            keys.keySet().forEach(this::enrol);
+            Successors successors = new Successors(member, this::facts);
+            new KeyWatch(
+                            member,
+                            new Candidacy(member, successors, Duration.ofSeconds(1), KeyHandoversTest.this::nanos),
+                            () -> Map.copyOf(keys),
+                            successors,
+                            better -> {
+                                moves.add(millis);
+                                lead(other(better.equals(FakeMember.B) ? 1 : 2));
+                            },
+                            KeyHandoversTest.this::nanos)
+                    .start(scheduler);
+        }
+
+        void enrol(KeyId id) {
+            member.commit(new Command.Enrol(id, new Enrolment.NewChain(1)));
+        }
+
+        Site other(int distance) {
+            return sites.get((sites.indexOf(this) + distance) % sites.size());
+        }
+
+        void request() {
+            VerifiedKey key = keys.get(KEY);
+            if (request.isDone() && (key.isShared() || key.takesRequests()) && isFaulty(REQUEST)) {
+                request = key.sign(REQUEST, HOLD);
+            }
+        }
+
+        void look() {
+            member.answerStatus(FakeMember.B, other(1).report());
+            member.answerStatus(FakeMember.C, other(2).report());
+            scheduler.tick();
+            member.statusCalls.clear();
+        }
+
+        private byte[] report() {
+            return reports.computeIfAbsent(
+                    facts(),
+                    facts -> AdminJson.bytes(
+                            new MemberFactsBuilder("1").keys(facts).build()));
+        }
+
+        private List<MemberFacts.Key> facts() {
+            return keys.entrySet().stream()
+                    .map(one -> MemberFacts.Key.of(one.getKey(), MemberKeys.usable(one.getValue())))
+                    .toList();
+        }
+
+        private boolean isFaulty(ByteString bytes) {
+            return hangs || refuses || (this == leader && lateOnLeader.test(bytes));
+        }
+
+        private CompletableFuture<ByteString> answer(ByteString bytes, Duration deadline) {
+            if (refuses) {
+                return CompletableFuture.failedFuture(new KeyUnusableException("refused"));
+            }
+            if (!isFaulty(bytes)) {
+                return SIGNER.sign(bytes, deadline);
+            }
+            CompletableFuture<ByteString> late = new CompletableFuture<>();
+            due.computeIfAbsent(millis + deadline.toMillis(), any -> new ArrayList<>())
+                    .add(() -> late.completeExceptionally(new TimeoutException()));
+            return late;
+        }
+
+        @Override
+        public CompletableFuture<ByteString> sign(ByteString bytes, Duration deadline) {
+            return answer(bytes, deadline.compareTo(DEVICE_DEADLINE) < 0 ? deadline : DEVICE_DEADLINE);
+        }
+
+        @Override
+        public CompletableFuture<ByteString> sign(
+                ShareKeyFile own, ByteString bytes, Duration deadline, Predicate<ByteString> verifies) {
+            return answer(bytes, deadline);
+        }
+
+        @Override
+        public CompletableFuture<Void> checkPartners(ShareKeyFile own, Duration deadline) {
+            return CompletableFuture.completedFuture(null);
+        }
+
+        @Override
+        public ConsensusPublicKey publicKey() {
+            return KEY.publicKey();
+        }
+
+        @Override
+        public KeyTraits traits() {
+            return new KeyTraits("a device", Integer.MAX_VALUE, true, DEVICE_DEADLINE, Duration.ofSeconds(5));
+        }
+
+        @Override
+        public void close() {}
     }
 }

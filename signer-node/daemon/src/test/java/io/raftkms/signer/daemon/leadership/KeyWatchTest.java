@@ -25,7 +25,6 @@ import io.raftkms.signer.daemon.status.Successors;
 import io.raftkms.signer.signing.keys.KeyUnusableException;
 import io.raftkms.signer.signing.keys.VerifiedKey;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -400,37 +399,6 @@ class KeyWatchTest {
         member.follow(FakeMember.B, 2);
         look();
         assertThat(watch.warnings()).isEmpty();
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void repeatedHandoverWaitsOnlyWhileAnotherKeyWorks(boolean anotherKeyWorks) {
-        KeyId lacking = new KeyId("chain-2", new RecordedKey(2).publicKey());
-        enrol(lacking);
-        if (anotherKeyWorks) {
-            enrol(keyId);
-        }
-        member.answerStatus(FakeMember.B, facts(MemberFacts.Key.of(keyId, true), MemberFacts.Key.of(lacking, true)));
-        List<Long> terms = new ArrayList<>();
-        Successors successors = successors();
-        new KeyWatch(
-                        member,
-                        new Candidacy(member, successors, Duration.ofSeconds(1), nanos::get),
-                        () -> configured,
-                        successors,
-                        better -> terms.add(member.leadership().term()),
-                        nanos::get)
-                .start(scheduler);
-
-        for (long term = 1; term <= 3; term++) {
-            member.lead(term);
-            look();
-        }
-
-        assertThat(terms).contains(1L, 2L);
-        assertThat(terms.contains(3L)).isEqualTo(!anotherKeyWorks);
-        pass(KeyHandovers.FIRST_PAUSE);
-        assertThat(terms).contains(3L);
     }
 
     private Successors successors() {

@@ -34,10 +34,10 @@ import java.util.function.Predicate;
  * <table>
  * <caption>The condition of a threshold key</caption>
  * <tr><td>too few partners with matching shares respond<td>unusable until a check or a signature succeeds
- * <tr><td>a request times out, or a self-test is refused<td>unusable until a signature succeeds
- * <tr><td>a request is refused<td>unchanged, but it {@link #needsSignature needs a self-test}: members refuse some bytes
- *     by rule, such as an extension over the limit
- * <tr><td>a self-test times out<td>unchanged: the members may only be busy
+ * <tr><td>a request is refused or times out<td>unchanged, but it {@link #needsSignature needs a self-test}: the request may
+ *     only be large, and members refuse some bytes by rule, such as an extension over the limit
+ * <tr><td>a self-test is refused, or the key needs a self-test and it times out<td>unusable until a signature succeeds
+ * <tr><td>a routine self-test times out<td>unchanged: the members may only be busy
  * </table>
  */
 public final class VerifiedKey implements AutoCloseable {
@@ -50,7 +50,7 @@ public final class VerifiedKey implements AutoCloseable {
 
     /**
      * Missing a deadline shorter than this does not make a key unusable, because most of the time was spent before the
-     * key was called.
+     * key was called. Neither does a timeout that is itself this late, because then the member was not running.
      */
     static final Duration FAIR_DEADLINE = Duration.ofMillis(500);
 
@@ -78,6 +78,14 @@ public final class VerifiedKey implements AutoCloseable {
      */
     public record Report(KeyCondition condition, Duration lasting, String cause, long badSignatures) {}
 
+    /**
+     * An uninterrupted series of failures.
+     *
+     * @param known the time since the first failure was noticed
+     * @param late whether the first failure came after a wait, rather than as a prompt error
+     */
+    public record Outage(Duration known, boolean late) {}
+
     private final ConsensusKey key;
     private final ConsensusPublicKey enrolled;
     private final SignatureVerifier verifier;
@@ -90,6 +98,9 @@ public final class VerifiedKey implements AutoCloseable {
     private KeyCondition condition = KeyCondition.UNTESTED;
     private long sinceNanos;
     private long lastNanos;
+    /** When the condition was noticed. For a failure, {@link #sinceNanos} is the start of the call. */
+    private long noticedNanos;
+
     private String cause = "";
     private long badSignatures;
     private boolean closed;
@@ -143,6 +154,11 @@ public final class VerifiedKey implements AutoCloseable {
 
     public KeyTraits traits() {
         return key.traits();
+    }
+
+    /** Whether this is a threshold key. */
+    public boolean isShared() {
+        return key instanceof ThresholdKey;
     }
 
     /** This member's share, if the key is a threshold key. */
@@ -224,15 +240,15 @@ public final class VerifiedKey implements AutoCloseable {
                 .orElseGet(() -> key.sign(bytes, deadline, verifies));
         CompletableFuture<ByteString> unused = signing.whenComplete((signature, failure) -> {
             Throwable fault = failure == null ? fault(verifies, signature, asked) : failure;
-            boolean tooShortToTell = fault instanceof TimeoutException && deadline.compareTo(FAIR_DEADLINE) < 0;
+            boolean unfair = fault instanceof TimeoutException && !hadFairChance(asked, deadline);
             // Some devices reveal their message size limit only when a message exceeds it.
             boolean tooLong = fault != null
                     && !(fault instanceof BadSignatureException)
                     && bytes.size() > traits().largestMessage();
             boolean test = bytes.equals(SELF_TEST);
-            if (key instanceof ThresholdKey && !tooShortToTell) {
+            if (key instanceof ThresholdKey && !unfair) {
                 noteJoint(fault, asked, deadline, test);
-            } else if (!tooShortToTell && !tooLong) {
+            } else if (!unfair && !tooLong) {
                 note(fault, asked, test);
             }
             if (fault == null) {
@@ -242,6 +258,13 @@ public final class VerifiedKey implements AutoCloseable {
             }
         });
         return released;
+    }
+
+    /** Whether a timeout says anything about the key; see {@link #FAIR_DEADLINE}. */
+    private boolean hadFairChance(long asked, Duration deadline) {
+        long limit = Math.min(deadline.toNanos(), traits().deadline().toNanos());
+        long overdue = nanoTime.getAsLong() - asked - limit;
+        return deadline.compareTo(FAIR_DEADLINE) >= 0 && overdue < FAIR_DEADLINE.toNanos();
     }
 
     /** Verifies signatures of one message, and remembers the signature that passed. */
@@ -338,7 +361,7 @@ public final class VerifiedKey implements AutoCloseable {
         // The calls to the partners end at the deadline too, which looks like a refusal.
         boolean late = failure instanceof TimeoutException
                 || (failure instanceof KeyUnusableException && now - begun >= deadline.toNanos());
-        if (test && late) {
+        if (test && late && !needsSignature) {
             return;
         }
         needsSignature = failure != null;
@@ -346,7 +369,7 @@ public final class VerifiedKey implements AutoCloseable {
         if (failure != null && !test) {
             restUntilNanos = now + REST.toNanos();
         }
-        if (test || late || !(failure instanceof KeyUnusableException)) {
+        if (test || !(late || failure instanceof KeyUnusableException)) {
             failedToSign = failure != null;
             note(failure, begun, test);
         }
@@ -396,6 +419,15 @@ public final class VerifiedKey implements AutoCloseable {
         return new Report(condition, Duration.ofNanos(nanoTime.getAsLong() - sinceNanos), cause, badSignatures);
     }
 
+    /** Empty unless the key is unusable. */
+    public synchronized Optional<Outage> outage() {
+        return condition == KeyCondition.UNUSABLE
+                ? Optional.of(new Outage(
+                        Duration.ofNanos(nanoTime.getAsLong() - noticedNanos),
+                        noticedNanos - sinceNanos >= FAIR_DEADLINE.toNanos()))
+                : Optional.empty();
+    }
+
     /**
      * Returns the reason why the key should not be used, with advice, or empty if the key works.
      *
@@ -442,6 +474,7 @@ public final class VerifiedKey implements AutoCloseable {
         if (now != condition) {
             condition = now;
             sinceNanos = failure == null ? lastNanos : begun;
+            noticedNanos = lastNanos;
         }
         cause = failure == null ? "" : text(failure);
         if (failure instanceof BadSignatureException) {

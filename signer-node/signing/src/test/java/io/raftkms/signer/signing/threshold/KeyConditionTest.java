@@ -76,12 +76,15 @@ class KeyConditionTest {
     }
 
     @Test
-    void voteThatTimesOutMakesTheKeyUnusableUntilItSignsAgain() {
+    void voteAndSelfTestThatTimeOutMakeTheKeyUnusableUntilItSignsAgain() {
         assertThat(checked()).isEqualTo(KeyCondition.USABLE);
         hangOnSignatures();
 
         assertThatThrownBy(key.sign(members.reserved(5), SHORT)::join).isNotNull();
 
+        assertThat(key.report().condition()).as("the vote alone").isEqualTo(KeyCondition.USABLE);
+        assertThat(key.needsSignature()).isTrue();
+        assertThat(key.selfTest(SHORT).join().condition()).isEqualTo(KeyCondition.UNUSABLE);
         assertThat(checked()).as("although the partners respond").isEqualTo(KeyCondition.UNUSABLE);
         await().until(key::takesRequests);
         members.network = ShareHolders.SOUND;
