@@ -4,6 +4,7 @@ import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.CommandException.Failure;
 import io.raftkms.consensus.message.Remedy;
+import io.raftkms.consensus.message.RemedyAction;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.admin.api.Statement;
@@ -114,6 +115,13 @@ record Healing(World world, Operator operator) {
 
     /** The operator can see whether the chain waits, which is the condition of some optional remedies. */
     private List<Remedy> afterFailure(Advice advice) {
+        // The operator also knows that no node serves RPC, which is the condition for stopping the old signer first.
+        List<Remedy> withoutRpc = advice.remedies().stream()
+                .dropWhile(remedy -> !remedy.optional() || remedy.action() != RemedyAction.STOP_OTHER_SIGNER)
+                .toList();
+        if (!withoutRpc.isEmpty()) {
+            return withoutRpc;
+        }
         return advice.remedies().stream()
                 .filter(remedy -> !remedy.optional()
                         || ((remedy.arguments().contains("--chain-waits") || raisesToAVote(remedy))

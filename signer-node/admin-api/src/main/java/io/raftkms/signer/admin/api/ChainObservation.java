@@ -1,5 +1,6 @@
 package io.raftkms.signer.admin.api;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
 import java.util.Optional;
@@ -18,6 +19,7 @@ import java.util.Optional;
  *     the other validators keep starting new rounds; false from older releases
  * @param trouble why RPC cannot be read, as {@code node HOST:PORT: reason}; null while one address works
  * @param keys the enrolled keys that are not sealed
+ * @param otherChain a node that reports another chain id, if that is part of the trouble; null from older releases
  */
 public record ChainObservation(
         String chainId,
@@ -27,9 +29,23 @@ public record ChainObservation(
         Long waitsAt,
         boolean haltCorroborated,
         String trouble,
-        List<KeyObservation> keys) {
+        List<KeyObservation> keys,
+        @JsonInclude(JsonInclude.Include.NON_NULL) OtherChain otherChain) {
     public ChainObservation {
         keys = keys == null ? List.of() : List.copyOf(keys);
+    }
+
+    /** For a chain of which no node reports another chain id. */
+    public ChainObservation(
+            String chainId,
+            Long height,
+            Long blockAgeMillis,
+            Boolean halted,
+            Long waitsAt,
+            boolean haltCorroborated,
+            String trouble,
+            List<KeyObservation> keys) {
+        this(chainId, height, blockAgeMillis, halted, waitsAt, haltCorroborated, trouble, keys, null);
     }
 
     /** @param address upper-case hex */

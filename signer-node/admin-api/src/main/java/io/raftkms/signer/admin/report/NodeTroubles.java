@@ -114,25 +114,25 @@ final class NodeTroubles {
         return new ChainTrouble(ChainState.WAITING_FOR_NODE, true, Optional.of(code), why);
     }
 
-    /** The node takes connections, so it runs. It serves one signer at a time. */
+    /** A node serves one signer at a time, and leaves the others in its queue. A proxy or another service may be silent too. */
     private NotReady servedElsewhere() {
         String silent = report.members().stream()
                 .filter(member -> member.facts() == null)
                 .map(ClusterReport.Member::name)
                 .collect(Collectors.joining(", "));
-        String headline = nobody + ", although the node is running";
+        String headline = nobody + ", although its port accepts connections";
         return silent.isEmpty()
                 ? new NotReady(
                         headline,
-                        headline + ": it may be connected to another signer",
+                        headline + ": the port is silent, so the node may be connected to another signer",
                         Advice.of(
                                         "permanently stop any other signer for this node, such as an old tmkms. If there is no other"
-                                                + " signer, restart the node")
+                                                + " signer, check that the port leads to the node, and restart the node")
                                 .then(Remedy.stopOtherSigner(chain.id()))
                                 .then(Remedy.restartNode(chain.id())))
                 : new NotReady(
                         headline,
-                        headline + ": it may still be waiting for " + silent + ", which this member cannot reach",
+                        headline + ": the node may still be waiting for " + silent + ", which this member cannot reach",
                         Advice.of("wait a few seconds; if this persists, restart the node")
                                 .then(Remedy.restartNode(chain.id())));
     }

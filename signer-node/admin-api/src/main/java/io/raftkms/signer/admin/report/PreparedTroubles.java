@@ -2,6 +2,7 @@ package io.raftkms.signer.admin.report;
 
 import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.Remedy;
+import io.raftkms.signer.admin.api.ChainObservation;
 import io.raftkms.signer.admin.api.PreparedNode;
 import java.util.List;
 import java.util.Optional;
@@ -14,6 +15,7 @@ import java.util.Optional;
  * <caption>The first row that applies</caption>
  * <tr><td>a member lacks the key<td>supply the key, then take over
  * <tr><td>it continues a chain that this cluster has sealed and removed<td>finish the rename
+ * <tr><td>RPC reports another chain id<td>{@link ChainIdMismatch}
  * <tr><td>a node has answered a member, and now answers none<td>repeat the takeover
  * </table>
  */
@@ -22,6 +24,7 @@ record PreparedTroubles(ClusterReport report, ChainEvidence chain) {
         return new DefinedTroubles(report, chain)
                 .withoutKey(new NotReady(headline(), NextStep.takeOver(chain.id())))
                 .or(this::renamed)
+                .or(this::otherChain)
                 .or(this::silentNode);
     }
 
@@ -53,6 +56,16 @@ record PreparedTroubles(ClusterReport report, ChainEvidence chain) {
                                     : Advice.of(
                                             "the chain has no node. If a rename was interrupted, repeat it: ", rename));
                 });
+    }
+
+    private Optional<NotReady> otherChain() {
+        return chain.observed().map(ChainObservation::otherChain).map(other -> {
+            boolean configured = ChainIdMismatch.isConfigured(report, other.reported());
+            return new NotReady(
+                    headline(),
+                    headline() + ", but " + other.seen(chain.id()),
+                    Advice.of("keep the old signer running. ", ChainIdMismatch.ofRpc(chain.id(), other, configured)));
+        });
     }
 
     private Optional<NotReady> silentNode() {

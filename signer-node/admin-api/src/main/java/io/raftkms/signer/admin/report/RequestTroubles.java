@@ -1,6 +1,7 @@
 package io.raftkms.signer.admin.report;
 
 import io.raftkms.consensus.message.Advice;
+import io.raftkms.consensus.message.Placeholder;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.admin.api.ChainObservation;
@@ -94,6 +95,9 @@ final class RequestTroubles {
 
     /** What to do about a refusal. */
     Advice advice(UnsignedRequests request, Holder holder) {
+        if (request.reasonCode() == ReasonCode.WRONG_CHAIN && request.otherChain() != null && isDefined(holder)) {
+            return forOtherChain(request.otherChain(), holder);
+        }
         Situation situation = situation(holder, haltedAt(request)).about(request.request());
         // A link does not say which key it signs with, but a refusal names the key's mark.
         return chain.inUse().stream()
@@ -101,6 +105,25 @@ final class RequestTroubles {
                         situation.request().mark().equals(Optional.of(key.mark().position()))))
                 .map(key -> nextStep(key, situation).afterRefusal(request.reasonCode()))
                 .orElseGet(() -> request.advice(situation));
+    }
+
+    /** Whether the holder's link comes from the chain's definition. A relay can have links in its own file. */
+    private boolean isDefined(Holder holder) {
+        return chain.definition()
+                .filter(defined ->
+                        holder.kind() != HolderKind.RELAY || defined.relays().contains(holder.name()))
+                .isPresent();
+    }
+
+    private Advice forOtherChain(String reported, Holder holder) {
+        Remedy set = Remedy.run("chain set").with(chain.id());
+        Advice otherAddress = Advice.of(
+                "give the signer address of each node of " + chain.id() + ": ",
+                holder.kind() == HolderKind.RELAY
+                        ? set.with("--relay", Placeholder.PORT.after(holder.name() + ":"))
+                        : set.with("--validator", Placeholder.ADDRESS));
+        return new ChainIdMismatch(chain.id(), reported, ChainIdMismatch.isConfigured(report, reported))
+                .ofRequests(otherAddress);
     }
 
     /** The planner's table for a key, by the ledger and RPC alone. */

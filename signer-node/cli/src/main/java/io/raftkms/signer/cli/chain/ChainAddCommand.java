@@ -90,7 +90,7 @@ final class ChainAddCommand extends ChangingCommand<ChainAddition.Result> {
                     + (one.next() == null
                             ? ". Its key is enrolled."
                             : ". The cluster does not sign for it until " + until));
-            one.notes().forEach(note -> out.println("  " + note));
+            one.notes().stream().flatMap(String::lines).forEach(line -> out.println("  " + line));
             one.nodes().forEach(node -> node.print(out));
             if (one.next() != null) {
                 out.println(

@@ -8,6 +8,7 @@ import io.raftkms.signer.admin.api.RelayReadReport;
 import io.raftkms.signer.admin.api.RelayReadRequest;
 import io.raftkms.signer.admin.calls.AdminRoute;
 import io.raftkms.signer.marks.rpc.NodeRpc;
+import io.raftkms.signer.marks.rpc.OtherChainException;
 import io.raftkms.signer.marks.rpc.RelayedRpc;
 import io.raftkms.signer.marks.rpc.RpcQuestion;
 import io.vertx.ext.web.Router;
@@ -36,7 +37,11 @@ public final class RelayReads implements RouteGroup {
         Duration limit = Duration.ofMillis(Math.max(0, Math.min(request.limitMs(), NodeRpc.CALL.toMillis())));
         return relays.ask(new RelayPort(request.relay(), request.port()), request.chainId(), question, limit)
                 .handle((reply, failure) -> failure == null
-                        ? new RelayReadReport(reply.status(), reply.body(), null)
-                        : new RelayReadReport(0, null, failure.getMessage()));
+                        ? new RelayReadReport(reply.status(), reply.body(), null, null)
+                        : new RelayReadReport(
+                                0,
+                                null,
+                                failure.getMessage(),
+                                failure instanceof OtherChainException other ? other.reported() : null));
     }
 }

@@ -7,6 +7,8 @@ import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.signer.admin.api.ChainObservation;
 import io.raftkms.signer.admin.api.ChainObservation.KeyObservation;
+import io.raftkms.signer.admin.api.OtherChain;
+import io.raftkms.signer.admin.report.DefinedChain;
 import io.raftkms.signer.daemon.chain.CommitWatch.CommitCounts;
 import io.raftkms.signer.daemon.chain.HaltWatch.Progress;
 import io.raftkms.signer.daemon.chain.HaltWatch.Tip;
@@ -200,7 +202,8 @@ final class ChainCommits {
                     last.haltedAt().orElse(null),
                     last.corroborated(),
                     last.trouble().orElse(null),
-                    last.keys());
+                    last.keys(),
+                    last.trouble().flatMap(why -> otherChain()).orElse(null));
         });
     }
 
@@ -560,13 +563,18 @@ final class ChainCommits {
         return halt.tip().filter(tip -> halt.progress() == Progress.NODE_BEHIND).map(tip -> behind(tip.height()));
     }
 
+    private Optional<OtherChain> otherChain() {
+        return node.otherChains().stream().findFirst();
+    }
+
     private Advice repair() {
         String blind = "Missed blocks and a second signer go unnoticed until RPC works. ";
         if (!settings.usesRelays()) {
             return Advice.of(blind + "Check the RPC node, or give the chain another rpc address");
         }
         return Advice.of(
-                blind + "Check that the node runs and serves RPC on localhost. If it uses another port, run `",
+                blind
+                        + "Check that the node runs and serves RPC on localhost; a container must publish that port on 127.0.0.1. If the node uses another port, run `",
                 Remedy.run("chain set").with(chainId, "--relay-rpc", Placeholder.PORT),
                 "`. To sign without RPC, run `",
                 Remedy.run("chain set").with(chainId, "--no-relay-rpc"),
@@ -605,8 +613,10 @@ final class ChainCommits {
         // If the node of a prepared chain falls silent, the chain's line in the status has the remedy.
         boolean fellSilent =
                 keys.isEmpty() && halt.tip().isPresent() && !node.failures().isEmpty();
+        // That line also has the remedy for a node that reports another chain id.
+        boolean mistaken = keys.isEmpty() && otherChain().isPresent() && DefinedChain.isIn(ledger.applied(), chainId);
         trouble(TOLD_FAILURES)
-                .filter(why -> !fellSilent)
+                .filter(why -> !fellSilent && !mistaken)
                 .ifPresent(why -> lines.add("WARNING: " + notCompared(why) + ". " + repair()));
         if (next != NOT_BEGUN
                 && retry.failures() == 0

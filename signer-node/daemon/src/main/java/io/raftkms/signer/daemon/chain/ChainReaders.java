@@ -55,7 +55,7 @@ public final class ChainReaders {
      * @throws IllegalArgumentException if an address is not an HTTP address
      */
     public ChainProbe probe(KeyId key, RpcAddresses given, Clock clock) {
-        return new RpcProbe(key, sources(key.chainId()), given, relayed, clock, System::nanoTime);
+        return RpcProbe.onMember(key, sources(key.chainId()), given, relayed, clock, this::isConfigured);
     }
 
     public ChainRpc reader(RpcSources sources, Duration limit) {

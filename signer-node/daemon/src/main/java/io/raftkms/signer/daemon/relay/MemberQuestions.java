@@ -131,18 +131,20 @@ final class MemberQuestions implements AutoCloseable {
                     .handle((reply, failure) -> failure == null && room.resize(reply.body().length)
                             ? RelayMessages.answer(number, asked.id(), reply)
                             : RelayMessages.failure(
-                                    number, asked.id(), failure == null ? AnswerLease.FULL : why(failure)))
+                                    number,
+                                    asked.id(),
+                                    failure == null ? new IOException(AnswerLease.FULL) : why(failure)))
                     .thenCompose(answer -> channel.status(answer, ANSWER))
                     .whenComplete((nothing, lost) -> room.close());
         }
 
-        private String why(Throwable failure) {
+        private IOException why(Throwable failure) {
             Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-            if (cause instanceof IOException) {
-                return cause.getMessage();
+            if (cause instanceof IOException told) {
+                return told;
             }
             LOG.error("an RPC query to a node failed", cause);
-            return "internal error; the relay's log has the details";
+            return new IOException("internal error; the relay's log has the details");
         }
 
         void close() {

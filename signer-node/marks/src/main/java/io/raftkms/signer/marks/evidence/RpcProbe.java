@@ -5,6 +5,7 @@ import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.signer.admin.api.OtherChain;
 import io.raftkms.signer.admin.api.RpcAddresses;
 import io.raftkms.signer.marks.plan.ChainProbe;
 import io.raftkms.signer.marks.plan.Evidence;
@@ -35,6 +36,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -70,6 +72,7 @@ public final class RpcProbe implements ChainProbe {
     private final Clock clock;
     private final LongSupplier nanoTime;
     private final Executor reads;
+    private final Predicate<String> isConfigured;
 
     private final Once<Evidence<NodeStatus>> status = new Once<>();
     private final Once<ChainRpc> answering = new Once<>();
@@ -99,6 +102,19 @@ public final class RpcProbe implements ChainProbe {
             Clock clock,
             LongSupplier nanoTime,
             Executor reads) {
+        this(key, own, given, relayed, clock, nanoTime, reads, id -> false);
+    }
+
+    private RpcProbe(
+            KeyId key,
+            RpcSources own,
+            RpcAddresses given,
+            RelayedRpc relayed,
+            Clock clock,
+            LongSupplier nanoTime,
+            Executor reads,
+            Predicate<String> isConfigured) {
+        this.isConfigured = isConfigured;
         this.signatures = new ChainSignatures(key);
         this.own = own;
         this.given = given;
@@ -110,6 +126,17 @@ public final class RpcProbe implements ChainProbe {
         this.clock = clock;
         this.nanoTime = nanoTime;
         this.reads = reads;
+    }
+
+    /** @param isConfigured whether the member has a chain with this id */
+    public static RpcProbe onMember(
+            KeyId key,
+            RpcSources own,
+            RpcAddresses given,
+            RelayedRpc relayed,
+            Clock clock,
+            Predicate<String> isConfigured) {
+        return new RpcProbe(key, own, given, relayed, clock, System::nanoTime, OWN_THREAD, isConfigured);
     }
 
     /** For a command without a running member. */
@@ -143,6 +170,21 @@ public final class RpcProbe implements ChainProbe {
                     .map(Node::status)
                     .orElseGet(() -> unreadable(trusted().map(Node::status), readAt));
         });
+    }
+
+    @Override
+    public Optional<Mismatch> mismatch() {
+        if (status().found().isPresent()) {
+            return Optional.empty();
+        }
+        List<OtherChain> others =
+                trusted().flatMap(node -> node.alone.otherChains().stream()).toList();
+        return others.stream()
+                .findFirst()
+                .map(seen -> new Mismatch(
+                        seen,
+                        isConfigured.test(seen.reported()),
+                        others.size() == trusted().count()));
     }
 
     @Override

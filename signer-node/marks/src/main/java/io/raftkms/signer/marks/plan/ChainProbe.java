@@ -1,6 +1,7 @@
 package io.raftkms.signer.marks.plan;
 
 import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.signer.admin.api.OtherChain;
 import io.raftkms.signer.marks.rpc.NodeStatus;
 import io.raftkms.signer.marks.rpc.ValidatorSet;
 import java.util.Optional;
@@ -21,6 +22,11 @@ public interface ChainProbe {
 
     /** The newest block, which is old if the node is catching up. */
     Evidence<NodeStatus> status();
+
+    /** Present if the {@link #status} is unreadable, and a node that should supply it has reported another chain. */
+    default Optional<Mismatch> mismatch() {
+        return Optional.empty();
+    }
 
     /** The validators of the newest block. */
     Evidence<ValidatorSet> validators();
@@ -49,6 +55,12 @@ public interface ChainProbe {
      * @param node the node that has the commit
      */
     record Signature(HeightRoundStep at, boolean onlyClaimed, long newest, String node) {}
+
+    /**
+     * @param configured whether the cluster has a chain with the reported id
+     * @param ofAllNodes false if another node does not answer, and may be the right one
+     */
+    record Mismatch(OtherChain seen, boolean configured, boolean ofAllNodes) {}
 
     /**
      * A chain that makes no blocks.

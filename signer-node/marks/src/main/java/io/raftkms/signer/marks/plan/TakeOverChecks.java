@@ -8,8 +8,11 @@ import io.raftkms.consensus.message.Placeholder;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.protocol.files.ConsensusAddress;
+import io.raftkms.signer.admin.api.OtherChain;
 import io.raftkms.signer.admin.api.PlanRequest;
 import io.raftkms.signer.admin.api.Statement;
+import io.raftkms.signer.admin.report.ChainIdMismatch;
+import io.raftkms.signer.admin.report.DefinedChain;
 import io.raftkms.signer.admin.report.Holders;
 import io.raftkms.signer.marks.rpc.NodeStatus;
 import io.raftkms.signer.marks.rpc.ValidatorSet;
@@ -26,6 +29,8 @@ import java.util.stream.Stream;
  * <caption>Checks</caption>
  * <tr><th>finding<th>the old signer runs<th>it is stopped, or the chain is new
  * <tr><td>the members cannot sign with the key<td>wait, then refuse<td>wait, then refuse
+ * <tr><td>RPC reports another chain id, and no state file<td>refuse<td>refuse, if every node does
+ * <tr><td>RPC reports another chain id<td>warn<td>warn
  * <tr><td>nothing would dial the node<td>wait, then refuse<td>warn
  * <tr><td>the key is no active validator, but the RPC node's key is<td>refuse<td>warn
  * <tr><td>neither key is an active validator<td>warn<td>warn
@@ -64,6 +69,7 @@ final class TakeOverChecks {
                 && intent.lacks(Statement.OLD_SIGNER_STOPPED)
                 && intent.lacks(Statement.ALREADY_STOPPED)
                 && chain.hasRpc()
+                && chain.mismatch().filter(ChainProbe.Mismatch::ofAllNodes).isEmpty()
                 && whyBlind()
                         .map(why -> {
                             say(id + " cannot be read: " + why);
@@ -84,6 +90,7 @@ final class TakeOverChecks {
         Optional<Failure> obstacle =
                 holders.unusable().or(() -> holders.unreachable().filter(any -> signerRuns));
         if (obstacle.isEmpty()) {
+            chain.mismatch().ifPresent(mismatch -> checkChainId(mismatch, signerRuns));
             holders.notes().forEach(this::say);
             holders.unreachable().ifPresent(why -> say("warning: " + why.detail()));
             if (!newChain) {
@@ -91,6 +98,27 @@ final class TakeOverChecks {
             }
         }
         return obstacle;
+    }
+
+    /** Without a state file, the mark needs RPC. With one, the usual RPC port may well be that of another chain's node. */
+    private void checkChainId(ChainProbe.Mismatch mismatch, boolean signerRuns) {
+        String seen = mismatch.seen().seen(id);
+        Advice next = adviceFor(mismatch);
+        if (intent.claim() instanceof Claim.ChainHeight && (signerRuns || mismatch.ofAllNodes())) {
+            throw refused(seen, signerRuns ? Advice.of(ChainIdMismatch.KEEP_SIGNER, next) : next);
+        }
+        notes.accept(Advice.of("warning: " + seen + ". Check the chain id before you go on. ", next));
+    }
+
+    private Advice adviceFor(ChainProbe.Mismatch mismatch) {
+        OtherChain seen = mismatch.seen();
+        if (!DefinedChain.isIn(facts.ledger(), id)) {
+            return Advice.of("Correct the chain id in raftkms.toml, or the RPC address.");
+        }
+        return chain.hasGivenNodes()
+                ? new ChainIdMismatch(id, seen.reported(), mismatch.configured())
+                        .beforeTakeOver(Advice.of("give a node of " + id + " with --rpc."))
+                : ChainIdMismatch.ofRpc(id, seen, mismatch.configured());
     }
 
     /** A jailed or new validator is not in the set, and the RPC node may be a stranger's. */
@@ -304,7 +332,8 @@ final class TakeOverChecks {
     private Advice otherNode() {
         return chain.usesRelays()
                 ? Advice.of(
-                        "If the node's RPC listens on another port of 127.0.0.1, run: ",
+                        "The node must serve RPC on 127.0.0.1 of the relay's host. In a container, it must listen on"
+                                + " 0.0.0.0, and the port must be published on 127.0.0.1 only.\nIf the RPC has another port, run: ",
                         Remedy.run("chain set")
                                 .with(id, "--relay-rpc", Placeholder.NUMBER)
                                 .asOptional(),
@@ -316,15 +345,19 @@ final class TakeOverChecks {
                 : Advice.of("Give another node with --rpc. ");
     }
 
+    /** A wrong port is more likely than a node without RPC, and is no reason to stop a signer that runs. */
     private CommandException unreadable(String why) {
+        boolean signerRuns = !intent.has(Statement.OLD_SIGNER_STOPPED);
+        Advice withFile = withFile("Only if no node of the chain can serve RPC, ");
         return refused(
                 id + " cannot be read: " + why,
                 Advice.of(
+                        signerRuns ? ChainIdMismatch.KEEP_SIGNER : "",
                         otherNode(),
                         "If the old signer is already stopped, run: ",
                         withHeight().asOptional(),
                         "\n",
-                        withFile("Without RPC, ")));
+                        signerRuns ? withFile.map(Remedy::asOptional) : withFile));
     }
 
     private Remedy withHeight() {

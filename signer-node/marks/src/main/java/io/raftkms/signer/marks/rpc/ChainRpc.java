@@ -1,5 +1,6 @@
 package io.raftkms.signer.marks.rpc;
 
+import io.raftkms.signer.admin.api.OtherChain;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -177,6 +178,13 @@ public final class ChainRpc {
         return addresses.stream().flatMap(address -> address.failure.stream()).toList();
     }
 
+    /** The addresses that answered the last {@link #status} for another chain. */
+    public List<OtherChain> otherChains() {
+        return addresses.stream()
+                .flatMap(address -> address.otherChain.stream())
+                .toList();
+    }
+
     /** How many addresses answered the last {@link #status} with this newest block, and were not catching up. */
     public long nodesAt(long height) {
         return addresses.stream()
@@ -232,6 +240,7 @@ public final class ChainRpc {
         private final NodeRpc node;
         private volatile Optional<NodeStatus> answer = Optional.empty();
         private volatile Optional<String> failure = Optional.empty();
+        private volatile Optional<OtherChain> otherChain = Optional.empty();
         private volatile Optional<CompletableFuture<NodeStatus>> call = Optional.empty();
 
         Address(NodeRpc node) {
@@ -253,6 +262,7 @@ public final class ChainRpc {
         CompletableFuture<NodeStatus> askStatus(String chainId) {
             CompletableFuture<NodeStatus> asked = node.askStatus(chainId).whenComplete((status, failed) -> {
                 answer = Optional.ofNullable(status);
+                otherChain = Optional.ofNullable(failed).flatMap(wrapped -> node.otherChain(wrapped.getCause()));
                 failure = Optional.ofNullable(failed).map(wrapped -> describe(wrapped.getCause()));
             });
             call = Optional.of(asked);

@@ -10,8 +10,8 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * A relay's reads of the nodes on its host. It dials only 127.0.0.1, uses no proxy, and follows no redirect. Before each
- * read it asks the port for {@code /status}. Unless that names the chain, the member gets a fixed sentence, and no byte of
- * what the port has sent.
+ * read it asks the port for {@code /status}. Unless that names the chain, the member gets a fixed sentence. Of what
+ * the port has sent, it gets at most the valid chain id in a well-formed status, as an {@link OtherChainException}.
  *
  * <p>The port may be that of a caching proxy, and a member cannot choose the {@link Spelling}. So the relay passes the cache
  * for an answer that changes, and for a commit that is unfinished.
@@ -26,9 +26,9 @@ public final class LoopbackRpc {
     public static CompletableFuture<RpcReply> read(String chainId, int port, RpcQuestion question) {
         URI node = URI.create("http://127.0.0.1:" + port);
         return get(node, RpcQuestion.STATUS, Spelling.PLAIN).thenCompose(status -> {
-            Optional<String> refusal = whyNotOf(chainId, status);
+            Optional<IOException> refusal = whyNotOf(chainId, status);
             if (refusal.isPresent()) {
-                return CompletableFuture.failedFuture(new IOException(refusal.get()));
+                return CompletableFuture.failedFuture(refusal.get());
             }
             if (question.equals(RpcQuestion.STATUS)) {
                 return pastCache(node, question, answer -> answer.network().equals(chainId))
@@ -83,15 +83,17 @@ public final class LoopbackRpc {
         return NodeHttp.get(Client.HTTP, node, spelling.of(question), CALL, () -> {});
     }
 
-    private static Optional<String> whyNotOf(String chainId, RpcReply status) {
-        String noNode = "the port does not serve a node's RPC";
+    private static Optional<IOException> whyNotOf(String chainId, RpcReply status) {
+        if (holds(status, answer -> answer.network().equals(chainId))) {
+            return Optional.empty();
+        }
+        IOException noNode = new IOException("the port does not serve a node's RPC");
         try {
-            String network = NodeAnswer.read("the node", status, NodeAnswer::network);
-            return network.equals(chainId)
-                    ? Optional.empty()
-                    : Optional.of(network.isEmpty() ? noNode : "the port belongs to a node of a different chain");
-        } catch (IOException unreadable) {
+            NodeAnswer.read("the node", status, answer -> answer.status(chainId));
             return Optional.of(noNode);
+        } catch (IOException refused) {
+            // Any other message may quote the answer.
+            return Optional.of(refused instanceof OtherChainException ? refused : noNode);
         }
     }
 

@@ -8,6 +8,7 @@ import io.raftkms.protocol.signbytes.BlockId;
 import io.raftkms.protocol.signbytes.GoTime;
 import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.signer.io.Json;
+import io.raftkms.signer.signing.link.LinkReasons;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.DateTimeException;
@@ -103,17 +104,21 @@ record NodeAnswer(JsonNode result) {
         return result.path("node_info").path("network").asText();
     }
 
-    /** @throws IOException also if the node is on another chain */
+    /** @throws IOException also if the node is on another chain: an {@link OtherChainException} if nothing else is wrong */
     NodeStatus status(String chainId) throws IOException {
         JsonNode sync = result.path("sync_info");
-        long height = height(sync, "latest_block_height");
-        requireChain(chainId, network());
-        return new NodeStatus(
-                height,
+        NodeStatus status = new NodeStatus(
+                height(sync, "latest_block_height"),
                 time(sync, "latest_block_time"),
                 Math.max(0, sync.path("earliest_block_height").asLong()),
                 sync.path("catching_up").asBoolean(true),
                 address(result.path("validator_info").path("address")));
+        String named = result.path("node_info").path("network").textValue();
+        if (LinkReasons.isPlainChainId(named) && !named.equals(chainId)) {
+            throw OtherChainException.of(named, chainId);
+        }
+        requireChain(chainId, network());
+        return status;
     }
 
     /** @throws IOException also if the header names another chain */

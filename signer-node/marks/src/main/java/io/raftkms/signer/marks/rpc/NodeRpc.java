@@ -1,5 +1,6 @@
 package io.raftkms.signer.marks.rpc;
 
+import io.raftkms.signer.admin.api.OtherChain;
 import io.raftkms.signer.admin.api.RelayPort;
 import io.raftkms.signer.io.ExtraAuthorities;
 import io.raftkms.signer.io.HttpHost;
@@ -62,6 +63,7 @@ public final class NodeRpc {
             .thenComparingInt(ConsensusState::step);
 
     private final String name;
+    private final boolean relayed;
     private final Inquiry.Way way;
     private final HighestBlock highest = new HighestBlock();
     private final Duration limit;
@@ -80,6 +82,7 @@ public final class NodeRpc {
                 .orElseThrow(() -> new IllegalArgumentException(
                         "an RPC address must be http://HOST:PORT, not " + base + HttpHost.hint(base)))
                 .toString();
+        this.relayed = false;
         this.limit = limit;
         this.way = (question, spelling, left) ->
                 NodeConnections.trusting(authorities).get(base, spelling.of(question), left);
@@ -88,6 +91,7 @@ public final class NodeRpc {
     /** The node of a chain behind a relay, which chooses the spelling itself. */
     public NodeRpc(RelayPort node, String chainId, RelayedRpc relays, Duration limit) {
         this.name = node.toString();
+        this.relayed = true;
         this.limit = limit;
         this.way = (question, spelling, left) -> relays.ask(node, chainId, question, left);
     }
@@ -259,6 +263,13 @@ public final class NodeRpc {
             throw new IOException("the consensus state lists none of the chain's validators");
         }
         return state;
+    }
+
+    /** Present if a call of this node has failed because the node is on another chain. */
+    Optional<OtherChain> otherChain(Throwable failure) {
+        return failure instanceof OtherChainException other
+                ? Optional.of(new OtherChain(other.reported(), name, relayed))
+                : Optional.empty();
     }
 
     /** Shows only host and port: some providers put a password into the rest of the address. */

@@ -26,8 +26,8 @@ import java.util.Optional;
  * answer    marker, mailbox (8), id (8), status (2), body   nothing
  * </pre>
  *
- * <p>The relay chooses the number of its mailbox at random. Status 0 means that the body says why the node was not read.
- * Every reader throws {@link IllegalArgumentException}.
+ * <p>The relay chooses the number of its mailbox at random. Status 0 means that the body says why the node was not read:
+ * a sentence, or a marker and the id of the chain that the node has reported. Every reader throws {@link IllegalArgumentException}.
  */
 public final class RelayMessages {
     /** A member holds a fetch for this long if it has no question. */
@@ -39,6 +39,9 @@ public final class RelayMessages {
 
     private static final byte[] FETCH = "rpc-fetch ".getBytes(StandardCharsets.US_ASCII);
     private static final byte[] ANSWER = "rpc-answer ".getBytes(StandardCharsets.US_ASCII);
+    /** Older members print it as a sentence. Newer ones parse it, so it must not change. */
+    private static final String OTHER_CHAIN = "the node reports the chain id ";
+
     private static final int NOT_READ = 0;
     private static final int LONGEST_REASON = 200;
 
@@ -55,13 +58,17 @@ public final class RelayMessages {
     record Fetch(long mailbox) implements Call {}
 
     record Answer(long mailbox, long id, RpcReply reply) implements Call {
-        /** Why the node was not read, fit for a terminal; empty if it has answered. */
-        Optional<String> failure() {
+        /** Why the node of this chain was not read, fit for a terminal; empty if it has answered. */
+        Optional<IOException> failure(String chainId) {
             if (reply.status() != NOT_READ) {
                 return Optional.empty();
             }
             int length = Math.min(reply.body().length, LONGEST_REASON);
-            return Optional.of(new String(reply.body(), 0, length, StandardCharsets.UTF_8).replaceAll("\\p{C}", "?"));
+            String why = new String(reply.body(), 0, length, StandardCharsets.UTF_8).replaceAll("\\p{C}", "?");
+            return Optional.of(
+                    why.startsWith(OTHER_CHAIN)
+                            ? OtherChainException.of(why.substring(OTHER_CHAIN.length()), chainId)
+                            : new IOException(why));
         }
     }
 
@@ -90,6 +97,14 @@ public final class RelayMessages {
     /** The answer that says why the node was not read. */
     public static byte[] failure(long mailbox, long id, String why) {
         return answer(mailbox, id, new RpcReply(NOT_READ, why.getBytes(StandardCharsets.UTF_8)));
+    }
+
+    /** As {@link #failure(long, long, String)}, for a read that has failed with a message that may be passed on. */
+    public static byte[] failure(long mailbox, long id, IOException why) {
+        return failure(
+                mailbox,
+                id,
+                why instanceof OtherChainException other ? OTHER_CHAIN + other.reported() : why.getMessage());
     }
 
     static Call readCall(byte[] request) {

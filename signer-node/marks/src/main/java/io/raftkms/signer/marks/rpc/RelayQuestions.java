@@ -114,12 +114,12 @@ public final class RelayQuestions implements RelayedRpc {
                 .map(box -> box.questions.get(answer.id()))
                 .ifPresent(open -> {
                     // The relay may have been revoked since it got the question.
-                    Optional<String> failure =
+                    Optional<IOException> failure =
                             caller.mayRead().test(open.asked().chainId())
-                                    ? answer.failure()
-                                    : Optional.of("the relay is no longer authorized for this chain");
+                                    ? answer.failure(open.asked().chainId())
+                                    : Optional.of(new IOException("the relay is no longer authorized for this chain"));
                     failure.ifPresentOrElse(
-                            why -> open.reply().completeExceptionally(new IOException(why)),
+                            open.reply()::completeExceptionally,
                             () -> open.reply().complete(answer.reply()));
                 });
     }

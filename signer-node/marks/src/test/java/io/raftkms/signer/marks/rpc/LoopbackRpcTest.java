@@ -2,23 +2,30 @@ package io.raftkms.signer.marks.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.assertj.core.api.Assertions.tuple;
 
 import com.sun.net.httpserver.HttpServer;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.protocol.signbytes.Step;
+import io.raftkms.signer.admin.api.OtherChain;
 import io.raftkms.signer.admin.api.RelayPort;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(60)
@@ -45,12 +52,80 @@ class LoopbackRpcTest {
     }
 
     @Test
-    void passesNothingOnFromANodeOfAnotherChain() {
-        node.network("secret-1");
+    void passesOnlyTheIdOnFromANodeOfAnotherChain() {
+        node.network("other-1");
 
-        assertThatThrownBy(() -> reader(node.uri().getPort()).commit(5))
-                .hasMessageEndingWith("behind relay host: the port belongs to a node of a different chain");
+        assertThat(sentToTheMember(new RpcQuestion(RpcMethod.COMMIT, 5, 0)))
+                .as("older members print this, and newer ones parse it")
+                .isEqualTo("the node reports the chain id other-1");
         assertThat(node.asked).containsExactly("/status");
+    }
+
+    @ParameterizedTest
+    @MethodSource
+    void passesNothingOnFromAHostileStatus(int status, String body) {
+        node.answersOnce("/status", status, body);
+
+        assertThat(sentToTheMember(RpcQuestion.STATUS)).isEqualTo("the port does not serve a node's RPC");
+        assertThat(node.asked).containsExactly("/status");
+    }
+
+    static Stream<Arguments> passesNothingOnFromAHostileStatus() {
+        String valid = status("\"secret\"");
+        Stream<String> ids = Stream.of(
+                "\"\"",
+                "\"two words\"",
+                "\"--yes\"",
+                "\"a;id\"",
+                "\"$(id)\"",
+                "\"a\\n\"",
+                "\"a\\u001b[2J\"",
+                "\"a\\u202eb\"",
+                "\"<b>\"",
+                "\"" + "a".repeat(51) + "\"",
+                "12345",
+                "true",
+                "null",
+                "[\"secret\"]",
+                "{\"network\":\"secret\"}");
+        Stream<String> shapes = Stream.of(
+                "secret",
+                "{\"network\":\"secret\"}",
+                "{\"result\":{\"node_info\":{\"network\":\"secret\"}}}",
+                valid.replace("\"7\"", "\"secret\""),
+                valid.replace("2024-01-01T00:00:00Z", "secret"),
+                valid.replace("{\"result\"", "{\"error\":\"secret\",\"result\""),
+                valid.substring(0, valid.length() - 1));
+        return Stream.concat(
+                Stream.concat(ids.map(LoopbackRpcTest::status), shapes).map(body -> Arguments.of(200, body)),
+                Stream.of(Arguments.of(403, valid)));
+    }
+
+    @Test
+    void theStatusOfTheHostileCasesIsOtherwiseWellFormed() {
+        node.answersOnce("/status", 200, status("\"secret\""));
+        ChainRpc chain = reader(node.uri().getPort());
+
+        assertThatThrownBy(chain::status).isInstanceOf(IOException.class);
+        assertThat(chain.otherChains())
+                .extracting(OtherChain::reported, OtherChain::relayed)
+                .containsExactly(tuple("secret", true));
+    }
+
+    private static String status(String network) {
+        return "{\"result\":{\"node_info\":{\"network\":" + network + "},\"sync_info\":{\"latest_block_height\":\"7\","
+                + "\"latest_block_time\":\"2024-01-01T00:00:00Z\"}}}";
+    }
+
+    /** The whole body of the relay's answer. */
+    private String sentToTheMember(RpcQuestion question) {
+        Throwable failure = catchThrowable(LoopbackRpc.read("c", node.uri().getPort(), question)::join)
+                .getCause();
+        RpcReply sent = ((RelayMessages.Answer)
+                        RelayMessages.readCall(RelayMessages.failure(1, 1, (IOException) failure)))
+                .reply();
+        assertThat(sent.status()).isZero();
+        return new String(sent.body(), StandardCharsets.UTF_8);
     }
 
     @Test

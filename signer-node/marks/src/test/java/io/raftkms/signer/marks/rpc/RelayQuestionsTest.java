@@ -93,6 +93,27 @@ class RelayQuestionsTest {
         assertThatThrownBy(reply::join).cause().hasMessage("?" + "x".repeat(199));
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "the node reports the chain id other-1, other-1",
+        "the node reports the chain id other-1 --yes,",
+        "the node reports the chain id c,",
+        "the port belongs to a node of a different chain,"
+    })
+    void memberChecksTheChainIdOfANewOldOrHostileRelay(String sent, String reported) {
+        CompletableFuture<byte[]> fetch = fetch(relay, 1);
+        CompletableFuture<RpcReply> reply = ask();
+
+        questions
+                .answer(relay, RelayMessages.failure(1, asked(fetch).id(), sent))
+                .join();
+
+        assertThatThrownBy(reply::join)
+                .cause()
+                .satisfies(failure -> assertThat(failure instanceof OtherChainException other ? other.reported() : null)
+                        .isEqualTo(reported));
+    }
+
     @Test
     void questionsEndWithTheirLimitTheirConnectionOrTheirRelay() {
         CompletableFuture<byte[]> fetch = fetch(relay, 1);

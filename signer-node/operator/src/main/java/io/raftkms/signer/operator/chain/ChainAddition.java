@@ -90,10 +90,25 @@ public record ChainAddition(
                 }
             }
             KeyPush.Result keys = steps.isEmpty() ? null : carryOut(steps);
-            return new Result(run.dryRun(), steps.stream().map(Step::added).toList(), keys, refused.chains());
+            NodeCheck check = new NodeCheck(run, known);
+            List<Added> added = steps.stream()
+                    .map(step -> checked(step.added(), check, known))
+                    .toList();
+            return new Result(run.dryRun(), added, keys, refused.chains());
         } finally {
             opened.forEach(GivenKey::close);
         }
+    }
+
+    /** Adds what the node says, if the chain awaits a takeover. */
+    private static Added checked(Added chain, NodeCheck check, KnownChains known) {
+        if (chain.next() == null || chain.recovering()) {
+            return chain;
+        }
+        List<String> notes = new ArrayList<>(chain.notes());
+        check.warning(chain.chain())
+                .ifPresent(advice -> notes.add(advice.at(known.file()).sentence()));
+        return new Added(chain.chain(), chain.already(), chain.nodes(), notes, chain.next(), false);
     }
 
     private List<String> chosen(OldSigner old) {

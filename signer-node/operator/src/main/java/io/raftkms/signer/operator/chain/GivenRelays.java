@@ -7,8 +7,10 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.ToIntFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -48,7 +50,12 @@ public record GivenRelays(List<String> relays, Optional<Integer> rpcPort) {
                     .filter(other -> isNew
                             && given.stream().noneMatch(one -> one.relay().equals(name) && one.port() == other.port()))
                     .findFirst();
-            RelayNode node = relayNode(text, present, model, defaultPort);
+            RelayNode node = relayNode(
+                    text,
+                    present,
+                    model,
+                    relay ->
+                            defaultPort.choose(relay, model.map(RelayNode::port).or(() -> portOfOthers(relay, given))));
             given.add(node);
             if (model.isPresent()) {
                 Collections.rotate(models, -1);
@@ -58,6 +65,20 @@ public record GivenRelays(List<String> relays, Optional<Integer> rpcPort) {
         return given;
     }
 
+    /** The first port of another relay that this relay lacks, so that all nodes can have the same config.toml. */
+    private Optional<Integer> portOfOthers(String relay, List<RelayNode> given) {
+        List<RelayNode> known = Stream.concat(
+                        given.stream(),
+                        relays.stream()
+                                .filter(text -> RELAY.matcher(text).matches() && text.contains(":"))
+                                .map(GivenRelays::parse))
+                .toList();
+        return known.stream()
+                .map(RelayNode::port)
+                .filter(port -> known.stream().noneMatch(own -> own.relay().equals(relay) && own.port() == port))
+                .findFirst();
+    }
+
     public static String nameOf(String relay) {
         return relay.replaceFirst("[:,].*", "");
     }
@@ -65,9 +86,10 @@ public record GivenRelays(List<String> relays, Optional<Integer> rpcPort) {
     /**
      * What the text and the options leave out stays as the chain has it for this relay.
      *
-     * @param model the node from which a new relay inherits its ports
+     * @param model the node from which a new relay inherits its RPC port
      */
-    private RelayNode relayNode(String text, List<RelayNode> nodes, Optional<RelayNode> model, RelayPorts defaultPort) {
+    private RelayNode relayNode(
+            String text, List<RelayNode> nodes, Optional<RelayNode> model, ToIntFunction<String> defaultPort) {
         Matcher parts = RELAY.matcher(text);
         if (!parts.matches()) {
             throw new IllegalArgumentException(RELAY_FORM);
@@ -82,8 +104,7 @@ public record GivenRelays(List<String> relays, Optional<Integer> rpcPort) {
                 .or(() -> named.stream().findFirst());
         return new RelayNode(
                 name,
-                port.or(() -> present.map(RelayNode::port))
-                        .orElseGet(() -> defaultPort.choose(name, model.map(RelayNode::port))),
+                port.or(() -> present.map(RelayNode::port)).orElseGet(() -> defaultPort.applyAsInt(name)),
                 rpcPort(parts)
                         .or(() -> rpcPort)
                         .or(() -> present.or(() -> model).map(RelayNode::rpcPort))

@@ -160,6 +160,11 @@ final class KnownChains {
                         .noneMatch(defined -> defined.chainId().equals(chain.id()));
     }
 
+    /** Whether a chain with this id is defined and not removed, or is in the file of a member. */
+    boolean has(String id) {
+        return definition(id).filter(chain -> !chain.removed()).isPresent() || !keys(id).isEmpty();
+    }
+
     /** As {@link #definition}, but empty if a removed definition has yielded to the file. */
     Optional<ChainDefinition> inForce(String id) {
         return definition(id).filter(chain -> !hasYielded(chain));

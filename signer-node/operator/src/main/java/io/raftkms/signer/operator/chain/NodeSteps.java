@@ -13,7 +13,10 @@ import io.raftkms.signer.signing.link.ValidatorAddress;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntSupplier;
@@ -24,13 +27,14 @@ import java.util.stream.Stream;
 /** What an operator does on a chain's nodes, so that they use the cluster and can no longer use the old signer. */
 public final class NodeSteps {
     private static final String LOOPBACK = "127.0.0.1";
+    private static final String ANY_ADDRESS = "0.0.0.0";
 
     /**
      * What a node needs in its config.toml.
      *
      * @param host where the node runs, in words
      * @param line the setting; it has several lines if it belongs to a table
-     * @param note how to complete the setting; null if it is complete
+     * @param note how to complete the setting, or to adapt it to a container; null if there is nothing to add
      */
     public record NodeLine(String host, String line, String note) {
         String text() {
@@ -71,11 +75,17 @@ public final class NodeSteps {
                         : settings);
         if (chain.nodes().stream()
                 .anyMatch(node -> node.address() instanceof ValidatorAddress.Tcp tcp && !tcp.isNoise())) {
-            steps.add("In the node's firewall, allow only the members to reach that port.");
+            steps.add(
+                    "In the node's firewall, allow only the members to reach that port. A port that Docker publishes bypasses ufw.");
         }
-        return IntStream.range(0, steps.size())
-                .mapToObj(i -> (i + 1) + ". " + steps.get(i).replace("\n", "\n   "))
-                .collect(Collectors.joining("\n"));
+        // A node that the signer cannot reach exits at every start, and the old signer is stopped by then.
+        String first = lines().stream().anyMatch(line -> line.note() != null)
+                ? "Read all steps before you stop anything, above all if the node runs in a container.\n"
+                : "";
+        return first
+                + IntStream.range(0, steps.size())
+                        .mapToObj(i -> (i + 1) + ". " + steps.get(i).replace("\n", "\n   "))
+                        .collect(Collectors.joining("\n"));
     }
 
     /**
@@ -92,8 +102,11 @@ public final class NodeSteps {
     /** A warning if a relay has a port that the old signer is known to dial, with the command that changes the port. */
     public Optional<Advice> sharedPort(Set<Integer> oldPorts, IntSupplier freePort) {
         List<String> moved = new ArrayList<>();
+        Map<Integer, Integer> newPorts = new HashMap<>();
         for (RelayNode node : chain.relays()) {
-            int port = oldPorts.contains(node.port()) ? freePort.getAsInt() : node.port();
+            int port = oldPorts.contains(node.port())
+                    ? newPorts.computeIfAbsent(node.port(), old -> freePort.getAsInt())
+                    : node.port();
             moved.addAll(List.of("--relay", new RelayNode(node.relay(), port, node.rpcPort()).text()));
         }
         return chain.relays().stream()
@@ -118,18 +131,34 @@ public final class NodeSteps {
 
     private NodeLine line(RelayNode node) {
         String relay = "relay " + node.relay();
+        String rpc = node.rpcPort() == RelayNode.NO_RPC
+                ? ""
+                : "\nDo the same for its RPC, which the relay reads on " + LOOPBACK + ":" + node.rpcPort() + ".";
         return line(
                 "the host of " + relay,
                 "tcp://" + new SocketAddressText(LOOPBACK, node.port()),
-                identityNote(relay, ValidatorSettings.DEFAULT_SECRET_KEY));
+                identityNote(relay, ValidatorSettings.DEFAULT_SECRET_KEY),
+                containerNote(LOOPBACK, node.port()) + rpc);
+    }
+
+    /** A published port does not lead to the container's loopback. Without an address, Docker publishes it to everyone. */
+    private static String containerNote(String host, int port) {
+        return "If the node runs in a container without host networking, write " + ANY_ADDRESS + " instead of " + host
+                + ",\nand publish the port on " + host + " only: -p " + new SocketAddressText(host, port) + ":" + port;
     }
 
     private NodeLine line(ValidatorSettings node) {
         if (!(node.address() instanceof ValidatorAddress.Tcp tcp)) {
-            return line("this member's host", node.address().toString(), null);
+            return line("this member's host", node.address().toString());
         }
+        String listens = tcp.listenAddress().host();
+        String container = listens.equals(ANY_ADDRESS) ? null : containerNote(listens, tcp.port());
         if (!tcp.isNoise()) {
-            return line(tcp.host(), "tcp://" + tcp.listenAddress(), identityNote("each member", node.secretKey()));
+            return line(
+                    tcp.host(),
+                    "tcp://" + tcp.listenAddress(),
+                    identityNote("each member", node.secretKey()),
+                    container);
         }
         Optional<String> signer = NoiseIdentities.peerId(node.secretKey()).map(Object::toString);
         return line(
@@ -137,11 +166,15 @@ public final class NodeSteps {
                 ValidatorAddress.NOISE + signer.orElse("PEER_ID") + "@" + tcp.listenAddress(),
                 signer.isPresent()
                         ? null
-                        : "Replace PEER_ID with the peer id of " + node.secretKey() + ", which cannot be read now.");
+                        : "Replace PEER_ID with the peer id of " + node.secretKey() + ", which cannot be read now.",
+                container);
     }
 
-    private NodeLine line(String host, String address, String note) {
-        return new NodeLine(host, String.join("\n", network.signerSetting(chain.id(), address)), note);
+    /** @param notes each may be null */
+    private NodeLine line(String host, String address, String... notes) {
+        String note = Stream.of(notes).filter(Objects::nonNull).collect(Collectors.joining("\n"));
+        return new NodeLine(
+                host, String.join("\n", network.signerSetting(chain.id(), address)), note.isEmpty() ? null : note);
     }
 
     private String identityNote(String signer, Path identity) {

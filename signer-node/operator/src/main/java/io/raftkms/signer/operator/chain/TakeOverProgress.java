@@ -217,6 +217,9 @@ public final class TakeOverProgress {
         } else if (nodeIsDue) {
             once("no node is connected yet; check the node's settings, and start it");
             nodeSetup.forEach(this::once);
+            links.stream()
+                    .filter(link -> link.lastError() != null)
+                    .forEach(link -> once("node " + link.validator() + ": " + link.lastError()));
         }
         if (now.unconfirmed() == null) {
             once("mark confirmed");

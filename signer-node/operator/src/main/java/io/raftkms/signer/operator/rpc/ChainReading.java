@@ -14,6 +14,7 @@ import io.raftkms.signer.home.definitions.DefinedChains;
 import io.raftkms.signer.marks.evidence.RpcSources;
 import io.raftkms.signer.marks.rpc.ChainRpc;
 import io.raftkms.signer.marks.rpc.HaltedChain;
+import io.raftkms.signer.marks.rpc.OtherChainException;
 import io.raftkms.signer.marks.rpc.QuietChainException;
 import io.raftkms.signer.marks.rpc.RelayedRpc;
 import io.raftkms.signer.marks.rpc.RpcReply;
@@ -92,7 +93,10 @@ public final class ChainReading {
                 RelayReadReport read = member.call(AdminRoute.RELAY_READ, request);
                 return read.failure() == null
                         ? CompletableFuture.completedFuture(new RpcReply(read.status(), read.body()))
-                        : CompletableFuture.failedFuture(new IOException(read.failure()));
+                        : CompletableFuture.failedFuture(
+                                read.otherChain() == null
+                                        ? new IOException(read.failure())
+                                        : OtherChainException.of(read.otherChain(), chainId));
             } catch (CommandException e) {
                 return CompletableFuture.failedFuture(
                         new IOException(e.failures().get(0).detail(), e));

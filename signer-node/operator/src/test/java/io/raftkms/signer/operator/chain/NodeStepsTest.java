@@ -44,6 +44,17 @@ class NodeStepsTest {
     }
 
     @Test
+    void nodeInAContainerIsCoveredBeforeTheOldSignerIsStopped() {
+        NodeSteps steps = steps("hub-1", null, 27_101);
+
+        assertThat(steps.lines().get(0).note()).contains("0.0.0.0", "-p 127.0.0.1:27101:27101", "127.0.0.1:9");
+        assertThat(steps.lines().get(1).note())
+                .as("this node listens on 0.0.0.0 anyway")
+                .isNull();
+        assertThat(steps.switchOver()).containsSubsequence("container", "1. ", "-p 127.0.0.1:27101:27101");
+    }
+
+    @Test
     void portOfTheOldSignerIsWarnedOf() {
         NodeSteps steps = steps("hub-1", null, 26_658);
 

@@ -68,7 +68,7 @@ class RelayedRpcTest {
                         .out())
                 .contains("RK-2545", "start_relay");
         scene.startRelay();
-        assertThat(awaitRefusal("different chain")).contains("--relay-rpc").doesNotContain("other-1");
+        assertThat(awaitRefusal("other-1")).contains("--relay-rpc");
 
         rpc.network(CHAIN);
         rpc.times(height -> Instant.now());

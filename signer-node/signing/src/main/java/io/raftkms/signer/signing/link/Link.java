@@ -65,6 +65,9 @@ final class Link implements ConnectionOwner {
      */
     private static final int TURNED_AWAY = 5;
 
+    private static final Reason CLOSED_AT_ONCE = ReasonCode.NODE_NOT_LISTENING.because(
+            "the port accepts connections and closes them at once, as Docker's proxy does if it cannot reach the node");
+
     /** How long a request to yield remains valid for a parked link. An idle node pings about every 3 s. */
     private static final Duration PASSES_ON_FOR = Duration.ofSeconds(6);
 
@@ -286,7 +289,8 @@ final class Link implements ConnectionOwner {
     }
 
     @Override
-    public void ended(RequestHandler connection, CloseReason ending, Reason reason) {
+    public void ended(RequestHandler connection, CloseReason ending, Reason given) {
+        Reason reason = isProxyWithoutNode(connection, given) ? CLOSED_AT_ONCE : given;
         current = null;
         makesWay = Optional.empty();
         passesOn = Optional.empty();
@@ -305,6 +309,15 @@ final class Link implements ConnectionOwner {
         } else {
             waitThenDial(turnedAway >= TURNED_AWAY ? timings.behindLeader() : pause());
         }
+    }
+
+    /** Whether the other side has closed this connection at once and without a byte, and the one before it too. */
+    private boolean isProxyWithoutNode(RequestHandler connection, Reason reason) {
+        return turnedAway > 0
+                && connection.wasTurnedAway()
+                && state == LinkState.PARKED
+                && peer.isEmpty()
+                && (reason.code() == ReasonCode.NO_HANDSHAKE || reason.code() == ReasonCode.CONNECTION_LOST);
     }
 
     /** Called when a leader was found or lost, or when this member has gained or lost leadership. */

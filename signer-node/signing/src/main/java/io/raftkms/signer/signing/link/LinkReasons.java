@@ -43,6 +43,11 @@ public record LinkReasons(
         this(errorCode, last, proposal, rawBytes, null);
     }
 
+    /** Whether an id from a node is valid, and safe in a terminal and as an argument of a command. */
+    public static boolean isPlainChainId(String id) {
+        return id != null && PLAIN_CHAIN_ID.matcher(id).matches();
+    }
+
     /** The kind of request that a node sends. */
     public enum RequestKind {
         VOTE,

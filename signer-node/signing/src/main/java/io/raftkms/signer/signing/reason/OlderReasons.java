@@ -57,7 +57,7 @@ public final class OlderReasons {
             row("the waiting requests of chain", ReasonCode.OVER_BUDGET),
             row("the record of guesses", ReasonCode.DISK_FAILED),
             row("(the )?request .*is not valid|undecodable|the leader's signature", ReasonCode.BAD_PEER_MESSAGE),
-            row("connection refused|the node's socket does not exist", ReasonCode.NODE_NOT_LISTENING),
+            row("connection refused|the node's socket does not exist|the port accepts", ReasonCode.NODE_NOT_LISTENING),
             row("unknown host", ReasonCode.UNKNOWN_HOST),
             row("(?i).*(connection timed out|no route to host|network is unreachable)", ReasonCode.NODE_UNREACHABLE),
             row("the validator node closed the connection without", ReasonCode.NO_HANDSHAKE),

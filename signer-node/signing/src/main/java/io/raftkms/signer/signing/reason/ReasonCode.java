@@ -214,7 +214,8 @@ public enum ReasonCode {
     NODE_NOT_LISTENING(
             "the node is not listening",
             "%s",
-            s -> Advice.of("start the node, or check its " + s.signerSetting()).then(Remedy.startNode(s.chainId()))),
+            s -> Advice.of("start the node, or check its " + s.signerSetting() + ". " + s.inContainer())
+                    .then(Remedy.startNode(s.chainId()))),
     UNKNOWN_HOST("the node's host name cannot be resolved", "%s", s -> s.inLinkTable("fix the host name of the node")),
     NODE_UNREACHABLE(
             "the node is unreachable",

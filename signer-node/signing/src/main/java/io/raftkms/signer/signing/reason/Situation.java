@@ -84,6 +84,12 @@ public record Situation(
         return Network.ofNode(network.flatMap(Network::named), chainId).signerSettingName();
     }
 
+    /** What a node needs if it has a network of its own. The signer port has no authentication. */
+    String inContainer() {
+        return "A node in a container must listen on 0.0.0.0, and its port must be published "
+                + (holder.kind() == HolderKind.RELAY ? "on 127.0.0.1 only" : "to the members only");
+    }
+
     /**
      * Returns instructions for changing a setting of the chain.
      *

@@ -1,0 +1,85 @@
+package io.raftkms.signer.admin.report;
+
+import io.raftkms.consensus.message.Advice;
+import io.raftkms.consensus.message.Placeholder;
+import io.raftkms.consensus.message.Remedy;
+import io.raftkms.signer.admin.api.OtherChain;
+import io.raftkms.signer.config.Suggestion;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * What to do if a node names another chain id. Either the id is wrong, or the address leads to the node of another chain,
+ * as on a host with several nodes. No advice here stops a signer.
+ *
+ * <table>
+ * <caption>The first row that applies</caption>
+ * <tr><td>the cluster has a chain with the node's id<td>correct the address; a rename would be refused
+ * <tr><td>the two ids are similar<td>rename, or else correct the address
+ * <tr><td>otherwise<td>correct the address, or else rename
+ * </table>
+ *
+ * @param reported the id that the node names
+ * @param configured whether the cluster has a chain with that id
+ */
+@NullMarked
+public record ChainIdMismatch(String chainId, String reported, boolean configured) {
+    /** Comes before the advice while the old signer is taken to run. */
+    public static final String KEEP_SIGNER = "Keep the old signer running. ";
+
+    /** For a defined chain whose key does not sign here yet. */
+    public static Advice ofRpc(String chainId, OtherChain seen, boolean configured) {
+        ChainIdMismatch mismatch = new ChainIdMismatch(chainId, seen.reported(), configured);
+        Remedy set = Remedy.run("chain set").with(chainId);
+        return mismatch.beforeTakeOver(
+                seen.relayed()
+                        ? Advice.of(
+                                "give the RPC port of the node of " + chainId + ": ",
+                                set.with("--relay-rpc", Placeholder.PORT))
+                        : Advice.of(
+                                "give the RPC address of a node of " + chainId + ": ",
+                                set.with("--rpc", Placeholder.URL)));
+    }
+
+    /** @param otherAddress how to read the right node; begins in lower case */
+    public Advice beforeTakeOver(Advice otherAddress) {
+        return configured
+                ? Advice.of(
+                        "The cluster has the chain " + reported + " too, and this is probably its node. In that case, ",
+                        otherAddress,
+                        "\nIf you have added " + chainId + " by mistake, remove it: ",
+                        Remedy.run("chain remove").with(chainId).asOptional())
+                : eitherCause(otherAddress);
+    }
+
+    /**
+     * For a node that asks a link of a defined chain for another chain. A rename seals the key, so the operator decides.
+     *
+     * @param otherAddress how to dial the right node; begins in lower case
+     */
+    Advice ofRequests(Advice otherAddress) {
+        Advice advice = configured
+                ? Advice.of(
+                        "a node of " + reported + " listens on the signer port of another chain. Give each node the"
+                                + " address of its own chain. To see that of " + reported + ", run: ",
+                        Remedy.run("chain show").with(reported))
+                : eitherCause(otherAddress);
+        return advice.map(Remedy::asOptional);
+    }
+
+    /** Whether a member has a chain with this id that is not removed. */
+    static boolean isConfigured(ClusterReport report, String id) {
+        return ChainEvidence.all(report).stream()
+                .anyMatch(chain -> chain.id().equals(id)
+                        && (chain.isDefined() || !chain.held().isEmpty()));
+    }
+
+    private Advice eitherCause(Advice otherAddress) {
+        Remedy rename = Remedy.run("chain rename").with(chainId, reported);
+        Advice wrongId = Advice.of("If " + reported + " is your validator's chain, correct the id: ", rename);
+        Advice wrongNode = Advice.of("If that node belongs to another chain, ", otherAddress);
+        return Suggestion.nearest(chainId, List.of(reported)).isPresent()
+                ? Advice.of(wrongId, "\n", wrongNode.map(Remedy::asOptional))
+                : Advice.of(wrongNode, "\n", wrongId.map(Remedy::asOptional));
+    }
+}

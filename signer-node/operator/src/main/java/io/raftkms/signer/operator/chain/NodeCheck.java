@@ -1,0 +1,90 @@
+package io.raftkms.signer.operator.chain;
+
+import io.raftkms.consensus.message.Advice;
+import io.raftkms.consensus.message.Placeholder;
+import io.raftkms.consensus.message.Remedy;
+import io.raftkms.signer.admin.api.ChainDefinition;
+import io.raftkms.signer.admin.api.OtherChain;
+import io.raftkms.signer.admin.calls.Poller;
+import io.raftkms.signer.admin.report.ChainIdMismatch;
+import io.raftkms.signer.admin.report.RelayReport;
+import io.raftkms.signer.marks.evidence.RpcSources;
+import io.raftkms.signer.marks.rpc.ChainRpc;
+import io.raftkms.signer.operator.rpc.ChainReading;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Asks the nodes of the chains that a command has just prepared for their chain id, so that the operator sees a mistake
+ * while the old signer runs. It only warns: a chain may be prepared before its node exists, or before its id changes.
+ */
+@NullMarked
+final class NodeCheck {
+    /** Covers the second in which a relay learns of a new chain. */
+    private static final Duration CALL = Duration.ofSeconds(3);
+
+    /** No read begins later, so that silent nodes do not hold up a command with many chains. The takeover checks again. */
+    private static final Duration ALL_CHAINS = Duration.ofSeconds(5);
+
+    private final CommandRun run;
+    private final KnownChains known;
+    private final Poller.Wait time;
+
+    NodeCheck(CommandRun run, KnownChains known) {
+        this.run = run;
+        this.known = known;
+        this.time = run.connection().poller().start(ALL_CHAINS);
+    }
+
+    /** Empty if a node has confirmed the id, or none could be asked. */
+    Optional<Advice> warning(ChainDefinition chain) {
+        RpcSources sources = RpcSources.of(chain);
+        if (time.isOver() || sources.isEmpty() || (sources.usesRelays() && !hasRelay(sources))) {
+            return Optional.empty();
+        }
+        ChainRpc rpc = sources.reader(ChainReading.through(run.connection()), CALL);
+        try {
+            rpc.status();
+            return Optional.empty();
+        } catch (IOException e) {
+            return Optional.of(rpc.otherChains().stream()
+                    .findFirst()
+                    .map(other -> mismatch(chain.id(), other))
+                    .orElseGet(() -> unreadable(sources, e)));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return Optional.empty();
+        }
+    }
+
+    /** A relay reads only for a chain that is defined. The status reports a relay that is missing. */
+    private boolean hasRelay(RpcSources sources) {
+        return !run.dryRun()
+                && known.status().relays().stream()
+                        .filter(RelayReport::reachable)
+                        .anyMatch(relay -> sources.relays().stream()
+                                .anyMatch(node -> node.relay().equals(relay.name())));
+    }
+
+    private Advice mismatch(String id, OtherChain other) {
+        String seen = "warning: " + other.seen(id) + ".";
+        return run.dryRun()
+                ? Advice.of(seen + " Check the chain id and the RPC address.")
+                : Advice.of(
+                        seen + "\n" + ChainIdMismatch.KEEP_SIGNER,
+                        ChainIdMismatch.ofRpc(id, other, known.has(other.reported())));
+    }
+
+    private static Advice unreadable(RpcSources sources, IOException why) {
+        String seen = "The chain id could not be checked: " + why.getMessage() + ".";
+        return sources.usesRelays()
+                ? Advice.of(
+                        seen + "\nIf the node's RPC has another port, run: ",
+                        Remedy.run("chain set")
+                                .with(sources.chainId(), "--relay-rpc", Placeholder.PORT)
+                                .asOptional())
+                : Advice.of(seen);
+    }
+}
