@@ -139,8 +139,9 @@ public final class AuditWriter implements AutoCloseable {
 
     /** Adds a line, which may stay in memory until {@link #force}. */
     void append(String kind, ObjectNode fields) throws IOException {
-        AuditLine line = AuditLine.after(head, clock.instant().truncatedTo(ChronoUnit.MILLIS), upto, kind, fields);
-        byte[] bytes = line.encode();
+        AuditLine.Encoded line =
+                AuditLine.after(head, clock.instant().truncatedTo(ChronoUnit.MILLIS), upto, kind, fields);
+        byte[] bytes = line.bytes();
         if (bytes.length > AuditLine.MAX_BYTES) {
             throw new IllegalArgumentException("an audit line is too long: " + bytes.length + " bytes");
         }
@@ -156,7 +157,7 @@ public final class AuditWriter implements AutoCloseable {
 
     private void write() throws IOException {
         if (pending.size() > 0) {
-            out.write(pending.toByteArray());
+            pending.writeTo(out);
             pending.reset();
         }
     }

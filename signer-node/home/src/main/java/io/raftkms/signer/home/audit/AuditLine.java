@@ -46,8 +46,16 @@ public record AuditLine(AuditHead head, String prev, Instant time, long upto, St
     private static final int SUFFIX_BYTES = ",\"hash\":\"\"}".length() + HASH_DIGITS;
     private static final Pattern SUFFIX = Pattern.compile(",\"hash\":\"([0-9a-f]{64})\"}");
 
+    /**
+     * A new line, as it is written.
+     *
+     * @param bytes with the newline
+     */
+    @SuppressWarnings("ArrayRecordComponent") // never compared or shared
+    public record Encoded(AuditHead head, byte[] bytes) {}
+
     /** The next line after another one, with these fields of its own. */
-    public static AuditLine after(AuditHead before, Instant time, long upto, String kind, ObjectNode own) {
+    public static Encoded after(AuditHead before, Instant time, long upto, String kind, ObjectNode own) {
         ObjectNode fields = Json.STRICT
                 .createObjectNode()
                 .put("seq", before.seq() + 1)
@@ -58,12 +66,15 @@ public record AuditLine(AuditHead head, String prev, Instant time, long upto, St
         fields.setAll(own);
         byte[] text = text(fields);
         AuditHead head = new AuditHead(before.seq() + 1, Sha256.hex(text, text.length - 1));
-        return new AuditLine(head, before.hash(), time, upto, kind, fields);
+        return new Encoded(head, withHash(text, head));
     }
 
     /** The line with its newline. */
     public byte[] encode() {
-        byte[] text = text(fields);
+        return withHash(text(fields), head);
+    }
+
+    private static byte[] withHash(byte[] text, AuditHead head) {
         byte[] suffix = (",\"hash\":\"" + head.hash() + "\"}\n").getBytes(StandardCharsets.US_ASCII);
         byte[] line = Arrays.copyOf(text, text.length - 1 + suffix.length);
         System.arraycopy(suffix, 0, line, text.length - 1, suffix.length);
