@@ -41,6 +41,7 @@ import io.raftkms.consensus.storage.PeersFile;
 import io.raftkms.consensus.storage.PeersStore;
 import io.raftkms.consensus.storage.RestoreMark;
 import io.raftkms.consensus.storage.StartChecks;
+import io.raftkms.consensus.tls.ConnectionProbe;
 import io.raftkms.consensus.tls.MemberCertificates;
 import io.raftkms.consensus.tls.MemberTls;
 import java.security.SecureRandom;
@@ -551,6 +552,11 @@ public final class RatisClusterMember implements ClusterMember {
 
     public MemberCertificates certificates() {
         return tls;
+    }
+
+    /** Diagnoses connections from this member. */
+    public ConnectionProbe probe() {
+        return tls.probe();
     }
 
     /** {@inheritDoc} Returns the configured members while Raft is not running. */

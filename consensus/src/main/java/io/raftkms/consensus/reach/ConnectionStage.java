@@ -26,7 +26,7 @@ public enum ConnectionStage {
     /** A member with a valid certificate of this cluster has refused the caller's certificate. */
     CERTIFICATE_REFUSED("it refuses the caller's certificate"),
     /** The connection works, but a call has failed. */
-    NOT_READY("TLS works, but a call fails"),
+    NOT_READY("TLS works, but calls fail"),
     CONNECTED("TLS works");
 
     private final String seen;
@@ -40,12 +40,12 @@ public enum ConnectionStage {
     }
 
     /** Whether a stopped member looks like this. In the other stages, starting the member cannot be the cure. */
-    public boolean fitsStoppedMember() {
+    boolean fitsStoppedMember() {
         return this == NO_ROUTE || this == SILENT || this == REFUSED || this == CLOSED;
     }
 
     /** Whether the process on the port has shown that it runs, and that it is a member of this cluster. */
-    public boolean showsRunningMember() {
+    boolean showsRunningMember() {
         return switch (this) {
             case OTHER_ADDRESS, EXPIRED, NOT_YET_VALID, REVOKED, CERTIFICATE_REFUSED, NOT_READY, CONNECTED -> true;
             default -> false;

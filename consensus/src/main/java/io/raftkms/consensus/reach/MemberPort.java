@@ -26,11 +26,20 @@ public record MemberPort(Optional<String> member, HostPort address, boolean raft
         return new MemberPort(Optional.empty(), address, false);
     }
 
+    String kind() {
+        return raft ? "Raft port" : "peer port";
+    }
+
+    /** What the two ports of one member have in common. */
+    String owner() {
+        return member.orElseGet(() -> HostPort.of(address.host(), address.port()));
+    }
+
     /** For example {@code the peer port of b (10.0.0.2:7001)}. */
     @Override
     public String toString() {
         String where = HostPort.of(address.host(), address.port());
-        return "the " + (raft ? "Raft" : "peer") + " port "
+        return "the " + kind() + " "
                 + member.map(name -> "of " + name + " (" + where + ")").orElse(where);
     }
 }

@@ -110,6 +110,16 @@ public final class ConnectionProbe {
         return new ConnectionDiagnosis(from, to, seen.stage(), seen.detail());
     }
 
+    /** For a caller without a usable certificate. Blocks; empty if the port accepts a TCP connection. */
+    public static Optional<ConnectionDiagnosis> withoutTls(String from, MemberPort to, Duration limit) {
+        try {
+            HostConnection.open(to.address().host(), to.address().port(), limit).close();
+            return Optional.empty();
+        } catch (IOException failure) {
+            return Optional.of(new ConnectionDiagnosis(from, to, stageOfConnect(failure), ""));
+        }
+    }
+
     private static ConnectionStage stageOfConnect(IOException failure) {
         if (failure instanceof UnknownHostException) {
             return ConnectionStage.UNRESOLVED;

@@ -10,6 +10,7 @@ import io.raftkms.signer.daemon.admin.Planning;
 import io.raftkms.signer.daemon.admin.RecoveryCommands;
 import io.raftkms.signer.daemon.chain.ChainReaders;
 import io.raftkms.signer.daemon.status.ClusterView;
+import io.raftkms.signer.daemon.status.ReachWatch;
 import io.raftkms.signer.io.ExtraAuthorities;
 import io.raftkms.signer.marks.origin.FirstMarks;
 import io.raftkms.signer.marks.rpc.RelayedRpc;
@@ -69,6 +70,7 @@ public final class TestParts {
                 leaderless,
                 Optional.empty(),
                 List.of(),
-                FirstMarks.ANY::advice);
+                FirstMarks.ANY::advice,
+                new ReachWatch(port -> new CompletableFuture<>(), System::nanoTime));
     }
 }

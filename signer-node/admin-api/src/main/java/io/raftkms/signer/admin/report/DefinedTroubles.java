@@ -69,16 +69,17 @@ record DefinedTroubles(ClusterReport report, ChainEvidence chain) {
     }
 
     /** A member without the next key of a pending rotation will not sign after the switch. */
-    Optional<Advice> lacksNextKey() {
+    Optional<Warning> lacksNextKey() {
         List<String> lacking = without(
                 chain.heldNext().stream().filter(own -> own.key().usable()).toList());
         if (chain.nextKey().isEmpty() || lacking.isEmpty()) {
             return Optional.empty();
         }
-        return Optional.of(Advice.of(
+        return Optional.of(Warning.of(
                 "chain " + chain.id() + " is rotating to key "
                         + chain.nextKey().get()
-                        + ", which is missing or unusable on " + String.join(", ", lacking) + "; ",
+                        + ", which is missing or unusable on " + String.join(", ", lacking),
+                "; ",
                 holder(chain.heldNext())
                         .map(name -> Advice.of(
                                 "complete the rotation: ",
@@ -151,7 +152,7 @@ record DefinedTroubles(ClusterReport report, ChainEvidence chain) {
     }
 
     /** A node on {@code noise://} admits one identity key, so members with another one can never serve it. */
-    Optional<String> differentIdentities() {
+    Optional<Warning> differentIdentities() {
         long different = chain.definedOn().values().stream()
                 .map(DefinedChain::noiseIdentity)
                 .filter(identity -> identity != null)
@@ -164,9 +165,10 @@ record DefinedTroubles(ClusterReport report, ChainEvidence chain) {
                 .filter(one -> one.getValue().noiseIdentity() != null)
                 .map(one -> one.getKey() + " has " + one.getValue().noiseIdentity())
                 .collect(Collectors.joining(", "));
-        return Optional.of("the noise:// node of chain " + chain.id() + " accepts only one identity key, but "
-                + identities + ". Copy secrets/kms-identity.key from one member to the others, and reload those"
-                + " members");
+        return Optional.of(Warning.of(
+                "the noise:// node of chain " + chain.id() + " accepts only one identity key, but " + identities,
+                ". ",
+                Advice.of("Copy secrets/kms-identity.key from one member to the others, and reload those members")));
     }
 
     private Advice on(String member, Remedy command) {

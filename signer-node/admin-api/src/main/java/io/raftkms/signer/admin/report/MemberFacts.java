@@ -33,6 +33,7 @@ import java.util.stream.Collectors;
  * @param httpListen the address on which its HTTP server listens; null if the member does not report it
  * @param arrival present while the member's addition is the last change of membership; else null, and absent from the
  *     JSON
+ * @param reach null if the member does not report it
  */
 public record MemberFacts(
         String version,
@@ -50,14 +51,16 @@ public record MemberFacts(
         ChainFacts chains,
         List<StoredKeyFacts> stored,
         String httpListen,
-        @JsonInclude(JsonInclude.Include.NON_NULL) Arrival arrival) {
+        @JsonInclude(JsonInclude.Include.NON_NULL) Arrival arrival,
+        ReachFacts reach) {
     public MemberFacts {
         links = links == null ? List.of() : links;
         chains = chains == null ? ChainFacts.NONE : chains;
     }
 
-    /** The same facts, with what is left of its links' failures, the leader that the member hears, and its arrival. */
-    public MemberFacts with(UnaryOperator<List<LinkFacts>> left, String leader, Optional<Arrival> arrived) {
+    /** The same facts, with what is left of its links' failures, and with what the member knows of the others. */
+    public MemberFacts with(
+            UnaryOperator<List<LinkFacts>> left, String leader, Optional<Arrival> arrived, ReachFacts reached) {
         List<RelayReport> heard = relays.stream()
                 .map(relay -> relay.with(left.apply(relay.links())))
                 .toList();
@@ -77,7 +80,8 @@ public record MemberFacts(
                 chains,
                 stored,
                 httpListen,
-                arrived.orElse(null));
+                arrived.orElse(null),
+                reached);
     }
 
     public boolean leads(String name) {

@@ -54,6 +54,7 @@ public record MembersReport(String self, String leader, List<ClusterReport.Membe
                         chains.recovered()),
                 null,
                 all.httpListen(),
+                null,
                 null);
     }
 

@@ -79,7 +79,7 @@ final class NetworkTroubles {
     }
 
     /** One sentence for each mismatch that the chain's line does not show. */
-    List<Advice> warnings() {
+    List<Warning> warnings() {
         List<NotReady> all = mismatches().map(Mismatch::why).toList();
         if (all.isEmpty()) {
             return List.of();
@@ -87,7 +87,7 @@ final class NetworkTroubles {
         ChainStatus line = new ChainJudge(report, chain).status();
         return all.stream()
                 .filter(why -> !line.retired() && !why.headline().equals(line.headline()))
-                .map(why -> Advice.of(why.cause() + "; ", why.advice()))
+                .map(why -> Warning.of(why.cause(), "; ", why.advice()))
                 .toList();
     }
 

@@ -8,6 +8,7 @@ import io.raftkms.consensus.message.CommandException.Failure;
 import io.raftkms.consensus.message.Placeholder;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.names.SocketAddressText;
+import io.raftkms.consensus.reach.Diagnoses;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
 import java.util.List;
@@ -26,13 +27,14 @@ import java.util.stream.Collectors;
 public record NotReady(String headline, String cause, Advice advice) {
     public static final String ADD_A_CHAIN = "to add a chain, see: " + Remedy.named("chain add --help");
     private static final String NO_LEADER = "no leader";
-    private static final Advice START = Advice.of(
-            "start the stopped members (systemctl start raftkms, or ",
-            Remedy.run("start").asOptional(),
-            " as the member's user)");
     private static final String LOST_MAJORITY =
-            ". If their hosts or disks are lost, see docs/recover.md#a-lost-majority";
+            ". If the hosts or disks of a majority are lost, see docs/recover.md#a-lost-majority";
     private static final Remedy DOCTOR = Remedy.run("doctor").asOptional();
+
+    private static final Advice ALL_RUN = Advice.of(
+            "all members are running, so try again in a moment. If this persists, test the connections on each"
+                    + " member with: ",
+            DOCTOR);
 
     /** For advice without a remedy. */
     public NotReady(String headline, String cause, String next) {
@@ -71,8 +73,9 @@ public record NotReady(String headline, String cause, Advice advice) {
     }
 
     /** @param missing the members whose hello is still missing, with reasons */
-    public static NotReady hello(String missing) {
-        return new NotReady("waiting for other members", "waiting for hello from " + missing, START);
+    public static NotReady hello(String missing, String self, List<ClusterReport.Member> members) {
+        return new Connections(self, members)
+                .explain(new NotReady("waiting for other members", "waiting for hello from " + missing, ALL_RUN));
     }
 
     /** @param joiner this member, which no membership in its log names */
@@ -126,12 +129,18 @@ public record NotReady(String headline, String cause, Advice advice) {
                 .filter(one -> one.facts().leads(one.name()))
                 .map(ClusterReport.Member::name)
                 .findFirst();
+        Connections connections = new Connections(self, members);
         if (leader.isPresent()) {
-            return new NotReady(
-                    NO_LEADER + " is reachable from this member, although " + leader.get() + " leads the others",
-                    Advice.of(
-                            "open the Raft ports between this member and the others. To test the ports, run: ",
-                            DOCTOR));
+            String cutOff =
+                    NO_LEADER + " is reachable from this member, although " + leader.get() + " leads the others";
+            Diagnoses seen = connections.around(self);
+            return seen.isEmpty()
+                    ? new NotReady(
+                            cutOff,
+                            Advice.of(
+                                    "open the Raft ports between this member and the others. To test the ports, run: ",
+                                    DOCTOR))
+                    : new NotReady(cutOff, cutOff + "; " + seen.sentence(), seen.advice());
         }
         String cause = members.stream()
                 .map(one -> one.name() + " (" + one.address() + ")")
@@ -142,24 +151,14 @@ public record NotReady(String headline, String cause, Advice advice) {
                 .map(ClusterReport.Member::name)
                 .sorted()
                 .toList();
-        Advice next = !asked
-                ? START
-                : silent.isEmpty()
-                        ? Advice.of(
-                                "all members are running, so try again in a moment. If this persists, open the Raft ports"
-                                        + " between the members. To test the ports, run: ",
-                                DOCTOR)
-                        : SiteWarnings.drill(members)
-                                .flatMap(drill -> duringDrill(drill, silent))
-                                .map(Advice::of)
-                                .orElseGet(() -> Advice.of(
-                                                START,
-                                                ": no answer from " + String.join(", ", silent),
-                                                silent.size() * 2 >= members.size() ? LOST_MAJORITY : "")
-                                        .then(silent.stream()
-                                                .map(Remedy::startMember)
-                                                .toList()));
-        return new NotReady(NO_LEADER, cause, next);
+        Optional<String> drill = SiteWarnings.drill(members).flatMap(running -> duringDrill(running, silent));
+        if (asked && drill.isPresent()) {
+            return new NotReady(NO_LEADER, cause, drill.get());
+        }
+        NotReady why = connections.explain(new NotReady(NO_LEADER, cause, ALL_RUN));
+        return asked && connections.missing().size() * 2 >= members.size()
+                ? why.with(Advice.of(why.advice(), LOST_MAJORITY))
+                : why;
     }
 
     /** A member that is silent for a drill runs, so starting it does nothing. A restart ends its silence. */

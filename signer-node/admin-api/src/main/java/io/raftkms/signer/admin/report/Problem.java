@@ -1,6 +1,6 @@
 package io.raftkms.signer.admin.report;
 
-import io.raftkms.consensus.message.Advice;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.signer.admin.api.RemedyReport;
 import java.util.List;
 
@@ -11,7 +11,7 @@ import java.util.List;
  * @param chainId the chain that does not sign; null for any other problem, even if its text names a chain
  * @param state the {@link ChainState#word} of that chain; else null
  * @param member the member that has the problem or reports it; null if there is none
- * @param next what to do; null if {@code cause} includes the advice
+ * @param next what to do; never empty
  * @param remedies the steps of the advice, in order
  */
 public record Problem(
@@ -22,20 +22,20 @@ public record Problem(
         String cause,
         String next,
         List<RemedyReport> remedies) {
+    /** The advice of an older member can be missing. */
+    public Problem {
+        if (next == null || next.isBlank()) {
+            next = "read the member's log (journalctl -u raftkms), and run: " + Remedy.named("doctor");
+        }
+    }
+
     static Problem ofChain(Verdict verdict, ChainStatus chain) {
         return new Problem(
                 verdict.name(), chain.chainId(), chain.state(), null, chain.cause(), chain.next(), chain.remedies());
     }
 
     static Problem of(Verdict verdict, String member, NotReady why) {
-        String next = why.next().isEmpty() ? null : why.next();
-        return new Problem(verdict.name(), null, null, member, why.cause(), next, RemedyReport.of(why.advice()));
-    }
-
-    /** @param warning the cause and the advice in one sentence */
-    static Problem warning(String member, Advice warning) {
-        return new Problem(
-                Verdict.DEGRADED.name(), null, null, member, warning.sentence(), null, RemedyReport.of(warning));
+        return new Problem(verdict.name(), null, null, member, why.cause(), why.next(), RemedyReport.of(why.advice()));
     }
 
     public Verdict severity() {

@@ -63,8 +63,9 @@ final class Problems {
                     .ifPresent(why -> found.add(Problem.of(Verdict.DOWN, null, why.in(report))));
             unreachable();
         }
-        StatusWarnings.of(report, List.copyOf(evidence.values()))
-                .forEach(warning -> found.add(Problem.warning(null, warning)));
+        StatusWarnings.all(report, List.copyOf(evidence.values()))
+                .forEach(warning -> found.add(Problem.of(
+                        Verdict.DEGRADED, null, new NotReady(warning.cause(), warning.advice()).in(report))));
         report.answering().forEach(this::ofMember);
         report.unusedKeys().forEach(this::ofUnusedKey);
         if (found.isEmpty()) {
@@ -210,6 +211,6 @@ final class Problems {
     private void warn(ClusterReport.Member member, List<String> warnings) {
         Stream.ofNullable(warnings)
                 .flatMap(List::stream)
-                .forEach(warning -> found.add(Problem.warning(member.name(), Advice.of(warning))));
+                .forEach(warning -> add(member, warning, Warning.adviceFor(warning, member.name())));
     }
 }

@@ -2,6 +2,8 @@ package io.raftkms.signer.admin.report;
 
 import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.Remedy;
+import io.raftkms.consensus.reach.Diagnoses;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -9,17 +11,20 @@ import java.util.Optional;
  *
  * <table>
  * <caption>The first row that applies</caption>
- * <tr><td>the number of voters is odd, or the last change was not an addition<td>start the member
+ * <tr><td>the number of voters is odd, or the last change was not an addition<td>cure the connection
  * <tr><td>the added member has never heard it<td>repeat the replacement
- * <tr><td>otherwise<td>start the member; the replacement is optional
+ * <tr><td>otherwise<td>cure the connection; the replacement is optional
  * </table>
  */
 record SilentMember(ClusterReport report, ClusterReport.Member member) {
     NotReady why() {
-        String silence = "no answer from " + member.address();
-        Advice start = Advice.of("run systemctl start raftkms on its host. If the member is running, check the network."
-                        + " If its host or disk is lost, see docs/members.md#replace-a-member")
-                .then(Remedy.startMember(member.name()));
+        Connections connections = new Connections(report.self(), report.members());
+        Diagnoses seen = connections.to(member);
+        String silence = "no answer from " + member.address() + (seen.isEmpty() ? "" : "; " + seen.sentence());
+        Advice cure = seen.isEmpty() ? Connections.unprobed(List.of(member.name())) : seen.advice();
+        Advice start = seen.fitStoppedMembers()
+                ? Advice.of(cure, ". If its host or disk is lost, see docs/members.md#replace-a-member")
+                : cure;
         Optional<ClusterReport.Member> added = report.answering().stream()
                 .filter(one -> one.facts().arrival() != null)
                 .filter(one -> !member.listener() && report.voters().size() % 2 == 0)

@@ -2,7 +2,7 @@ package io.raftkms.signer.admin.report;
 
 import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.Remedy;
-import io.raftkms.consensus.tls.RelayIdentity;
+import io.raftkms.consensus.reach.Diagnoses;
 import io.raftkms.signer.admin.api.KeyReport;
 import io.raftkms.signer.admin.report.ChainEvidence.HeldKey;
 import io.raftkms.signer.signing.link.UnsignedRequests;
@@ -26,7 +26,8 @@ final class StatusWarnings {
     private final ClusterReport report;
     private final List<ChainEvidence> chains;
     private final Tolerance tolerance;
-    private final List<Advice> warnings = new ArrayList<>();
+    private final Connections connections;
+    private final List<Warning> warnings = new ArrayList<>();
     private final Set<String> cannotSign = new TreeSet<>();
     private final Set<String> withMistypedChain = new TreeSet<>();
 
@@ -34,20 +35,29 @@ final class StatusWarnings {
         this.report = report;
         this.chains = chains;
         this.tolerance = new Tolerance(report);
+        this.connections = new Connections(report.self(), report.members());
     }
 
     /** One sentence for each warning. */
     static List<Advice> of(ClusterReport report, List<ChainEvidence> chains) {
+        return all(report, chains).stream()
+                .map(warning -> ConfigurationPaths.complete(report, warning.line()))
+                .toList();
+    }
+
+    static List<Warning> all(ClusterReport report, List<ChainEvidence> chains) {
         StatusWarnings found = new StatusWarnings(report, chains);
+        // Without a leader, the fault of the cluster names the connections.
+        if (report.leader() != null) {
+            report.answering().forEach(found::ofConnectionsTo);
+        }
         report.answering().forEach(found::ofMember);
-        report.relays().forEach(found::ofRelay);
+        report.relays().forEach(relay -> found.warnings.addAll(RelayWarnings.of(report, relay)));
         found.warnings.addAll(StandbyNodes.warnings(report, chains));
         chains.forEach(found::ofChain);
         StoredKeyHolders.all(report).forEach(key -> key.warning().ifPresent(found.warnings::add));
-        SiteWarnings.of(report).forEach(warning -> found.warnings.add(Advice.of(warning)));
-        return found.warnings.stream()
-                .map(warning -> ConfigurationPaths.complete(report, warning))
-                .toList();
+        found.warnings.addAll(SiteWarnings.of(report));
+        return found.warnings;
     }
 
     static KeyGaps keyGaps(ClusterReport report) {
@@ -83,14 +93,26 @@ final class StatusWarnings {
                 + TimeUnit.MILLISECONDS.toSeconds(heardMs) + " s";
     }
 
+    private void ofConnectionsTo(ClusterReport.Member member) {
+        Diagnoses seen = connections.to(member);
+        if (!seen.isEmpty()) {
+            warnings.add(Warning.of(seen.sentence(), ". To fix this: ", seen.advice()));
+        }
+    }
+
     private void ofMember(ClusterReport.Member member) {
         String name = member.name();
         Optional<String> leader =
                 Optional.ofNullable(report.leader()).or(() -> report.leading().map(ClusterReport.Member::name));
         if (leader.isPresent() && "".equals(member.facts().follows())) {
-            warnings.add(Advice.of("member " + name + " is running but has no contact with the leader " + leader.get()
-                    + ": open the Raft ports in both directions between " + member.address()
-                    + " and the other members"));
+            warnings.add(Warning.of(
+                    "member " + name + " is running but has no contact with the leader " + leader.get(),
+                    ": ",
+                    Advice.of(
+                            connections.around(name).isEmpty()
+                                    ? "open the Raft ports in both directions between " + member.address()
+                                            + " and the other members"
+                                    : "fix the connections of " + name + " that this status lists")));
         }
         List<String> mistyped = chains.stream()
                 .filter(chain ->
@@ -98,10 +120,12 @@ final class StatusWarnings {
                 .filter(chain -> isMistyped(chain, chains))
                 .map(ChainEvidence::id)
                 .toList();
-        mistyped.forEach(chain -> warnings.add(Advice.of(
-                "member " + name + ": no key is enrolled on chain " + chain
-                        + ". If the chain id is mistyped, correct it in that member's raftkms.toml and run there: ",
-                Remedy.run("reload").onMember(name))));
+        mistyped.forEach(chain -> warnings.add(Warning.of(
+                "member " + name + ": no key is enrolled on chain " + chain,
+                ". ",
+                Advice.of(
+                        "If the chain id is mistyped, correct it in that member's raftkms.toml and run there: ",
+                        Remedy.run("reload").onMember(name)))));
         if (!mistyped.isEmpty()) {
             withMistypedChain.add(name);
         }
@@ -118,28 +142,37 @@ final class StatusWarnings {
                 cannotSign(
                         name,
                         chain,
-                        Advice.of(
-                                "it lacks the enrolled key: ",
-                                new DefinedTroubles(report, chain).supply(List.of(name))));
+                        "it lacks the enrolled key",
+                        ": ",
+                        new DefinedTroubles(report, chain).supply(List.of(name)));
             } else if (lacks) {
                 cannotSign(
                         name,
                         chain,
+                        "it lacks the enrolled key, or the key does not work",
+                        ". ",
                         Advice.of(
-                                "it lacks the enrolled key, or the key does not work. Test the key on that member: ",
+                                "Test the key on that member: ",
                                 Remedy.run("doctor").onMember(name).asOptional()));
             } else if (needed(chain)
                     .flatMap(key -> tolerance.holders(key.publicKey()).stream())
                     .anyMatch(key -> tolerance.lacksShare(name, key))) {
                 // The member's own test of the key may be older than the others' shares.
-                cannotSign(name, chain, Advice.of("it has no share that matches the other members' shares"));
+                cannotSign(
+                        name,
+                        chain,
+                        "it has no share that matches the other members' shares",
+                        "; ",
+                        Advice.of(
+                                "unless a resharing is under way, repair that share; see docs/threshold-keys.md#repair-a-lost-share"));
             }
         }
     }
 
-    private void cannotSign(String member, ChainEvidence chain, Advice why) {
+    private void cannotSign(String member, ChainEvidence chain, String why, String joint, Advice advice) {
         cannotSign.add(member);
-        warnings.add(Advice.of("member " + member + " cannot sign for chain " + chain.id() + ": ", why));
+        warnings.add(
+                Warning.of("member " + member + " cannot sign for chain " + chain.id() + ": " + why, joint, advice));
     }
 
     private Stream<KeyReport> needed(ChainEvidence chain) {
@@ -150,28 +183,16 @@ final class StatusWarnings {
                                 && unused.publicKey().equals(key.publicKey())));
     }
 
-    private void ofRelay(RelayReport relay) {
-        if (relay.reachable()) {
-            relay.warnings()
-                    .forEach(warning -> warnings.add(Advice.of("relay " + relay.name()
-                            + (relay.title().equals(RelayIdentity.commonName(relay.name()))
-                                    ? ""
-                                    : " on " + relay.host())
-                            + ": " + warning)));
-        } else {
-            warnings.add(Advice.of(silence(relay.name(), relay.host(), relay.heardMs()))
-                    .then(Remedy.startRelay(relay.name())));
-        }
-    }
-
     private void ofChain(ChainEvidence chain) {
         chain.definedOn().forEach((member, said) -> {
             if (said.fault() != null) {
-                warnings.add(Advice.of("chain " + chain.id() + " on member " + member + ": " + said.fault()));
+                warnings.add(Warning.brief(
+                        "chain " + chain.id() + " on member " + member + ": " + said.fault(),
+                        Warning.adviceFor(said.fault(), member)));
             }
         });
         DefinedTroubles defined = new DefinedTroubles(report, chain);
-        defined.differentIdentities().map(Advice::of).ifPresent(warnings::add);
+        defined.differentIdentities().ifPresent(warnings::add);
         defined.lacksNextKey().ifPresent(warnings::add);
         NetworkTroubles networks = new NetworkTroubles(report, chain);
         warnings.addAll(networks.warnings());
@@ -181,26 +202,35 @@ final class StatusWarnings {
                                 .allMatch(key -> chain.heldBy(own.member(), key.publicKey())
                                         .isPresent()));
         if (secondKey) {
-            warnings.add(Advice.of(
-                    "another key of chain " + chain.id()
-                            + " is configured, but not enrolled. To identify the key, run: ",
-                    Remedy.run("doctor").asOptional()));
+            warnings.add(Warning.of(
+                    "another key of chain " + chain.id() + " is configured, but not enrolled",
+                    ". ",
+                    Advice.of("To identify the key, run: ", Remedy.run("doctor").asOptional())));
         }
         RequestTroubles requests = new RequestTroubles(report, chain);
         for (HeldLink link : chain.links()) {
             String node = "node " + link.link().validator() + " of " + chain.id();
             if (link.signs() && link.link().answers().late() >= RequestTroubles.LOST) {
-                warnings.add(Advice.of(
+                warnings.add(Warning.of(
                         "the last " + link.link().answers().late() + " signatures for " + node
-                                + " took more than a second each, and may have missed their blocks. To measure the disk's"
-                                + " speed, run this on the leader's host: ",
-                        Remedy.run("doctor").onLeader().asOptional()));
+                                + " took more than a second each, and may have missed their blocks",
+                        ". ",
+                        Advice.of(
+                                "To measure the disk's speed, run this on the leader's host: ",
+                                Remedy.run("doctor").onLeader().asOptional())));
             }
             link.unsigned()
                     .filter(last -> last.refused() && last.inRow() >= RequestTroubles.LOST)
                     .filter(last -> link.admitted() && chain.signs())
-                    .ifPresent(last -> warnings.add(Advice.of(link.holder() + " refuses the votes of " + node
-                            + ", while another node's votes are signed: " + last.sentence())));
+                    .ifPresent(last -> warnings.add(Warning.brief(
+                            link.holder() + " refuses the votes of " + node
+                                    + ", while another node's votes are signed: " + last.sentence(),
+                            Advice.of(
+                                    "check that this node is in sync with the chain. To see what each node asks for,"
+                                            + " run: ",
+                                    Remedy.run("cluster status")
+                                            .chain(chain.id())
+                                            .asOptional()))));
             // The votes between them are signed, so the chain's line does not show these.
             if (link.signs()) {
                 UnsignedRequests proposal = link.link().reasons().proposal();
@@ -223,8 +253,9 @@ final class StatusWarnings {
         if (last != null
                 && last.refused()
                 && (last.inRow() >= RequestTroubles.LOST || last.agoMs() < HeldLink.QUIET_MS)) {
-            warnings.add(Advice.of(
-                    "the last " + what + " of " + link.link().chainId() + " was refused: " + last.sentence() + ": ",
+            warnings.add(Warning.of(
+                    "the last " + what + " of " + link.link().chainId() + " was refused: " + last.sentence(),
+                    ": ",
                     last.reasonCode() == ReasonCode.PAUSED
                             ? requests.advice(last, link.holder())
                             : last.advice(requests.situation(link.holder()))));

@@ -65,15 +65,18 @@ public record StoredKeyHolders(
     }
 
     /** The chains report their own keys, so this is only about a key without a chain. */
-    Optional<Advice> warning() {
+    Optional<Warning> warning() {
         return used || lacking.isEmpty()
                 ? Optional.empty()
-                : Optional.of(Advice.of(
+                : Optional.of(Warning.of(
                         MessageCode.KEY_NOT_STORED + " key " + address + ", which no chain uses, is missing on "
-                                + String.join(", ", lacking) + ". If you no longer need it, run "
-                                + Remedy.named("key delete") + " on " + String.join(", ", holders)
-                                + ". To keep it, run this command"
-                                + (shared ? ", and then the repair that it prints: " : ": "),
-                        push()));
+                                + String.join(", ", lacking),
+                        ". ",
+                        Advice.of(
+                                "If you no longer need it, run "
+                                        + Remedy.named("key delete") + " on " + String.join(", ", holders)
+                                        + ". To keep it, run this command"
+                                        + (shared ? ", and then the repair that it prints: " : ": "),
+                                push())));
     }
 }

@@ -13,6 +13,7 @@ public final class MemberFactsBuilder {
     private List<String> commits;
     private Long timeMs;
     private List<String> warnings;
+    private ReachFacts reach;
     private String follows;
     private List<RelayReport> relays = List.of();
     private String httpListen;
@@ -94,6 +95,11 @@ public final class MemberFactsBuilder {
         return this;
     }
 
+    public MemberFactsBuilder reach(ReachFacts value) {
+        reach = value;
+        return this;
+    }
+
     public MemberFacts build() {
         return new MemberFacts(
                 version,
@@ -111,6 +117,7 @@ public final class MemberFactsBuilder {
                 chains,
                 stored,
                 httpListen,
-                null);
+                null,
+                reach);
     }
 }

@@ -73,6 +73,7 @@ class OverviewTest {
             assertThat(overview.severity()).as("%s", overview).isEqualTo(event.verdict());
             assertThat(overview.headline()).startsWith(event.verdict() + ": ");
             assertThat(overview.problems().isEmpty()).isEqualTo(event.verdict() == OK);
+            assertThat(overview.problems()).allMatch(problem -> !problem.next().isBlank());
         }
     }
 

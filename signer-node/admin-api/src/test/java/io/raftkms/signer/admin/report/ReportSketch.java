@@ -156,7 +156,8 @@ final class ReportSketch {
                 chains,
                 null,
                 null,
-                arrivals.get(name));
+                arrivals.get(name),
+                null);
         boolean answers = !silent.contains(name);
         return new ClusterReport.Member(
                 name,

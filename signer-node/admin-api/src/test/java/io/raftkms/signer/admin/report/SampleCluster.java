@@ -24,6 +24,7 @@ public final class SampleCluster {
     private final Set<List<String>> lacking = new HashSet<>();
     private final List<String> warnings = new ArrayList<>();
     private final List<String> commits = new ArrayList<>();
+    private final Map<String, ReachFacts> reach = new HashMap<>();
     private String leader = "a";
     private boolean cutOff;
     private boolean drained;
@@ -62,6 +63,12 @@ public final class SampleCluster {
     /** Member c answers for its status, but the leader has not heard its Raft for a minute. */
     public SampleCluster hang() {
         unheardMs = 60_000;
+        return this;
+    }
+
+    /** What a member has seen of its connections. Without this, it reports nothing, as an older release. */
+    public SampleCluster reach(String member, ReachFacts facts) {
+        reach.put(member, facts);
         return this;
     }
 
@@ -205,6 +212,7 @@ public final class SampleCluster {
                 .warnings(self ? warnings : List.of())
                 .follows(leader == null || (cutOff && self) ? "" : leader)
                 .configuration("/var/lib/raftkms/raftkms.toml")
+                .reach(reach.get(name))
                 .build();
     }
 }

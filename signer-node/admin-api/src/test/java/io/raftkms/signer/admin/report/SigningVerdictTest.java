@@ -416,7 +416,7 @@ class SigningVerdictTest {
         MemberFacts facts = new MemberFactsBuilder("1")
                 .keys(List.of(new MemberFacts.Key(link.chainId(), "aa", true)))
                 .build()
-                .with(none -> List.of(link), follows, Optional.empty());
+                .with(none -> List.of(link), follows, Optional.empty(), null);
         return new ClusterReport.Member(name, "0" + name, name + ":26670", "follower", true, null, null, facts, false);
     }
 

@@ -121,9 +121,7 @@ final class OverviewText {
             lines.add(title(first));
             lines.addAll(wrapped(INDENT, first.cause(), first));
         }
-        if (first.next() != null) {
-            lines.addAll(wrapped(INDENT, "to do: " + first.next(), first));
-        }
+        lines.addAll(wrapped(INDENT, "to do: " + first.next(), first));
         if (group.size() > 1) {
             lines.add(others(group));
         }

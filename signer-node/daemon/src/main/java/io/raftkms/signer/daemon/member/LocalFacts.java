@@ -103,6 +103,7 @@ final class LocalFacts {
                                 parts.chains().prepared().answered())),
                 parts.keys().inventory().facts(),
                 httpListen,
+                null,
                 null);
     }
 

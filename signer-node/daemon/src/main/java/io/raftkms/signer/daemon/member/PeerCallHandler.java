@@ -88,6 +88,7 @@ final class PeerCallHandler implements PeerHandler {
 
     @Override
     public CompletableFuture<byte[]> status(MemberId caller, byte[] request, Duration deadline) {
+        Optional.ofNullable(served.getNow(null)).ifPresent(there -> there.view().calledBy(caller));
         return dispatcher.thenCompose(calls -> calls.answer(caller, request));
     }
 

@@ -8,13 +8,18 @@ import io.raftkms.signer.daemon.metrics.MetricFamily;
 import io.raftkms.signer.daemon.metrics.SignerMetrics;
 import io.raftkms.signer.daemon.status.AnswersView;
 import io.raftkms.signer.daemon.status.ClusterView;
+import io.raftkms.signer.daemon.status.ReachWatch;
 import io.raftkms.signer.daemon.status.ReadinessLog;
 import io.raftkms.signer.home.authority.AuthorityChange;
 import io.raftkms.signer.home.authority.AuthorityFile;
+import java.time.Duration;
 import java.util.List;
 
 /** The views of the whole cluster that this member shows, and its gauges. */
 record StatusParts(ClusterView view, AnswersView answers, LocalFacts facts) {
+    /** For each step of a probe. One lost packet must not end it. */
+    private static final Duration PROBE = Duration.ofSeconds(2);
+
     /** From here on, the peer port answers every call but forwarded commands. */
     static StatusParts publish(Startup startup, MemberParts parts) {
         ClusterParts cluster = parts.cluster();
@@ -30,7 +35,12 @@ record StatusParts(ClusterView view, AnswersView answers, LocalFacts facts) {
                 cluster.leaderless(),
                 cluster.joiner(),
                 startup.configuration().cluster().map(ClusterSettings::members).orElse(List.of()),
-                facts::enrollingCommand);
+                facts::enrollingCommand,
+                new ReachWatch(
+                        port -> cluster.member()
+                                .probe()
+                                .start(cluster.member().self().name(), port, PROBE),
+                        System::nanoTime));
         AnswersView answers = new AnswersView(cluster.member(), links.recent());
         cluster.peers()
                 .serve(new PeerCallHandler.Served(

@@ -10,6 +10,7 @@ import io.raftkms.consensus.ledger.LedgerState;
 import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.ratis.CallFailure;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.signer.admin.api.ChainSelection;
 import io.raftkms.signer.admin.api.LedgerReport;
@@ -54,6 +55,7 @@ public final class ClusterView {
     private final Duration leaderless;
     private final MemberReadiness readiness;
     private final ResolvedFailures ended;
+    private final ReachWatch reach;
     private final Optional<MemberSettings.Member> joiner;
     private final List<MemberSettings.Member> configured;
     private final Set<MemberId> heard = ConcurrentHashMap.newKeySet();
@@ -80,7 +82,9 @@ public final class ClusterView {
             Duration leaderless,
             Optional<MemberSettings.Member> joiner,
             List<MemberSettings.Member> configured,
-            Function<KeyId, Advice> enrolling) {
+            Function<KeyId, Advice> enrolling,
+            ReachWatch reach) {
+        this.reach = reach;
         this.joiner = joiner;
         this.configured = configured;
         this.member = member;
@@ -98,7 +102,13 @@ public final class ClusterView {
                 links -> ended.withoutResolved(links, member.ledger()),
                 leader().map(MemberId::name).orElse(""),
                 joiner.flatMap(
-                        self -> Arrival.of(self, configured, member.group().members(), heard)));
+                        self -> Arrival.of(self, configured, member.group().members(), heard)),
+                reach.facts(member.leadership().role() != RaftRole.STARTING));
+    }
+
+    /** Notes a sign of life from a member, which this member may be unable to call. */
+    public void calledBy(MemberId caller) {
+        reach.heard(caller);
     }
 
     /** As {@link #facts()}, without the chains that the caller does not need. */
@@ -186,8 +196,44 @@ public final class ClusterView {
                 .thenApply(facts -> {
                     known = new PeerFacts(facts, System.nanoTime());
                     facts.forEach((id, said) -> said.ifPresent(any -> heard.add(id)));
+                    reach.observe(symptoms(group, facts));
                     return facts;
                 });
+    }
+
+    /** A silence during a drill needs no diagnosis. */
+    private Map<MemberSettings.Member, ReachWatch.Symptom> symptoms(
+            GroupStatus group, Map<MemberId, Optional<MemberFacts>> facts) {
+        List<String> drilled = facts.values().stream()
+                .flatMap(said -> said.map(MemberFacts::drill).stream())
+                .flatMap(drill -> drill.members().stream())
+                .toList();
+        Map<MemberSettings.Member, ReachWatch.Symptom> symptoms = new HashMap<>();
+        for (MemberSettings.Member other : member.group().members()) {
+            MemberId id = other.id();
+            if (facts.containsKey(id)
+                    && !id.equals(member.self())
+                    && !drilled.contains(id.name())
+                    && !drilled.contains(member.self().name())) {
+                symptoms.put(
+                        other,
+                        facts.get(id)
+                                .map(said -> lacksRaft(group, id, said)
+                                        ? ReachWatch.Symptom.NO_RAFT
+                                        : ReachWatch.Symptom.NONE)
+                                .orElse(ReachWatch.Symptom.NO_ANSWER));
+            }
+        }
+        return symptoms;
+    }
+
+    private boolean lacksRaft(GroupStatus group, MemberId other, MemberFacts said) {
+        return leader().isEmpty()
+                || "".equals(said.follows())
+                || group.members().stream()
+                        .filter(one -> one.id().equals(other))
+                        .flatMap(one -> one.lastHeard().stream())
+                        .anyMatch(silence -> silence.compareTo(leaderless) > 0);
     }
 
     /** Asks every other member about some chains; completes as {@link #report} does. */
@@ -243,11 +289,14 @@ public final class ClusterView {
         Map<MemberId, CompletableFuture<Optional<MemberFacts>>> answers = new HashMap<>();
         for (GroupStatus.Member one : group.members()) {
             if (!one.id().equals(member.self())) {
-                answers.put(
-                        one.id(),
-                        call.ask(member, one.id(), request, limit)
-                                .thenApply(Optional::of)
-                                .exceptionally(unreachable -> Optional.empty()));
+                answers.put(one.id(), call.ask(member, one.id(), request, limit).handle((said, failure) -> {
+                    if (failure == null) {
+                        reach.heard(one.id());
+                    } else {
+                        reach.callFailed(one.id(), CallFailure.of(failure));
+                    }
+                    return Optional.ofNullable(said);
+                }));
             }
         }
         answers.put(member.self(), own.get().thenApply(Optional::of));

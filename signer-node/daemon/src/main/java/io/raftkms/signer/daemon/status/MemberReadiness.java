@@ -54,7 +54,7 @@ record MemberReadiness(
             MemberFacts own,
             List<ClusterReport.Member> members,
             boolean othersAsked) {
-        Optional<NotReady> apart = apart(own, leader);
+        Optional<NotReady> apart = apart(own, leader, members);
         if (apart.isPresent()) {
             return new Faults(apart, report -> apart);
         }
@@ -100,11 +100,12 @@ record MemberReadiness(
     }
 
     /** Why this member takes no part in signing, whatever its keys are. */
-    private Optional<NotReady> apart(MemberFacts own, Optional<MemberId> leader) {
+    private Optional<NotReady> apart(MemberFacts own, Optional<MemberId> leader, List<ClusterReport.Member> members) {
         return Optional.ofNullable(own.drill())
                 .filter(drill -> drill.members().contains(member.self().name()))
                 .map(NotReady::silent)
-                .or(() -> member.waitingFor().map(NotReady::hello))
+                .or(() -> member.waitingFor()
+                        .map(missing -> NotReady.hello(missing, member.self().name(), members)))
                 .or(() -> joiner.filter(self -> !isInLog()).map(NotReady::toBeAdded))
                 .or(() -> leader.filter(MemberId::isWitness).map(NotReady::witnessLeads));
     }

@@ -12,10 +12,12 @@ import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.FakeMember;
 import io.raftkms.signer.RecordedKey;
 import io.raftkms.signer.daemon.status.ClusterView;
+import io.raftkms.signer.daemon.status.ReachWatch;
 import io.raftkms.signer.marks.origin.FirstMarks;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
@@ -48,7 +50,11 @@ class NotReadyTest {
 
     @Test
     void helloIsWaitedFor() {
-        assertThat(NotReady.hello("c (no answer)").line())
+        assertThat(NotReady.hello(
+                                "c (no answer)",
+                                "a",
+                                new SampleCluster(1).lose("c").report().members())
+                        .line())
                 .containsSubsequence("NOT READY: ", "hello from c (no answer)", "systemctl start raftkms");
     }
 
@@ -251,6 +257,7 @@ class NotReadyTest {
                 LEADERLESS,
                 joiner,
                 List.of(),
-                enrolling);
+                enrolling,
+                new ReachWatch(port -> new CompletableFuture<>(), System::nanoTime));
     }
 }

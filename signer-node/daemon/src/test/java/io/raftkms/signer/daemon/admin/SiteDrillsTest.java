@@ -18,6 +18,7 @@ import io.raftkms.signer.admin.report.MemberPlace;
 import io.raftkms.signer.admin.report.SampleShares;
 import io.raftkms.signer.admin.report.SiteLoss;
 import io.raftkms.signer.admin.report.SiteWarnings;
+import io.raftkms.signer.admin.report.Warning;
 import io.raftkms.signer.daemon.calls.PeerCalls;
 import io.raftkms.signer.daemon.calls.PeerCalls.DrillReply;
 import io.raftkms.signer.daemon.calls.PeerCalls.DrillStep;
@@ -103,7 +104,11 @@ class SiteDrillsTest {
         ClusterReport report = report(one("a", "fra", true), one("b", "ams", false), one("w", "lon", true));
 
         assertThatThrownBy(() -> SiteLoss.membersToTakeAway(report, "fra")).hasMessageContaining("no remaining voter");
-        assertThat(SiteWarnings.of(report)).singleElement().asString().startsWith("only member a still has the key");
+        assertThat(SiteWarnings.of(report))
+                .map(Warning::cause)
+                .singleElement()
+                .asString()
+                .startsWith("only member a still has the key");
     }
 
     @Test

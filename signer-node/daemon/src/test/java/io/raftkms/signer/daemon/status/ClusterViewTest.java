@@ -63,8 +63,8 @@ class ClusterViewTest {
     void memberWithoutALeaderLearnsFromTheOthersThatOneLeads() {
         member.loseLeader(3);
         member.heardLeader(Duration.ofMinutes(1));
-        member.answerStatus(FakeMember.B, AdminJson.bytes(FACTS.with(none -> List.of(), "b", Optional.empty())));
-        member.answerStatus(FakeMember.C, AdminJson.bytes(FACTS.with(none -> List.of(), "b", Optional.empty())));
+        member.answerStatus(FakeMember.B, AdminJson.bytes(FACTS.with(none -> List.of(), "b", Optional.empty(), null)));
+        member.answerStatus(FakeMember.C, AdminJson.bytes(FACTS.with(none -> List.of(), "b", Optional.empty(), null)));
 
         ClusterReport report = view().report().join();
 

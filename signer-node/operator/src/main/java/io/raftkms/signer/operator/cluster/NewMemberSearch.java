@@ -7,6 +7,8 @@ import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.names.HostPort;
+import io.raftkms.consensus.reach.ConnectionDiagnosis;
+import io.raftkms.consensus.reach.MemberPort;
 import io.raftkms.consensus.tls.MemberTls;
 import io.raftkms.signer.config.ClusterSettings;
 import io.raftkms.signer.config.Configuration;
@@ -14,6 +16,7 @@ import io.raftkms.signer.operator.init.MemberArgument;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.Optional;
 
 /** Learns a new member's id from the certificate on its peer port, so that the operator does not have to copy it. */
 final class NewMemberSearch {
@@ -30,14 +33,19 @@ final class NewMemberSearch {
         HostPort port = new HostPort(wanted.host(), wanted.peerPort());
         String address = HostPort.of(wanted.host(), wanted.peerPort());
         MemberId found;
+        MemberTls tls = tls(own, clock);
         try {
-            found = tls(own, clock).identify(port, HANDSHAKE);
+            found = tls.identify(port, HANDSHAKE);
         } catch (IOException e) {
+            ConnectionDiagnosis seen = tls.probe()
+                    .run("this member", new MemberPort(Optional.of(wanted.name()), port, false), HANDSHAKE)
+                    .afterFailedCall(PlainCause.of(e));
             throw new CommandException(
                     MessageCode.GROUP_NO_ANSWER,
-                    wanted.name() + " does not answer at " + address + ": " + PlainCause.of(e),
+                    seen.sentence(),
                     "Run `" + Remedy.named("join") + "` on the new host, and open its ports " + wanted.raftPort()
-                            + " and " + wanted.peerPort() + " to the members. Then repeat this command.");
+                            + " and " + wanted.peerPort() + " to the members. Then repeat this command. If the host"
+                            + " has joined: " + seen.advice(false) + ".");
         }
         if (!found.name().equals(wanted.name())) {
             throw new CommandException(

@@ -7,6 +7,7 @@ import io.raftkms.consensus.storage.DataDirectory;
 import io.raftkms.signer.admin.api.ChainDefinition;
 import io.raftkms.signer.admin.calls.AdminRoute;
 import io.raftkms.signer.admin.report.ClusterReport;
+import io.raftkms.signer.admin.report.Connections;
 import io.raftkms.signer.config.ClusterSettings;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.config.RelayConfiguration;
@@ -98,7 +99,7 @@ public record Doctor(Environment environment, PrintWriter err) {
         Configuration present = configuration.withSavedMembers();
         present.cluster().flatMap(WrongHostCheck::finding).ifPresent(findings::add);
         String profile = present.cluster()
-                .flatMap(cluster -> others(present, cluster, findings))
+                .flatMap(cluster -> others(present, cluster, running, findings))
                 .map(Profile::toString)
                 .orElse(null);
         findings.addAll(machine(running));
@@ -131,8 +132,15 @@ public record Doctor(Environment environment, PrintWriter err) {
     }
 
     /** The profile that fits the round trips; empty if no other voter answered. */
-    private Optional<Profile> others(Configuration configuration, ClusterSettings cluster, List<Finding> findings) {
-        PeerChecks others = new PeerChecks(configuration, cluster, environment.clock());
+    private Optional<Profile> others(
+            Configuration configuration,
+            ClusterSettings cluster,
+            Optional<RunningMember> running,
+            List<Finding> findings) {
+        Connections known = new Connections(
+                cluster.self().id().name(),
+                running.map(member -> member.status().members()).orElse(List.of()));
+        PeerChecks others = new PeerChecks(configuration, cluster, environment.clock(), known);
         findings.addAll(others.measure());
         Optional<Duration> farthest = others.farthest();
         farthest.ifPresent(time -> findings.add(Profile.of(time).judge(time, configuration.timeouts())));

@@ -3,21 +3,24 @@ package io.raftkms.signer.operator.doctor;
 import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.MemberSettings;
 import io.raftkms.consensus.MemberSettings.Timeouts;
-import io.raftkms.consensus.message.Remedy;
-import io.raftkms.consensus.tls.MemberCertificates.CertificateFacts;
+import io.raftkms.consensus.PlainCause;
+import io.raftkms.consensus.reach.ConnectionDiagnosis;
+import io.raftkms.consensus.reach.ConnectionStage;
+import io.raftkms.consensus.reach.Diagnoses;
+import io.raftkms.consensus.reach.MemberPort;
+import io.raftkms.consensus.tls.ConnectionProbe;
 import io.raftkms.consensus.tls.MemberTls;
+import io.raftkms.signer.admin.report.Connections;
 import io.raftkms.signer.config.ChainSettings;
 import io.raftkms.signer.config.ClusterSettings;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.config.KeySettings.ThresholdSettings;
 import io.raftkms.signer.signing.link.ValidatorAddress;
 import java.io.IOException;
-import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
 import java.net.Socket;
-import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.time.Clock;
 import java.time.Duration;
@@ -26,26 +29,36 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Measures the round trip to every other member, at its Raft and peer ports, and tries TLS with those that run.
+ * Measures the round trip to every other member, at its Raft and peer ports, and diagnoses the connections to both.
  *
  * <p>A validator node takes any connection to its privval port for its signer, and loses seconds with it. So this class
  * never connects to a port with the number of such a port, on any host: names and forwarded ports can hide that two
  * addresses are the same.
  */
 final class PeerChecks {
+    /** What the peer port and the Raft port of a member look like until its hello is answered. */
+    private static final List<ConnectionStage> WAITING_FOR_HELLO =
+            List.of(ConnectionStage.CONNECTED, ConnectionStage.REFUSED);
+
     private final Configuration configuration;
     private final ClusterSettings cluster;
     private final Clock clock;
+    private final Connections known;
     /** Round trips to the other voters that answered. */
     private final List<Duration> voters = new ArrayList<>();
 
-    /** @param cluster of the configuration */
-    PeerChecks(Configuration configuration, ClusterSettings cluster, Clock clock) {
+    /**
+     * @param cluster of the configuration
+     * @param known what the running member knows about the others
+     */
+    PeerChecks(Configuration configuration, ClusterSettings cluster, Clock clock, Connections known) {
+        this.known = known;
         this.configuration = configuration;
         this.cluster = cluster;
         this.clock = clock;
@@ -113,58 +126,76 @@ final class PeerChecks {
                             + " is also a validator node's port, and this command never connects to a node",
                     "choose a different port for that member, and set it on all members");
         }
-        try {
-            RoundTrip raft = RoundTrip.to(member.host(), member.raftPort());
-            RoundTrip peer = RoundTrip.to(member.host(), member.peerPort());
-            Duration time = raft.time().compareTo(peer.time()) < 0 ? raft.time() : peer.time();
-            if (!member.listener()) {
-                voters.add(time);
-            }
-            String text = String.format(
-                    Locale.ROOT, "%s, round trip %.2f ms", member.host(), time.toNanos() / RoundTrip.NANOS_PER_MILLI);
-            return raft.open() && peer.open()
-                    ? withTls(check, text, member, tls)
-                    : Finding.warn(
-                            check,
-                            text + "; connection refused on port "
-                                    + (raft.open() ? member.peerPort() : member.raftPort()),
-                            "start that member on its host with systemctl start raftkms or " + Remedy.named("start")
-                                    + ". All members must be running for the first start of a cluster");
-        } catch (IOException e) {
-            return Finding.fail(
+        String measured = measure(member);
+        List<ConnectionDiagnosis> seen = probe(member, tls);
+        String name = member.id().name();
+        Optional<Boolean> raftStarted = known.hasStartedRaft(name);
+        boolean onlyRaftClosed =
+                seen.stream().map(ConnectionDiagnosis::stage).toList().equals(WAITING_FOR_HELLO);
+        if (onlyRaftClosed && raftStarted.equals(Optional.of(false))) {
+            return Finding.pass(
+                    check, measured + "; TLS works. It opens its Raft port when the other members answer it");
+        }
+        Diagnoses faults = new Diagnoses(seen, port -> known.runs(name));
+        if (faults.isEmpty()) {
+            return tls.map(own -> Finding.pass(check, measured + "; TLS works" + validity(member, own)))
+                    .orElseGet(() ->
+                            Finding.warn(check, measured + "; TLS not tested", "fix this member's certificates first"));
+        }
+        String text = measured + "; " + faults.sentence();
+        if (onlyRaftClosed && raftStarted.isEmpty()) {
+            return Finding.warn(
                     check,
-                    member.host() + " is unreachable: " + e.getMessage(),
-                    "check the host name, network and firewall; this member must be able to reach ports "
-                            + member.raftPort() + " and " + member.peerPort() + " on that host");
+                    text,
+                    "a member opens its Raft port only when the other members answer it, so run this command again when"
+                            + " all members run. If the port stays closed: " + faults.advice());
+        }
+        // Members are set up one after the other, so one that does not run yet is no failure.
+        return faults.fitStoppedMembers() && seen.stream().allMatch(one -> one.stage() == ConnectionStage.REFUSED)
+                ? Finding.warn(
+                        check, text, faults.advice() + ". All members must be running for the first start of a cluster")
+                : Finding.fail(check, text, faults.advice().sentence());
+    }
+
+    /** The peer port first. Without TLS, only the ports that accept no connection. */
+    private List<ConnectionDiagnosis> probe(MemberSettings.Member member, Optional<MemberTls> tls) {
+        String self = cluster.self().id().name();
+        List<MemberPort> ports = List.of(MemberPort.peerOf(member), MemberPort.raftOf(member));
+        if (tls.isEmpty()) {
+            return ports.stream()
+                    .flatMap(port -> ConnectionProbe.withoutTls(self, port, RoundTrip.LIMIT).stream())
+                    .toList();
+        }
+        List<CompletableFuture<ConnectionDiagnosis>> probes = ports.stream()
+                .map(port -> tls.get().probe().start(self, port, RoundTrip.LIMIT))
+                .toList();
+        return probes.stream().map(CompletableFuture::join).toList();
+    }
+
+    /** The host, with the round trip to it if one of its ports replies. */
+    private String measure(MemberSettings.Member member) {
+        Optional<Duration> fastest = Stream.of(member.raftPort(), member.peerPort())
+                .flatMap(port -> RoundTrip.to(member.host(), port).stream())
+                .min(Comparator.naturalOrder());
+        fastest.filter(any -> !member.listener()).ifPresent(voters::add);
+        return member.host()
+                + fastest.map(time -> String.format(
+                                Locale.ROOT, ", round trip %.2f ms", time.toNanos() / RoundTrip.NANOS_PER_MILLI))
+                        .orElse("");
+    }
+
+    private static String validity(MemberSettings.Member member, MemberTls tls) {
+        try {
+            return ", certificate valid until "
+                    + tls.handshakeWith(member, RoundTrip.LIMIT).until();
+        } catch (IOException justStopped) {
+            return "";
         }
     }
 
     private boolean isPrivvalPort(int port) {
         return configuration.validators().stream()
                 .anyMatch(node -> node.address() instanceof ValidatorAddress.Tcp tcp && tcp.port() == port);
-    }
-
-    private static Finding withTls(String check, String text, MemberSettings.Member member, Optional<MemberTls> tls) {
-        if (tls.isEmpty()) {
-            return Finding.warn(check, text + "; TLS not tested", "fix this member's certificates first");
-        }
-        try {
-            CertificateFacts shown = tls.get().handshakeWith(member, RoundTrip.LIMIT);
-            return Finding.pass(check, text + "; TLS works, certificate valid until " + shown.until());
-        } catch (SocketTimeoutException silent) {
-            // The system accepts connections for a process that stands still.
-            return Finding.fail(
-                    check,
-                    text + "; the port is open but does not respond, so the process is frozen or overloaded",
-                    "check whether that member is suspended, out of memory or waiting for its disk."
-                            + " Restart the member if it does not recover");
-        } catch (IOException e) {
-            return Finding.fail(
-                    check,
-                    text + "; TLS fails: " + e.getMessage(),
-                    "check that both members have a correct clock and certificates from the same CA"
-                            + " (compare tls/ca.pem)");
-        }
     }
 
     /** Empty if this member's own files cannot be used, which is a finding of {@link FileChecks}. */
@@ -178,58 +209,43 @@ final class PeerChecks {
         }
     }
 
-    /**
-     * A round trip to a TCP port, measured by connecting to it.
-     *
-     * @param time the fastest of {@value #CONNECTS} connects
-     * @param open false if the host refused: it is there, but nothing listens
-     */
-    record RoundTrip(Duration time, boolean open) {
+    /** Measures a round trip to a TCP port by connecting to it. */
+    static final class RoundTrip {
         static final double NANOS_PER_MILLI = 1e6;
         static final Duration LIMIT = Duration.ofSeconds(2);
-        static final int CONNECTS = 3;
+        private static final int CONNECTS = 3;
 
-        /**
-         * Tries the addresses of the host one after the other, until one accepts.
-         *
-         * @throws IOException if none answers at all, or the name has no address
-         */
-        static RoundTrip to(String host, int port) throws IOException {
-            IOException failure = new UnknownHostException(host);
-            RoundTrip refused = null;
-            for (InetAddress address : InetAddress.getAllByName(host)) {
-                try {
-                    RoundTrip answer = to(new InetSocketAddress(address, port));
-                    if (answer.open()) {
-                        return answer;
-                    }
-                    refused = answer;
-                } catch (IOException silent) {
-                    failure = silent;
-                }
+        private RoundTrip() {}
+
+        /** The fastest of {@value #CONNECTS} connects to the first address that replies; empty if none does. */
+        static Optional<Duration> to(String host, int port) {
+            try {
+                return Stream.of(InetAddress.getAllByName(host))
+                        .map(address -> to(new InetSocketAddress(address, port)))
+                        .filter(Optional::isPresent)
+                        .findFirst()
+                        .flatMap(time -> time);
+            } catch (UnknownHostException unresolved) {
+                return Optional.empty();
             }
-            if (refused == null) {
-                throw failure;
-            }
-            return refused;
         }
 
-        private static RoundTrip to(InetSocketAddress address) throws IOException {
+        private static Optional<Duration> to(InetSocketAddress address) {
             Duration best = LIMIT;
-            boolean open = false;
             for (int i = 0; i < CONNECTS; i++) {
                 long began = System.nanoTime();
                 try (Socket socket = new Socket()) {
                     socket.connect(address, Math.toIntExact(LIMIT.toMillis()));
-                    open = true;
-                } catch (ConnectException refused) {
-                    // The refusal has made the same way as an answer.
-                    open = false;
+                } catch (IOException failure) {
+                    // A refusal has made the same way as an answer.
+                    if (!PlainCause.isRefused(failure)) {
+                        return Optional.empty();
+                    }
                 }
                 Duration took = Duration.ofNanos(System.nanoTime() - began);
                 best = took.compareTo(best) < 0 ? took : best;
             }
-            return new RoundTrip(best, open);
+            return Optional.of(best);
         }
     }
 

@@ -1,11 +1,11 @@
 package io.raftkms.signer.operator.doctor;
 
-import io.raftkms.consensus.PlainCause;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
-import io.raftkms.consensus.names.HostConnection;
 import io.raftkms.consensus.names.HostPort;
-import io.raftkms.consensus.names.SocketAddressText;
+import io.raftkms.consensus.reach.ConnectionDiagnosis;
+import io.raftkms.consensus.reach.ConnectionStage;
+import io.raftkms.consensus.reach.MemberPort;
 import io.raftkms.consensus.tls.RelayIdentity;
 import io.raftkms.consensus.tls.RelayTls;
 import io.raftkms.signer.admin.api.RelayState;
@@ -16,15 +16,13 @@ import io.raftkms.signer.config.RelayConfiguration;
 import io.raftkms.signer.home.relay.RelayStart;
 import io.raftkms.signer.operator.config.RelayFiles;
 import io.raftkms.signer.operator.text.Text;
-import java.io.IOException;
 import java.net.InetAddress;
-import java.security.cert.CertificateException;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Checks a relay: its files, a handshake with each member, and what the running process says about itself. */
 final class RelayChecks {
@@ -63,45 +61,28 @@ final class RelayChecks {
 
     /** One member is enough for a relay to sign, so the others only warn. */
     private void members(RelayTls tls) {
-        List<Finding> members = RelayStart.membersAtStart(relay).stream()
-                .map(member -> member(member, tls))
+        List<CompletableFuture<ConnectionDiagnosis>> probes = RelayStart.membersAtStart(relay).stream()
+                .map(member -> MemberPort.peerAt(new HostPort(member.host(), member.port())))
+                .map(port -> tls.probe().start("relay " + tls.identity().name(), port, HANDSHAKE))
+                .toList();
+        List<Finding> members = probes.stream()
+                .map(probe -> member(probe.join(), tls.identity()))
                 .toList();
         boolean any = members.stream().anyMatch(one -> one.level() == FindingLevel.PASS);
         members.forEach(one -> findings.add(any ? one : Finding.fail(one.check(), one.text(), one.fix())));
     }
 
-    private static Finding member(SocketAddressText member, RelayTls tls) {
-        try {
-            HostConnection.open(member.host(), member.port(), HANDSHAKE).close();
-        } catch (IOException e) {
-            return Finding.warn(
-                    "member",
-                    member + " is unreachable: " + PlainCause.of(e),
-                    "start that member, or open its peer port to this host");
+    private static Finding member(ConnectionDiagnosis seen, RelayIdentity own) {
+        if (seen.connected()) {
+            return Finding.pass("member", seen.sentence() + ", which accepts this relay's certificate");
         }
-        try {
-            tls.handshakeWith(new HostPort(member.host(), member.port()), HANDSHAKE);
-            return Finding.pass("member", member + " accepts this relay's certificate");
-        } catch (IOException e) {
-            boolean distrusted = Stream.<Throwable>iterate(e, cause -> cause != null, Throwable::getCause)
-                    .anyMatch(CertificateException.class::isInstance);
-            return distrusted
-                    ? Finding.warn(
-                            "member",
-                            "the certificate of " + member + " is not trusted: " + PlainCause.of(e),
-                            "check the member's address, and compare tls/ca.pem on the relay and the member")
-                    : Finding.warn(
-                            "member",
-                            member + " has not accepted this relay: " + PlainCause.of(e),
-                            advice(tls.identity()));
-        }
-    }
-
-    private static String advice(RelayIdentity own) {
-        return own.selfSigned()
-                ? "if you have not revoked the relay, admit it by running this command on a member: "
-                        + own.admittingCommand()
-                : "check that member's log";
+        return Finding.warn(
+                "member",
+                seen.sentence(),
+                seen.stage() == ConnectionStage.CERTIFICATE_REFUSED && own.selfSigned()
+                        ? "if you have not revoked the relay, admit it by running this command on a member: "
+                                + own.admittingCommand()
+                        : seen.advice(false).sentence());
     }
 
     private void process() {

@@ -72,7 +72,7 @@ class DoctorCommandTest {
                 .anyMatch(line -> line.startsWith("PASS data directory "))
                 .anyMatch(line -> line.matches("[A-Z]+ disk fsync .*, p50 [0-9.]+ ms, p99 [0-9.]+ ms.*"))
                 .anyMatch(line -> line.startsWith("WARN enrolment not checked"))
-                .anyMatch(line -> line.matches("WARN member b 127.0.0.1, round trip .* refused .*11910"))
+                .anyMatch(line -> line.matches("WARN member b 127.0.0.1, round trip .*11911.*11910.* refused"))
                 .anyMatch(line -> line.startsWith("PASS profile \"lan\""))
                 .anyMatch(line -> line.matches("[A-Z]+ clock .*"))
                 .anyMatch(line -> line.matches("[A-Z]+ open files .*"))
@@ -156,7 +156,7 @@ class DoctorCommandTest {
             home.edit("peer_port = 11921", "peer_port = " + port(peer));
 
             assertThat(doctor().out())
-                    .containsPattern("FAIL +member c .*frozen")
+                    .containsPattern("FAIL +member c .*does not respond\\R.*frozen")
                     .doesNotContain("same CA");
         }
     }

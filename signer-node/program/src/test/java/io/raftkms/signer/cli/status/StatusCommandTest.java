@@ -81,7 +81,7 @@ class StatusCommandTest {
     void fortyWarningsThatDifferInNamesAndNumbersAreOneGroup() {
         forty.chains().forEach(chain -> forty.warn("node 10.0.0." + chain.substring(6) + " of " + chain + ": it lags"));
 
-        assertThat(screen()).hasSizeLessThan(7).anyMatch(line -> line.contains("39 more: chain-2, chain-3, "));
+        assertThat(screen()).hasSizeLessThan(8).anyMatch(line -> line.contains("39 more: chain-2, chain-3, "));
     }
 
     @Test

@@ -464,9 +464,15 @@ class ChainStatesTest {
         scene.stop("b");
         scene.stop("c");
 
-        assertThat(scene.line(CHAIN, ChainState.NO_LEADER, chain -> chain.next().contains("b, c"))
-                        .next())
-                .startsWith("start the stopped members");
+        scene.line(
+                CHAIN,
+                ChainState.NO_LEADER,
+                chain -> chain.remedies().stream()
+                        .filter(step -> step.action().equals("start_member"))
+                        .map(step -> step.name())
+                        .sorted()
+                        .toList()
+                        .equals(List.of("b", "c")));
         assertThat(scene.http("/healthz/cluster")).startsWith("503 not healthy: no leader");
 
         scene.start().startNode();

@@ -1,0 +1,166 @@
+package io.raftkms.signer.admin.report;
+
+import io.raftkms.consensus.message.Advice;
+import io.raftkms.consensus.message.Remedy;
+import io.raftkms.consensus.reach.ConnectionDiagnosis;
+import io.raftkms.consensus.reach.ConnectionStage;
+import io.raftkms.consensus.reach.Diagnoses;
+import io.raftkms.signer.admin.report.ClusterReport.Member;
+import io.raftkms.signer.admin.report.ReachFacts.Trouble;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Puts together what the members have seen of their connections to each other.
+ *
+ * <table>
+ * <caption>When the failed probe of a member counts</caption>
+ * <tr><td>the member does not answer the one that was asked<td>always
+ * <tr><td>the probe has failed only once<td>not yet
+ * <tr><td>the port was opened after the probe<td>no longer
+ * <tr><td>the port is not open yet, or an older release does not say<td>unless it only looks closed
+ * </table>
+ */
+@NullMarked
+public final class Connections {
+    /** The facts of two members in one report can be this far apart. */
+    private static final long SKEW_MS = 3000;
+
+    /** The same for the facts of one member, and for a call that was under way when a process ended. */
+    private static final long LATE_MS = 1000;
+
+    /** Running members call each other every two seconds. */
+    private static final long RECENT_MS = 6000;
+
+    private final String self;
+    private final List<Member> members;
+
+    /** @param self the member that was asked */
+    public Connections(String self, List<Member> members) {
+        this.self = self;
+        this.members = members;
+    }
+
+    /** Whether the member answers, or someone has heard from it since it stopped answering the asked member. */
+    public boolean runs(String name) {
+        Optional<Member> member = named(name);
+        if (member.filter(one -> one.facts() != null).isPresent()) {
+            return true;
+        }
+        long silentMs = named(self).stream()
+                .flatMap(own -> troubles(own, name))
+                .mapToLong(Trouble::sinceMs)
+                .findFirst()
+                .orElse(0);
+        return member.map(Member::lastHeardMs)
+                        .filter(heard -> heard < Math.min(RECENT_MS, silentMs - LATE_MS))
+                        .isPresent()
+                || members.stream()
+                        .anyMatch(other -> reach(other)
+                                .map(facts -> facts.heardMs().get(name))
+                                .filter(heard -> heard
+                                        < Math.min(
+                                                RECENT_MS,
+                                                silentMs - (other.name().equals(self) ? LATE_MS : SKEW_MS)))
+                                .isPresent());
+    }
+
+    /** Whether the member has opened its Raft port; empty if it does not answer, or runs an older release. */
+    public Optional<Boolean> hasStartedRaft(String name) {
+        return named(name).flatMap(Connections::reach).map(facts -> facts.raftOpenMs() != null);
+    }
+
+    /** The faults of the connections to one member. */
+    Diagnoses to(Member target) {
+        return judged(seen(target));
+    }
+
+    /** The faults of the connections from and to one member. */
+    Diagnoses around(String name) {
+        return judged(members.stream()
+                .flatMap(target -> seen(target).stream()
+                        .filter(one -> target.name().equals(name) || one.from().equals(name)))
+                .toList());
+    }
+
+    /** The members that do not answer, and show no sign of life. */
+    List<String> missing() {
+        return members.stream()
+                .map(Member::name)
+                .filter(name -> !runs(name))
+                .sorted()
+                .toList();
+    }
+
+    /** Adds every fault to the cause. Without any fault or missing member, the advice is left as it is. */
+    NotReady explain(NotReady why) {
+        Diagnoses all =
+                judged(members.stream().flatMap(target -> seen(target).stream()).toList());
+        List<String> unexplained = missing().stream()
+                .filter(name -> named(name).map(this::to).orElseThrow().isEmpty())
+                .toList();
+        if (all.isEmpty()) {
+            return unexplained.isEmpty() ? why : why.with(unprobed(unexplained));
+        }
+        return new NotReady(
+                why.headline(),
+                why.cause() + "; " + all.sentence(),
+                unexplained.isEmpty() ? all.advice() : Advice.of(all.advice(), ". Also: ", unprobed(unexplained)));
+    }
+
+    /** For the first seconds of a silence, and for the reports of older releases. */
+    static Advice unprobed(List<String> silent) {
+        return Advice.of(
+                        "if " + String.join(" or ", silent)
+                                + " is stopped, start it on its host (systemctl start raftkms, or ",
+                        Remedy.run("start").asOptional(),
+                        " as the member's user). Otherwise, test the connections with: ",
+                        Remedy.run("doctor").asOptional())
+                .then(silent.stream().map(Remedy::startMember).toList());
+    }
+
+    private Diagnoses judged(List<ConnectionDiagnosis> seen) {
+        return new Diagnoses(seen, port -> port.member().filter(this::runs).isPresent());
+    }
+
+    private List<ConnectionDiagnosis> seen(Member target) {
+        List<ConnectionDiagnosis> seen = new ArrayList<>();
+        for (Member caller : members) {
+            troubles(caller, target.name())
+                    .forEach(trouble -> trouble.ports().stream()
+                            .flatMap(port -> port.diagnosis(caller.name(), Optional.of(target.name())).stream())
+                            .filter(one -> target.facts() == null || holds(target, trouble, one))
+                            .forEach(seen::add));
+        }
+        return seen;
+    }
+
+    private boolean holds(Member answering, Trouble trouble, ConnectionDiagnosis seen) {
+        // The asked member collects its own facts before this answer arrives.
+        boolean disproved = seen.from().equals(self) && trouble.ports().stream().anyMatch(port -> !port.raft());
+        return trouble.repeated()
+                && !disproved
+                && reach(answering)
+                        .flatMap(own -> Optional.ofNullable(
+                                seen.to().raft() ? own.raftOpenMs() : Long.valueOf(own.peerOpenMs())))
+                        .map(openMs -> trouble.probedMs() + SKEW_MS < openMs)
+                        .orElse(seen.stage() != ConnectionStage.REFUSED && seen.stage() != ConnectionStage.CLOSED);
+    }
+
+    private static Stream<Trouble> troubles(Member caller, String target) {
+        return reach(caller).stream()
+                .flatMap(facts -> facts.troubles().stream())
+                .filter(trouble -> target.equals(trouble.member()));
+    }
+
+    private static Optional<ReachFacts> reach(Member member) {
+        return Optional.ofNullable(member.facts()).map(MemberFacts::reach);
+    }
+
+    private Optional<Member> named(String name) {
+        return members.stream().filter(one -> one.name().equals(name)).findFirst();
+    }
+}

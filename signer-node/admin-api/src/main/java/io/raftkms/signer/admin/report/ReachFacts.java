@@ -1,0 +1,34 @@
+package io.raftkms.signer.admin.report;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a member has seen of its connections to the other members. All times are ages, so that no two clocks are
+ * compared. The JSON form is final: fields may be added, but never changed or removed.
+ *
+ * @param peerOpenMs how long its own peer port has been open, at least
+ * @param raftOpenMs the same for its Raft port; null while it waits for the hello
+ * @param heardMs by name, the time since another member last answered or called it
+ * @param troubles empty while all connections work
+ */
+@NullMarked
+public record ReachFacts(
+        long peerOpenMs, @Nullable Long raftOpenMs, Map<String, Long> heardMs, List<Trouble> troubles) {
+    public ReachFacts {
+        heardMs = Objects.requireNonNullElse(heardMs, Map.of());
+        troubles = Objects.requireNonNullElse(troubles, List.of());
+    }
+
+    /**
+     * The last probes of a member that could not be reached on one of its ports.
+     *
+     * @param sinceMs the time since the first sign of the trouble
+     * @param probedMs the time since these probes began
+     * @param repeated whether the probes before them failed too
+     */
+    public record Trouble(String member, long sinceMs, long probedMs, boolean repeated, List<ProbedPort> ports) {}
+}

@@ -1,0 +1,148 @@
+package io.raftkms.signer.admin.report;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkms.consensus.reach.ConnectionStage;
+import io.raftkms.signer.admin.api.AdminJson;
+import io.raftkms.signer.admin.report.ReachFacts.Trouble;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Member a is asked. The others of {@link SampleCluster} report no connections, as those of older releases. */
+class ConnectionsTest {
+    private static final long LONG = 60_000;
+    private static final String HOST = "10.0.0.13";
+
+    private final SampleCluster cluster = new SampleCluster(1);
+
+    private static ProbedPort peer(ConnectionStage stage) {
+        return new ProbedPort(HOST, 26671, false, stage.name(), "");
+    }
+
+    private static ProbedPort raft(ConnectionStage stage) {
+        return new ProbedPort(HOST, 26670, true, stage.name(), "");
+    }
+
+    /** A member that cannot reach c, and has last heard from it so long ago. */
+    private static ReachFacts failing(long heardMs, ProbedPort... ports) {
+        return new ReachFacts(
+                LONG, LONG, Map.of("c", heardMs), List.of(new Trouble("c", 20_000, 1000, true, List.of(ports))));
+    }
+
+    private static ReachFacts fine(long openMs, Long raftOpenMs) {
+        return new ReachFacts(openMs, raftOpenMs, Map.of("c", 500L), List.of());
+    }
+
+    private List<Problem> problems() {
+        return AdminJson.read(AdminJson.bytes(cluster.report()), ClusterReport.class)
+                .overview()
+                .problems();
+    }
+
+    private static void assertNoStart(Problem problem) {
+        assertThat(problem.remedies()).noneMatch(step -> step.action().equals("start_member"));
+        assertThat(problem.next()).doesNotContainPattern("\\b(re)?start\\b").doesNotContain("recover.md");
+    }
+
+    @ParameterizedTest
+    @EnumSource(value = ConnectionStage.class, mode = EnumSource.Mode.EXCLUDE, names = "CONNECTED")
+    void memberThatAnswersIsNeverToBeStarted(ConnectionStage stage) {
+        cluster.reach("b", failing(LONG, peer(stage), raft(stage))).reach("c", fine(LONG, LONG));
+
+        assertThat(problems()).singleElement().satisfies(problem -> {
+            assertThat(problem.cause()).startsWith("b cannot ").contains(HOST + ":26671", "26670");
+            assertNoStart(problem);
+        });
+        assertNoStart(NotReady.hello("b", "a", cluster.report().members()));
+        assertNoStart(NotReady.noLeader("b", cluster.report().members(), true));
+    }
+
+    private static void assertNoStart(NotReady why) {
+        assertNoStart(Problem.of(Verdict.DOWN, null, why));
+    }
+
+    @Test
+    void memberThatOnlyCallsRuns() {
+        cluster.lose("c").hang().reach("a", failing(900, peer(ConnectionStage.REFUSED), raft(ConnectionStage.REFUSED)));
+
+        assertThat(problems()).singleElement().satisfies(ConnectionsTest::assertNoStart);
+    }
+
+    @Test
+    void memberThatAnswersOnlyAnotherMemberRuns() {
+        cluster.lose("c").hang().reach("a", failing(LONG, peer(ConnectionStage.REFUSED)));
+        cluster.reach("b", fine(LONG, LONG));
+
+        assertThat(problems()).singleElement().satisfies(ConnectionsTest::assertNoStart);
+    }
+
+    @Test
+    void memberWhoseRaftPortWorksRuns() {
+        cluster.lose("c").hang();
+        cluster.reach("a", failing(LONG, peer(ConnectionStage.REFUSED), raft(ConnectionStage.CONNECTED)));
+
+        assertThat(problems()).singleElement().satisfies(problem -> {
+            assertNoStart(problem);
+            assertThat(problem.next()).contains("26671").doesNotContain("26670");
+        });
+    }
+
+    @Test
+    void stoppedMemberIsToBeStarted() {
+        ReachFacts refused = failing(21_000, peer(ConnectionStage.REFUSED), raft(ConnectionStage.REFUSED));
+        cluster.lose("c").hang().reach("a", refused).reach("b", refused);
+
+        assertThat(problems()).singleElement().satisfies(problem -> {
+            assertThat(problem.cause()).contains("a and b cannot reach");
+            assertThat(problem.remedies())
+                    .extracting(step -> step.action() + " " + step.name())
+                    .containsExactly("start_member c");
+        });
+    }
+
+    @Test
+    void probeFromBeforeARestartIsForgotten() {
+        cluster.reach("b", failing(LONG, peer(ConnectionStage.REFUSED), raft(ConnectionStage.NO_ROUTE)));
+
+        assertThat(cluster.reach("c", fine(2000, 1000L)).report().overview().problems())
+                .isEmpty();
+    }
+
+    @Test
+    void raftPortIsClosedUntilTheHelloIsAnswered() {
+        cluster.reach("b", failing(500, raft(ConnectionStage.REFUSED)));
+        assertThat(problems()).as("an older release").isEmpty();
+
+        cluster.reach("c", fine(LONG, null));
+        assertThat(problems()).isEmpty();
+
+        cluster.reach("b", failing(500, raft(ConnectionStage.SILENT)));
+        assertThat(problems()).hasSize(1);
+    }
+
+    @Test
+    void singleFailureAndOneThatTheAnswerDisprovesAreNoProblem() {
+        Trouble once = new Trouble("c", 1000, 1000, false, List.of(peer(ConnectionStage.NOT_READY)));
+        cluster.reach("b", new ReachFacts(LONG, LONG, Map.of(), List.of(once)));
+        cluster.reach("a", failing(LONG, peer(ConnectionStage.SILENT))).reach("c", fine(LONG, LONG));
+
+        assertThat(problems()).isEmpty();
+    }
+
+    @Test
+    void textOfAnotherMachineStaysText() {
+        assertThat(new ProbedPort("h\n", 1, false, "silent", "").diagnosis("a", Optional.empty()))
+                .isEmpty();
+        assertThat(new ProbedPort("h", 1, false, "of_a_later_release", "").diagnosis("a", Optional.empty()))
+                .isEmpty();
+        assertThat(new ProbedPort("h", 1, false, "other_member", "\u001b[2J\n".repeat(500))
+                        .diagnosis("a", Optional.empty())
+                        .orElseThrow()
+                        .sentence())
+                .matches("[ -~]{1,300}");
+    }
+}
