@@ -27,6 +27,8 @@ public record ChainIdMismatch(String chainId, String reported, boolean configure
     /** Comes before the advice while the old signer is taken to run. */
     public static final String KEEP_SIGNER = "Keep the old signer running. ";
 
+    private static final String OR_IF = "\nIf ";
+
     /** For a defined chain whose key does not sign here yet. */
     public static Advice ofRpc(String chainId, OtherChain seen, boolean configured) {
         ChainIdMismatch mismatch = new ChainIdMismatch(chainId, seen.reported(), configured);
@@ -47,7 +49,7 @@ public record ChainIdMismatch(String chainId, String reported, boolean configure
                 ? Advice.of(
                         "The cluster has the chain " + reported + " too, and this is probably its node. In that case, ",
                         otherAddress,
-                        "\nIf you have added " + chainId + " by mistake, remove it: ",
+                        OR_IF + "you have added " + chainId + " by mistake, remove it: ",
                         Remedy.run("chain remove").with(chainId).asOptional())
                 : eitherCause(otherAddress);
     }
@@ -64,7 +66,7 @@ public record ChainIdMismatch(String chainId, String reported, boolean configure
                                 + " address of its own chain. To see that of " + reported + ", run: ",
                         Remedy.run("chain show").with(reported))
                 : eitherCause(otherAddress);
-        return advice.map(Remedy::asOptional);
+        return inOneLine(advice.map(Remedy::asOptional));
     }
 
     /** Whether a member has a chain with this id that is not removed. */
@@ -74,12 +76,18 @@ public record ChainIdMismatch(String chainId, String reported, boolean configure
                         && (chain.isDefined() || !chain.held().isEmpty()));
     }
 
+    /** The status has one line for a piece of advice. A semicolon does not change the command before it. */
+    static Advice inOneLine(Advice advice) {
+        return advice.mapText(text -> text.replace(OR_IF, "; if "));
+    }
+
     private Advice eitherCause(Advice otherAddress) {
-        Remedy rename = Remedy.run("chain rename").with(chainId, reported);
-        Advice wrongId = Advice.of("If " + reported + " is your validator's chain, correct the id: ", rename);
-        Advice wrongNode = Advice.of("If that node belongs to another chain, ", otherAddress);
+        Advice wrongId = Advice.of(
+                reported + " is your validator's chain, correct the id: ",
+                Remedy.run("chain rename").with(chainId, reported));
+        Advice wrongNode = Advice.of("that node belongs to another chain, ", otherAddress);
         return Suggestion.nearest(chainId, List.of(reported)).isPresent()
-                ? Advice.of(wrongId, "\n", wrongNode.map(Remedy::asOptional))
-                : Advice.of(wrongNode, "\n", wrongId.map(Remedy::asOptional));
+                ? Advice.of("If ", wrongId, OR_IF, wrongNode.map(Remedy::asOptional))
+                : Advice.of("If ", wrongNode, OR_IF, wrongId.map(Remedy::asOptional));
     }
 }

@@ -64,7 +64,9 @@ record PreparedTroubles(ClusterReport report, ChainEvidence chain) {
             return new NotReady(
                     headline(),
                     headline() + ", but " + other.seen(chain.id()),
-                    Advice.of("keep the old signer running. ", ChainIdMismatch.ofRpc(chain.id(), other, configured)));
+                    Advice.of(
+                            "keep the old signer running. ",
+                            ChainIdMismatch.inOneLine(ChainIdMismatch.ofRpc(chain.id(), other, configured))));
         });
     }
 

@@ -36,6 +36,7 @@ final class ChainOptions implements GivenSettings {
                     + " signer address. By default, PORT is the port that this relay already uses for the"
                     + " chain. A relay that is new to the chain inherits the signer port and the RPC port of the chain's"
                     + " present relay. If there is none, or the port is taken, raftkms picks a free port."
+                    + " Relays that you name together get the same port, if it is free on each of them."
                     + " Repeat the option for several nodes. To give one node its own RPC port, append the port, as"
                     + " in `--relay val-1:27101,rpc=36657`. To turn RPC off for one node, write `rpc=off` instead.")
     private List<String> relays;

@@ -319,6 +319,8 @@ final class FileChecks {
     /** Compares the keys in the files of a configuration with those that the cluster has enrolled. */
     static final class EnrolmentChecks {
         private static final String CHECK = "enrolment";
+        private static final Set<ChainState> OF_NODES =
+                Set.of(ChainState.PREPARED, ChainState.WAITING_FOR_NODE, ChainState.REFUSED);
 
         private final Configuration configuration;
 
@@ -330,6 +332,7 @@ final class FileChecks {
         List<Finding> against(ClusterReport status) {
             List<Finding> findings = new ArrayList<>();
             findings.add(signing(status));
+            findings.addAll(otherChains(status));
             String showStatus = Remedy.run("status").at(configuration.file()).toString();
             status.verdict().warnings().forEach(warning -> findings.add(Finding.warn("cluster", warning, showStatus)));
             // The status covers the chains that the cluster defines. For them, a sealed key can be as intended.
@@ -353,6 +356,17 @@ final class FileChecks {
             return verdict.signing()
                     ? Finding.pass("cluster", runs)
                     : Finding.warn("cluster", runs + ", but " + verdict.cause(), verdict.next());
+        }
+
+        /** {@link #signing} names only the first cause, and none for a chain that is prepared. */
+        private static List<Finding> otherChains(ClusterReport status) {
+            String named = status.ready() ? status.verdict().cause() : status.cause();
+            return status.overview().problems().stream()
+                    .filter(problem ->
+                            problem.chainId() != null && !problem.cause().equals(named))
+                    .filter(problem -> OF_NODES.contains(ChainState.ofWord(problem.state())))
+                    .map(problem -> Finding.warn("cluster", problem.cause(), problem.next()))
+                    .toList();
         }
 
         private Finding compare(KeyId own, ClusterReport status, KeyJudge judge) {

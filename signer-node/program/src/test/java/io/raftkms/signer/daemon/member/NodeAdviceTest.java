@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.raftkms.consensus.ledger.Command;
+import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.rule.KnownVersions;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.files.ConsensusAddress;
@@ -38,7 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(180)
 @Tag("slow")
 class NodeAdviceTest {
-    private static final Pattern FIRST_COMMAND = Pattern.compile("(?m): raftkms (chain (?:rename|set) .*)$");
+    private static final Pattern FIRST_COMMAND = Pattern.compile(": raftkms (chain (?:rename|set) [^;\n]*)");
 
     @TempDir
     private Path directory;
@@ -59,7 +60,7 @@ class NodeAdviceTest {
         scene.works("softsign keygen real.key");
         rpc = node("real-1");
 
-        String added = scene.works(onA("chain add real1 --key real.key --yes --validator tcp://127.0.0.1:1 --rpc "
+        String added = worksInTheEnd(onA("chain add real1 --key real.key --yes --validator tcp://127.0.0.1:1 --rpc "
                 + rpc.uri() + (shares ? " --threshold 2" : "")));
         Run takeOver = scene.run(onA("chain take-over real1 --json"));
         Run withHeight = scene.run(onA("chain take-over real1 --old-signer-stopped --height 100"));
@@ -68,9 +69,12 @@ class NodeAdviceTest {
 
         assertThat(takeOver.out()).contains("RK-2545", "real-1").doesNotContain("stop_other_signer");
         assertThat(scene.report("a").keys()).isEmpty();
+        if (!shares) {
+            assertThat(scene.run(onA("doctor --json")).out()).contains("chain rename real1 real-1");
+        }
         assertThat(List.of(firstCommand(withHeight.err()), firstCommand(line.next())))
                 .containsOnly(firstCommand(added));
-        scene.works(firstCommand(added));
+        worksInTheEnd(firstCommand(added));
 
         assertTakeOverCanBegin("real-1");
         assertThat(scene.report("a").chain("real1")).isEmpty();
@@ -147,6 +151,14 @@ class NodeAdviceTest {
         } catch (IOException closed) {
             // The test has closed the port.
         }
+    }
+
+    /** On a busy machine, the outcome of a definition can be unknown. The command then asks to be repeated. */
+    private String worksInTheEnd(String line) {
+        Run last =
+                soon().until(() -> scene.run(line), run -> !run.err().contains(MessageCode.OUTCOME_UNKNOWN.toString()));
+        assertThat(last.exitCode()).as("%s%n%s%s", line, last.out(), last.err()).isZero();
+        return last.out();
     }
 
     private void start(int members, String options) throws Exception {
