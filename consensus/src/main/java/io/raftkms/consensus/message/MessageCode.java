@@ -32,8 +32,9 @@ public enum MessageCode {
             ExitCode.FILE,
             "Configuration file missing",
             "No configuration file was found.",
-            "Pass the path of the configuration file with -c. To create a new home directory, run"
-                    + " `raftkms init` for a single member or `raftkms cluster init` for a cluster."),
+            "Run the command on a member's host, or pass the path of the configuration file with -c. To add this host"
+                    + " to a cluster, pass an invitation to `raftkms join`. If you have no cluster yet, run"
+                    + " `raftkms cluster init`, or `raftkms init` for a single member."),
     CONFIGURATION_UNREADABLE(
             1002,
             ExitCode.FILE,
@@ -433,8 +434,8 @@ public enum MessageCode {
             "None of the listed members presented a CA certificate with the fingerprint that you"
                     + " specified. Nothing was written.",
             "If the members are unreachable, make sure that the firewall lets this host reach their peer ports. If"
-                    + " the fingerprint does not match, run `raftkms cluster relay invite` on a member. Then run the"
-                    + " printed command on this host."),
+                    + " the fingerprint does not match, run `raftkms cluster relay invite` on a member. Then use the"
+                    + " new invitation on this host."),
     TLS_REVOKED(
             1701,
             ExitCode.TLS,
@@ -477,8 +478,8 @@ public enum MessageCode {
             1710,
             ExitCode.TLS,
             "Invitation unusable",
-            "The input of `raftkms join` is empty, incomplete or damaged. Nothing was written.",
-            "Run `raftkms cluster invite` again, and pass its whole output to `raftkms join`."),
+            "The input of `raftkms join` is empty, incomplete or damaged, or a member refuses its certificate. Nothing was written.",
+            "Run `raftkms cluster invite` again, or `raftkms cluster relay invite` for a relay. Pass the whole output to `raftkms join`."),
     NEEDS_RESTART(
             1711,
             ExitCode.CONFIGURATION,

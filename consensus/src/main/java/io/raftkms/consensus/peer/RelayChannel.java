@@ -5,12 +5,10 @@ import io.raftkms.consensus.peer.PeerClients.PeerChannel;
 import io.raftkms.consensus.ratis.CallFailure;
 import io.raftkms.consensus.ratis.PeerMethods;
 import io.raftkms.consensus.tls.RelayTls;
-import java.nio.channels.ClosedChannelException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
-import javax.net.ssl.SSLException;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
 import org.apache.ratis.thirdparty.io.netty.channel.EventLoopGroup;
 import org.apache.ratis.util.NettyUtils;
@@ -33,15 +31,7 @@ public interface RelayChannel extends AutoCloseable {
 
     /** Describes why a call failed, without the member's address. The text stays the same across attempts. */
     static String whyFailed(Throwable failure) {
-        Throwable root = failure;
-        while (root.getCause() != null) {
-            root = root.getCause();
-        }
-        // TLS 1.3 lets the client finish its handshake first, so a refusal can look like a closed connection.
-        return root instanceof SSLException || root instanceof ClosedChannelException
-                ? "the member does not accept the relay's certificate, or the member's release does not support"
-                        + " relays; see that member's log"
-                : CallFailure.of(failure);
+        return CallFailure.of(failure);
     }
 
     /**

@@ -6,8 +6,10 @@ import io.raftkms.consensus.names.HostPort;
 import io.raftkms.consensus.peer.PeerClients.PeerChannel;
 import io.raftkms.consensus.ratis.CallFailure;
 import io.raftkms.consensus.ratis.PeerMethods;
+import io.raftkms.consensus.reach.ConnectionDiagnosis;
+import io.raftkms.consensus.reach.ConnectionStage;
+import io.raftkms.consensus.reach.MemberPort;
 import io.raftkms.consensus.tls.InvitedTls;
-import java.nio.channels.ClosedChannelException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
@@ -18,6 +20,9 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
 
 /** Lets an invited host ask members about their cluster, over a new connection for each call. */
 public final class WelcomeCalls implements AutoCloseable {
+    private static final String CALLER = "this host";
+    private static final Duration PROBE_STEP = Duration.ofSeconds(2);
+
     private final InvitedTls tls;
     private final Duration limit;
     private final ScheduledExecutorService timer =
@@ -39,28 +44,28 @@ public final class WelcomeCalls implements AutoCloseable {
                     tls.forChannel(member::set),
                     Runnable::run,
                     timer);
-            return channel.call(PeerMethods.WELCOME, new byte[0], limit).handle((bytes, failure) -> {
-                channel.end();
-                return failure == null ? new WelcomeOutcome.Reply(member.get(), bytes) : outcome(failure);
-            });
+            return channel.call(PeerMethods.WELCOME, new byte[0], limit)
+                    .whenComplete((bytes, failure) -> channel.end())
+                    .<WelcomeOutcome>thenApply(bytes -> new WelcomeOutcome.Reply(member.get(), bytes))
+                    .exceptionallyCompose(failure -> failed(MemberPort.peerAt(peerPort), failure));
         } catch (SSLException | IllegalArgumentException e) {
-            return CompletableFuture.completedFuture(new WelcomeOutcome.Failed(String.valueOf(e.getMessage())));
+            return failed(MemberPort.peerAt(peerPort), e);
         }
     }
 
-    private static WelcomeOutcome outcome(Throwable failure) {
-        if (Status.fromThrowable(failure).getCode() == Status.Code.UNIMPLEMENTED) {
-            return new WelcomeOutcome.TooOld();
-        }
-        Throwable root = failure;
-        while (root.getCause() != null) {
-            root = root.getCause();
-        }
-        // TLS 1.3 lets the client finish its handshake first, so a refusal can look like a closed connection.
-        return new WelcomeOutcome.Failed(
-                root instanceof SSLException || root instanceof ClosedChannelException
-                        ? "it does not accept the invitation's certificate; see that member's log"
-                        : CallFailure.of(failure));
+    private CompletableFuture<WelcomeOutcome> failed(MemberPort port, Throwable failure) {
+        String why = CallFailure.of(failure);
+        return switch (Status.fromThrowable(failure).getCode()) {
+            case UNIMPLEMENTED -> CompletableFuture.completedFuture(new WelcomeOutcome.TooOld());
+            // A removed member completes the handshake, so a probe would not see this refusal.
+            case PERMISSION_DENIED ->
+                CompletableFuture.completedFuture(new WelcomeOutcome.Failed(
+                        new ConnectionDiagnosis(CALLER, port, ConnectionStage.CERTIFICATE_REFUSED, why)));
+            default ->
+                tls.probe()
+                        .start(CALLER, port, PROBE_STEP)
+                        .thenApply(seen -> new WelcomeOutcome.Failed(seen.afterFailedCall(why)));
+        };
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.raftkms.consensus.peer;
 
 import io.raftkms.consensus.MemberId;
+import io.raftkms.consensus.reach.ConnectionDiagnosis;
 
 /** The outcome of one of the {@link WelcomeCalls}. */
 public sealed interface WelcomeOutcome {
@@ -10,5 +11,5 @@ public sealed interface WelcomeOutcome {
     /** The member runs a release without this call. */
     record TooOld() implements WelcomeOutcome {}
 
-    record Failed(String why) implements WelcomeOutcome {}
+    record Failed(ConnectionDiagnosis diagnosis) implements WelcomeOutcome {}
 }

@@ -155,7 +155,7 @@ public final class ConfigurationFile {
             return invalid(
                     MessageCode.CONFIGURATION_CONFLICT,
                     "this is a relay's configuration file. It works only with " + Remedy.named("relay")
-                            + ", reload, doctor and" + " config check. Run other commands on a member");
+                            + ", status, reload, doctor and config check. Run other commands on a member");
         }
         Optional<Configuration> configuration =
                 Configuration.read(new Section(Configuration.TABLE, toml, Spot.START, reading));

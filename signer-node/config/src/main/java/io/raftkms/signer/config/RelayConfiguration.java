@@ -95,7 +95,12 @@ public record RelayConfiguration(
 
     /** Where the running relay takes commands. */
     public Path socket() {
-        return home().resolve("relay.sock");
+        return socketIn(home());
+    }
+
+    /** The {@link #socket} of the relay that has this home. */
+    public static Path socketIn(Path home) {
+        return home.resolve("relay.sock");
     }
 
     /** See {@link HttpSettings#isChosen}. */

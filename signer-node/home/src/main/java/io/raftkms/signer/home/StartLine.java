@@ -38,7 +38,12 @@ public final class StartLine {
         return ofThisHost().forMember(configuration);
     }
 
-    /** The unit that runs the member of this configuration; empty if there is none, or systemd does not run this host. */
+    /** As {@link #of}, for a relay.toml. */
+    public static String ofRelay(Path configuration) {
+        return ofThisHost().line("relay", configuration);
+    }
+
+    /** The unit that runs the member or relay of this configuration; empty if there is none, or systemd does not run this host. */
     public static Optional<String> unitOf(Path configuration) {
         return ofThisHost().unit(configuration);
     }
@@ -54,15 +59,19 @@ public final class StartLine {
     }
 
     String forMember(Path configuration) {
-        return unit(configuration)
-                .map(unit -> "systemctl start " + unit)
-                .orElseGet(() -> asItsOwner(configuration) + Remedy.run("start").at(configuration));
+        return line("start", configuration);
     }
 
-    /** The name of the unit that runs {@code raftkms start} with this file. */
+    private String line(String command, Path configuration) {
+        return unit(configuration)
+                .map(unit -> "systemctl start " + unit)
+                .orElseGet(() -> asItsOwner(configuration) + Remedy.run(command).at(configuration));
+    }
+
+    /** The name of the unit that runs {@code raftkms start} or {@code raftkms relay} with this file. */
     private static Optional<String> unit(Path directory, Path configuration) {
         Pattern start = Pattern.compile(
-                "(?m)^ExecStart=.* start .*" + Pattern.quote(configuration.toString()) + "(?=[\\s\"']|$)");
+                "(?m)^ExecStart=.* (?:start|relay) .*" + Pattern.quote(configuration.toString()) + "(?=[\\s\"']|$)");
         try (Stream<Path> files = Files.walk(directory, 2)) {
             return files.filter(Files::isRegularFile)
                     .filter(file -> file.toString().endsWith(SERVICE)

@@ -8,5 +8,35 @@ import java.util.List;
  * @param notReady why a vote would not be signed; null if it would be signed
  * @param links each as {@code CHAIN@ADDRESS: state}
  * @param warnings what needs attention, one sentence each
+ * @param members the voters with keys; null from older releases, like the remaining fields
+ * @param nodes the links with their details
+ * @param obstacles all reasons why votes would not be signed
  */
-public record RelayState(String notReady, List<String> links, List<String> warnings) {}
+public record RelayState(
+        String notReady,
+        List<String> links,
+        List<String> warnings,
+        List<Member> members,
+        List<Node> nodes,
+        List<Obstacle> obstacles) {
+    /**
+     * @param address its peer port
+     * @param name null unless it answers
+     * @param stage the name of a {@code ConnectionStage}; null until the relay has found out
+     * @param problem the warning about it; null if there is none
+     * @param next what to do about the problem; may be null
+     */
+    public record Member(String address, String name, String stage, String problem, String next) {}
+
+    /**
+     * @param state as in {@code LinkFacts}
+     * @param lastError why the last connection ended; null if nothing is wrong
+     */
+    public record Node(String chainId, String address, String state, String lastError) {}
+
+    /**
+     * @param chainId null if it concerns the cluster
+     * @param reason the word of a {@code ReasonCode}
+     */
+    public record Obstacle(String chainId, String reason, String cause) {}
+}

@@ -38,8 +38,10 @@ import picocli.CommandLine.Parameters;
 public final class ClusterInviteCommand extends BaseCommand {
     @Parameters(
             paramLabel = "MEMBER",
-            description = "For a first member of a new cluster, give its name. For a new member of a running cluster,"
-                    + " give " + MemberArgument.FORM + ", as in `cluster init --member`.")
+            description =
+                    "For a first member of a new cluster, give its name. For a new member of a running cluster,"
+                            + " give " + MemberArgument.FORM
+                            + ", as in `cluster init --member`. Give a first member in that form to change its listen= or http=.")
     private String member;
 
     @Option(

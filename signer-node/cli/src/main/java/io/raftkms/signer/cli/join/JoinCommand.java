@@ -1,5 +1,6 @@
 package io.raftkms.signer.cli.join;
 
+import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.ExitCode;
 import io.raftkms.consensus.message.MessageCode;
@@ -7,16 +8,19 @@ import io.raftkms.signer.cli.console.BaseCommand;
 import io.raftkms.signer.cli.console.ExitHelp;
 import io.raftkms.signer.cli.console.ResultOption;
 import io.raftkms.signer.cli.sudo.Account;
+import io.raftkms.signer.config.RelayConfiguration;
 import io.raftkms.signer.operator.homes.FirstMembers;
 import io.raftkms.signer.operator.homes.HomeInPlace;
 import io.raftkms.signer.operator.homes.HomeLayout;
 import io.raftkms.signer.operator.homes.Invitation;
 import io.raftkms.signer.operator.homes.InvitationText;
 import io.raftkms.signer.operator.homes.InvitedHome;
+import io.raftkms.signer.operator.homes.RelayInvitation;
 import io.raftkms.signer.operator.host.Environment;
 import io.raftkms.signer.operator.host.RootCommand;
 import io.raftkms.signer.operator.join.HostJoin;
 import io.raftkms.signer.operator.join.MemberService;
+import io.raftkms.signer.operator.join.RelayJoin;
 import io.raftkms.signer.operator.text.Text;
 import java.io.BufferedInputStream;
 import java.io.IOException;
@@ -35,17 +39,20 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "join",
         description = {
-            "Make this host a member: create its home from the output of `cluster invite`, and start the service.",
-            "The command never overwrites a home. If it fails or is interrupted, run it again. If no systemd service"
-                    + " uses the home, the command prints how to start the member."
+            "Make this host a member or a relay: create its home from the output of `cluster invite` or `cluster relay"
+                    + " invite`, and start the service.",
+            "The command never overwrites a home, and never restarts a running service. If it fails or is interrupted,"
+                    + " run it again. If no systemd service uses the home, the command prints the start command.",
+            "For a relay, the command also prints the `cluster relay admit` command, which you run on a member."
         },
         exitCodeList = {
-            ExitHelp.OK + "the home was created",
+            ExitHelp.OK + "the home was created, or the invited relay already has it",
             ExitHelp.WRONG_USAGE,
             ExitHelp.CONFIGURATION + "the member's configuration would have errors",
             ExitHelp.FILE + "the directory is not empty or cannot be written, or a file cannot be read",
             ExitHelp.KEY + "--keys names the key files of another member",
-            ExitHelp.TLS + "the invitation is incomplete, damaged or expired",
+            ExitHelp.TLS
+                    + "the invitation is incomplete, damaged or expired, a member refuses its certificate, or no member presented its CA",
             ExitHelp.ENVIRONMENT + "this host does not have the member's address, or a port is in use",
             ExitHelp.WRONG_PLACE + "the service did not start, or the members run an older release",
             ExitHelp.STATE + "the invitation was already used",
@@ -65,7 +72,7 @@ public final class JoinCommand extends BaseCommand {
             names = "--home",
             paramLabel = "DIR",
             description = "Create the home in this directory, which must be new or empty. Default: "
-                    + Environment.PACKAGED_HOME + ".")
+                    + Environment.PACKAGED_HOME + ", or " + Environment.PACKAGED_HOME + "-relay for a relay.")
     private Path directory;
 
     @Option(
@@ -83,21 +90,32 @@ public final class JoinCommand extends BaseCommand {
     }
 
     @Override
-    public Integer call() {
-        Path home = Optional.ofNullable(environment.path(directory))
-                .or(environment::packagedHome)
-                .orElseThrow(() -> usage("Missing required option: '--home=DIR'"));
-        Optional<MemberService> service = MemberService.of(home.resolve(HomeLayout.CONFIGURATION));
-        try (Invitation invitation = read();
-                RootCommand start = service.isPresent() ? service.get().prepareStart() : null) {
-            addKeys(invitation);
-            if (MemberService.isRoot() && environment.packagedHome().equals(Optional.of(home))) {
-                HomeInPlace.giveTo(SERVICE_USER, home);
+    public Integer call() throws MemberFaultException {
+        require(directory != null || environment.packagedHome().isPresent(), "Missing required option: '--home=DIR'");
+        InvitationText input = read();
+        Optional<RelayInvitation> relay = input.forRelay();
+        Optional<Path> packaged = relay.isPresent() ? environment.packagedRelayHome() : environment.packagedHome();
+        Path home = directory == null ? packaged.orElseThrow() : environment.path(directory);
+        Optional<MemberService> service = MemberService.of(
+                home.resolve(relay.isPresent() ? RelayConfiguration.FILE_NAME : HomeLayout.CONFIGURATION));
+        boolean ofService = MemberService.isRoot() && packaged.equals(Optional.of(home));
+        try (RootCommand start = service.isPresent() ? service.get().prepareStart() : null) {
+            if (relay.isPresent()) {
+                require(keys == null, "omit --keys: a relay has no consensus key");
+                becomeOwner(home, ofService && !RelayJoin.isHome(home));
+                RelayJoin.Report report = new RelayJoin(relay.get(), home, environment).run(service, start);
+                result.print(report, report::print);
+            } else {
+                try (Invitation invitation = input.forMember()) {
+                    addKeys(invitation);
+                    becomeOwner(home, ofService);
+                    new HostJoin(invitation, home, environment, err())
+                            .run(
+                                    service,
+                                    start,
+                                    (report, self) -> result.print(report, out -> report.print(out, self)));
+                }
             }
-            // The home's owner could place links there, which root must not follow.
-            Account.becomeOwnerOf(home);
-            new HostJoin(invitation, home, environment, err())
-                    .run(service, start, (report, self) -> result.print(report, out -> report.print(out, self)));
         } catch (FileAlreadyExistsException e) {
             throw HostJoin.occupied(home);
         } catch (AccessDeniedException e) {
@@ -111,7 +129,15 @@ public final class JoinCommand extends BaseCommand {
         return ExitCode.OK.code();
     }
 
-    private Invitation read() {
+    /** The home's owner could place links there, which root must not follow. */
+    private static void becomeOwner(Path home, boolean forService) throws IOException {
+        if (forService) {
+            HomeInPlace.giveTo(SERVICE_USER, home);
+        }
+        Account.becomeOwnerOf(home);
+    }
+
+    private InvitationText read() {
         try {
             if (file == null || file.toString().equals("-")) {
                 if (System.console() != null) {

@@ -1,7 +1,9 @@
 package io.raftkms.signer.cli.options;
 
+import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.config.ConfigurationFile;
 import io.raftkms.signer.config.ConfigurationLocation;
@@ -9,6 +11,7 @@ import io.raftkms.signer.config.ConfigurationReading;
 import io.raftkms.signer.config.KeySettings;
 import io.raftkms.signer.config.YubiHsmSettings.YubiHsmAccess;
 import io.raftkms.signer.operator.config.ConfigurationCheck;
+import io.raftkms.signer.operator.config.RelayFiles;
 import io.raftkms.signer.operator.host.Environment;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -117,16 +120,7 @@ public final class ConfigurationOption {
                     .or(() -> ConfigurationLocation.find(environment.variables(), environment.directory()))
                     .or(() -> environment.packagedHome().flatMap(ConfigurationOption::packaged))
                     .map(environment::path)
-                    .orElseThrow(() -> new CommandException(
-                            MessageCode.CONFIGURATION_MISSING,
-                            "found no " + String.join(" or ", ConfigurationLocation.NAMES) + " in "
-                                    + environment.directory()
-                                    + environment
-                                            .packagedHome()
-                                            .map(home -> " or in " + home)
-                                            .orElse("")
-                                    + ", and neither " + String.join(" nor ", ConfigurationLocation.VARIABLES)
-                                    + " is set"));
+                    .orElseThrow(this::noMember);
         } catch (InvalidPathException e) {
             throw new CommandException(
                     MessageCode.CONFIGURATION_MISSING,
@@ -134,6 +128,31 @@ public final class ConfigurationOption {
                             + e.getMessage(),
                     e);
         }
+    }
+
+    private CommandException noMember() {
+        String detail = "found no " + String.join(" or ", ConfigurationLocation.NAMES) + " in "
+                + environment.directory()
+                + environment.packagedHome().map(home -> " or in " + home).orElse("")
+                + ", and neither " + String.join(" nor ", ConfigurationLocation.VARIABLES) + " is set";
+        Optional<Path> relay = RelayFiles.fileMeantBy(Optional.empty(), environment);
+        if (relay.isPresent()) {
+            return new CommandException(
+                    MessageCode.CONFIGURATION_MISSING,
+                    "this host has a relay in " + relay.get().getParent() + ", but no member: " + detail,
+                    Advice.of(
+                            "Run this command on a member's host. To see the relay and its chains, run: ",
+                            Remedy.local("status")));
+        }
+        return environment
+                .packagedRelayHome()
+                .filter(home -> Files.isDirectory(home) && !Files.isExecutable(home))
+                .map(home -> new CommandException(
+                        MessageCode.CONFIGURATION_MISSING,
+                        detail + ". This user has no permission to look for a relay in " + home,
+                        "On a relay's host, run the command with sudo. Otherwise, run it on a member's host, or name the"
+                                + " configuration file with -c."))
+                .orElseGet(() -> new CommandException(MessageCode.CONFIGURATION_MISSING, detail));
     }
 
     /** Only the member's user may look into the packaged home, so other users cannot tell whether it has a file. */

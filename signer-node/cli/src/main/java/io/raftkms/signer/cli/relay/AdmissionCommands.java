@@ -31,8 +31,10 @@ final class AdmissionCommands {
     @Command(
             name = "invite",
             description = {
-                "Print the command that creates a relay on the host of a validator node. Run"
-                        + " `invite` on any member.",
+                "Print an invitation for a relay. Run this command on any member, and pipe its output to `raftkms join`"
+                        + " on the host of a validator node.",
+                "The invitation is a `relay init` command. If you run that command yourself, it creates the relay but"
+                        + " does not start it.",
                 "`invite` changes nothing, and its output contains no secret."
             },
             exitCodeList = {
@@ -63,8 +65,8 @@ final class AdmissionCommands {
 
         @Override
         protected void print(Invitation invitation, PrintWriter out) {
-            out.println("Allow the node's host to connect to the member addresses in the command below. Then run"
-                    + " the command on the node's host (as root if you use the packaged service):");
+            out.println("Allow the node's host to connect to the member addresses below. On that host, pipe or paste"
+                    + " this output into `" + Remedy.named("join") + "` as root, or run the command yourself:");
             out.println("  " + invitation.command());
         }
     }
@@ -77,7 +79,7 @@ final class AdmissionCommands {
                         + " except a witness or a listener.",
                 "An admitted relay can request signatures for every chain that is configured to use"
                         + " that relay. Use only a fingerprint that you have read on the relay's own host. Both"
-                        + " `raftkms relay init` and `raftkms config check` print the fingerprint there."
+                        + " `raftkms join` and `raftkms config check` print the fingerprint there."
             },
             exitCodeList = {
                 ExitHelp.OK + "the relay is admitted",

@@ -32,9 +32,9 @@ import picocli.CommandLine.Parameters;
         description = {
             "Create a relay's home directory and key. Run this command on the host of a validator"
                     + " node. You do not need the CA key.",
-            "First run `raftkms cluster relay invite NAME` on a member. It prints a complete `relay init` command"
-                    + " for you to run. When `relay init` finishes, it prints the next step: a `cluster relay admit`"
-                    + " command, which allows the relay to connect.",
+            "`raftkms cluster relay invite NAME` on a member prints this command with all values. Pipe that output to"
+                    + " `raftkms join` instead to create the home and start the relay in one step. Both commands print"
+                    + " the next step: a `cluster relay admit` command, which allows the relay to connect.",
             "If the home already exists, the command updates only the CA certificates. The"
                     + " relay's key and relay.toml stay unchanged."
         },

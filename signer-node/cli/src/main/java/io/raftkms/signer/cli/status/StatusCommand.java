@@ -1,5 +1,6 @@
 package io.raftkms.signer.cli.status;
 
+import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.message.ExitCode;
 import io.raftkms.signer.admin.report.ClusterReport;
 import io.raftkms.signer.admin.report.ConfigurationPaths;
@@ -9,10 +10,14 @@ import io.raftkms.signer.cli.console.ExitHelp;
 import io.raftkms.signer.cli.console.ResultOption;
 import io.raftkms.signer.cli.options.ConfigurationOption;
 import io.raftkms.signer.config.Configuration;
+import io.raftkms.signer.config.RelayConfiguration;
+import io.raftkms.signer.operator.config.RelayFiles;
 import io.raftkms.signer.operator.connection.MemberConnection;
 import io.raftkms.signer.operator.host.Environment;
+import io.raftkms.signer.operator.relay.RelayStatus;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -23,7 +28,9 @@ import picocli.CommandLine.Mixin;
             "Show whether every chain signs, and what needs attention. Run this command on any running member.",
             "The first word is OK, DEGRADED or DOWN. Below it are only the problems, each with what to do. Similar"
                     + " problems are grouped, so that the output fits on one screen. With --json, every problem is"
-                    + " listed."
+                    + " listed.",
+            "On a relay's host, the command shows the relay, the members that it reaches, and its chains. On a host with"
+                    + " both a member and a relay, name the relay's relay.toml with -c."
         },
         exitCodeList = {
             ExitHelp.OK + "OK: every chain that should sign is signing, and nothing needs attention",
@@ -48,7 +55,13 @@ public final class StatusCommand extends BaseCommand {
     }
 
     @Override
-    public Integer call() {
+    public Integer call() throws MemberFaultException {
+        Optional<RelayConfiguration> relay = RelayFiles.meantBy(config.given(), environment);
+        if (relay.isPresent()) {
+            RelayStatus status = RelayStatus.of(relay.get());
+            result.print(status, out -> RelayStatusText.lines(status).forEach(out::println));
+            return status.exitCode().code();
+        }
         Configuration configuration = config.configuration();
         ClusterReport report;
         try (MemberConnection connection = new MemberConnection(configuration, environment.poller(), err())) {

@@ -2,14 +2,20 @@ package io.raftkms.signer.daemon.relay;
 
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.message.Remedy;
+import io.raftkms.consensus.names.HostPort;
 import io.raftkms.consensus.names.SocketAddressText;
 import io.raftkms.consensus.peer.MemberReply;
 import io.raftkms.consensus.peer.RelayChannel;
+import io.raftkms.consensus.reach.ConnectionDiagnosis;
+import io.raftkms.consensus.reach.ConnectionStage;
+import io.raftkms.consensus.reach.MemberPort;
 import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.consensus.tls.RelayIdentity;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.protocol.network.Network;
 import io.raftkms.signer.admin.api.AdminJson;
+import io.raftkms.signer.admin.api.RelayState;
 import io.raftkms.signer.admin.report.FromRelay;
 import io.raftkms.signer.admin.report.RelayChain;
 import io.raftkms.signer.admin.report.RelayKey;
@@ -32,6 +38,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -69,6 +76,9 @@ public final class KnownMembers implements RelayTargets, AutoCloseable {
     /** After its first answer from any member, the relay has this long to reach the others before it reports them. */
     static final Duration SETTLE = Duration.ofSeconds(5);
 
+    /** A member whose calls fail is probed at most this often. */
+    static final Duration PROBE_PAUSE = Duration.ofSeconds(5);
+
     private static final Duration ANSWER = Duration.ofSeconds(1);
     /** As for the links of members: half the round trip, and at least this much less. */
     private static final Duration NEARER_BY = Duration.ofMillis(5);
@@ -86,8 +96,10 @@ public final class KnownMembers implements RelayTargets, AutoCloseable {
     public static final Logger LOG = LoggerFactory.getLogger(KnownMembers.class);
 
     private final RelayConfiguration configuration;
+    private final RelayIdentity identity;
     private final SavedMembers saved;
     private final Function<SocketAddressText, RelayChannel> dial;
+    private final Probe probe;
     private final ScheduledExecutorService timer;
     private final LongSupplier nanoTime;
     private final Map<SocketAddressText, Contact> contacts = new LinkedHashMap<>();
@@ -110,6 +122,11 @@ public final class KnownMembers implements RelayTargets, AutoCloseable {
     private OptionalLong firstAnswerNanos = OptionalLong.empty();
     private boolean closed;
 
+    /** Finds out how far a connection gets. It returns at once, and its result never fails. */
+    interface Probe {
+        CompletableFuture<ConnectionDiagnosis> start(String from, MemberPort to);
+    }
+
     /**
      * @param dial opens the connection to a peer port
      * @param timer has one thread; not shut down here
@@ -117,13 +134,17 @@ public final class KnownMembers implements RelayTargets, AutoCloseable {
      */
     KnownMembers(
             RelayConfiguration configuration,
+            RelayIdentity identity,
             SavedMembers saved,
             Function<SocketAddressText, RelayChannel> dial,
+            Probe probe,
             ScheduledExecutorService timer,
             LongSupplier nanoTime) {
         this.configuration = configuration;
         this.saved = saved;
+        this.identity = identity;
         this.dial = dial;
+        this.probe = probe;
         this.timer = timer;
         this.nanoTime = nanoTime;
         this.voters =
@@ -237,12 +258,20 @@ public final class KnownMembers implements RelayTargets, AutoCloseable {
         ToRelay said = failure == null ? answer.getValue() : null;
         Optional<String> trouble =
                 failure != null ? Optional.of(RelayChannel.whyFailed(failure)) : Optional.ofNullable(said.refusal());
-        if (trouble.isPresent() && !trouble.equals(contact.trouble) && voters.contains(contact.address)) {
-            LOG.warn("member at {}: {}", contact.address, trouble.get());
-        } else if (trouble.isEmpty() && contact.said.isEmpty()) {
+        if (trouble.isEmpty() && contact.said.isEmpty()) {
             LOG.info("member {} at {} answers", said.member(), contact.address);
         }
         contact.trouble = trouble;
+        if (failure != null) {
+            diagnose(contact);
+        } else if (trouble.isPresent()) {
+            note(
+                    contact,
+                    new ConnectionDiagnosis(
+                            caller(), contact.port(), ConnectionStage.CERTIFICATE_REFUSED, trouble.get()));
+        } else {
+            contact.diagnosis = Optional.empty();
+        }
         contact.said = trouble.isEmpty() ? Optional.of(said) : Optional.empty();
         contact.keys = contact.said.stream()
                 .flatMap(usable -> usable.keys().stream())
@@ -265,6 +294,45 @@ public final class KnownMembers implements RelayTargets, AutoCloseable {
             learnWhoAsks();
         }
         askAfter(contact, failure == null && (said.hearsLeader() || trouble.isPresent()) ? PAUSE : SHORT_PAUSE);
+    }
+
+    /** A failed call does not show how far its connection got. Former members in relay.toml are not worth a probe. */
+    private void diagnose(Contact contact) {
+        long now = nanoTime.getAsLong();
+        boolean recent = contact.probedNanos.stream().anyMatch(last -> now - last < PROBE_PAUSE.toNanos());
+        if (!contact.probing && !recent && voters.contains(contact.address)) {
+            contact.probing = true;
+            contact.probedNanos = OptionalLong.of(now);
+            probe.start(caller(), contact.port()).thenAccept(seen -> probed(contact, seen));
+        }
+    }
+
+    private synchronized void probed(Contact contact, ConnectionDiagnosis seen) {
+        contact.probing = false;
+        if (!closed) {
+            contact.trouble.ifPresent(why -> note(contact, seen.afterFailedCall(why)));
+        }
+    }
+
+    private void note(Contact contact, ConnectionDiagnosis diagnosis) {
+        if (!contact.diagnosis.equals(Optional.of(diagnosis)) && voters.contains(contact.address)) {
+            LOG.warn("{}. To do: {}", diagnosis.sentence(), advice(diagnosis));
+        }
+        contact.diagnosis = Optional.of(diagnosis);
+    }
+
+    private String caller() {
+        return "relay " + identity.name();
+    }
+
+    /** While no member accepts a relay with its own key, the missing admission is by far the likeliest cause. */
+    private String advice(ConnectionDiagnosis diagnosis) {
+        return diagnosis.stage() == ConnectionStage.CERTIFICATE_REFUSED
+                        && identity.selfSigned()
+                        && contacts.values().stream()
+                                .noneMatch(contact -> contact.trouble.isEmpty() && contact.answers())
+                ? "if you have not revoked the relay, admit it on a member: " + identity.admittingCommand()
+                : diagnosis.advice(false).sentence();
     }
 
     private void learnWhoAsks() {
@@ -457,7 +525,8 @@ public final class KnownMembers implements RelayTargets, AutoCloseable {
     /** Why no vote of any chain would be signed now; empty if a member answers that has a leader. */
     synchronized Optional<Reason> whyNoCluster() {
         if (answering().findAny().isEmpty()) {
-            return Optional.of(ReasonCode.MEMBERS_UNREACHABLE.because(": " + String.join("; ", unreachable())));
+            return Optional.of(ReasonCode.MEMBERS_UNREACHABLE.because(
+                    ": " + failing().map(Contact::brief).collect(Collectors.joining("; "))));
         }
         return answering().anyMatch(contact -> contact.said.orElseThrow().hearsLeader())
                 ? Optional.empty()
@@ -472,7 +541,7 @@ public final class KnownMembers implements RelayTargets, AutoCloseable {
 
     /** What only the relay can know, one sentence each. */
     synchronized List<String> warnings() {
-        return warnings(unreachable());
+        return warnings(failing());
     }
 
     /**
@@ -481,12 +550,12 @@ public final class KnownMembers implements RelayTargets, AutoCloseable {
      */
     synchronized List<String> warningsForMembers() {
         boolean settled = firstAnswerNanos.stream().anyMatch(first -> nanoTime.getAsLong() - first >= SETTLE.toNanos());
-        return warnings(settled ? unreachable() : List.of());
+        return warnings(settled ? failing() : Stream.empty());
     }
 
-    private List<String> warnings(List<String> unreachable) {
+    private List<String> warnings(Stream<Contact> failing) {
         return Stream.concat(
-                        unreachable.stream().map(one -> "no answer from the member at " + one),
+                        failing.map(Contact::problem),
                         validators.stream()
                                 .flatMap(one -> whyNoKey(one).map(why -> why.sentence() + advice(one, why)).stream()))
                 .distinct()
@@ -501,11 +570,25 @@ public final class KnownMembers implements RelayTargets, AutoCloseable {
         return why.code() == ReasonCode.SEVERAL_KEYS ? CHOOSE_KEY : NEW_ID;
     }
 
-    private List<String> unreachable() {
+    private Stream<Contact> failing() {
+        return voters.stream().map(contacts::get).filter(contact -> contact != null && contact.trouble.isPresent());
+    }
+
+    /** The voters, as this relay sees them. */
+    synchronized List<RelayState.Member> states() {
         return voters.stream()
                 .map(contacts::get)
-                .filter(contact -> contact != null && contact.trouble.isPresent())
-                .map(contact -> contact.address + " (" + contact.trouble.orElseThrow() + ")")
+                .filter(Objects::nonNull)
+                .map(contact -> new RelayState.Member(
+                        contact.address.toString(),
+                        contact.answers() ? contact.member.name() : null,
+                        contact.answers()
+                                ? ConnectionStage.CONNECTED.name()
+                                : contact.diagnosis
+                                        .map(seen -> seen.stage().name())
+                                        .orElse(null),
+                        contact.trouble.isPresent() ? contact.problem() : null,
+                        contact.diagnosis.map(this::advice).orElse(null)))
                 .toList();
     }
 
@@ -535,6 +618,11 @@ public final class KnownMembers implements RelayTargets, AutoCloseable {
         private final Deque<Long> roundTrips = new ArrayDeque<>();
         private volatile Optional<ToRelay> said = Optional.empty();
         private Optional<String> trouble = Optional.empty();
+        /** Explains the trouble; empty until the first probe has ended. */
+        private Optional<ConnectionDiagnosis> diagnosis = Optional.empty();
+
+        private OptionalLong probedNanos = OptionalLong.empty();
+        private boolean probing;
         private Map<String, List<RelayKey>> keys = Map.of();
         /** From the certificate of the last answer. Another member may take over the address. */
         private MemberId member;
@@ -557,6 +645,26 @@ public final class KnownMembers implements RelayTargets, AutoCloseable {
         @Override
         public CompletableFuture<byte[]> sign(byte[] request, Duration deadline) {
             return channel.sign(request, deadline);
+        }
+
+        MemberPort port() {
+            return MemberPort.peerAt(new HostPort(address.host(), address.port()));
+        }
+
+        String brief() {
+            String said = trouble.orElseThrow();
+            return address + " ("
+                    + diagnosis
+                            .filter(seen -> !seen.detail().equals(said))
+                            .map(ConnectionDiagnosis::seen)
+                            .orElse(said)
+                    + ")";
+        }
+
+        String problem() {
+            return diagnosis
+                    .map(ConnectionDiagnosis::sentence)
+                    .orElseGet(() -> "no answer from the member at " + brief());
         }
 
         boolean leads() {

@@ -87,6 +87,8 @@ public final class RelayProcess implements AutoCloseable {
     /** Members drop a report that is too long, and one cause can give a warning for each of 200 chains. */
     private static final int MOST_WARNINGS = 20;
 
+    private static final Duration PROBE_STEP = Duration.ofSeconds(2);
+
     /** One thread, for timers and for the replies of members; no task on it may wait. */
     private final ScheduledExecutorService timer = DaemonThreads.timer("relay");
 
@@ -143,8 +145,10 @@ public final class RelayProcess implements AutoCloseable {
         tls.trust().keepIn(configuration.home().resolve(TrustFile.NAME));
         members = new KnownMembers(
                 configuration,
+                tls.identity(),
                 RelayStart.savedMembers(configuration, files),
                 address -> RelayChannel.open(new HostPort(address.host(), address.port()), tls, timer, timer),
+                (from, to) -> tls.probe().start(from, to, PROBE_STEP),
                 timer,
                 System::nanoTime);
         // One member can tell a relay who the voters are, so the list would add nothing to the certificates.
@@ -261,7 +265,16 @@ public final class RelayProcess implements AutoCloseable {
                 links.status().stream()
                         .map(link -> link.id() + ": " + link.state().name().toLowerCase(Locale.ROOT))
                         .toList(),
-                warnings(members.warnings()));
+                warnings(members.warnings()),
+                members.states(),
+                links.status().stream()
+                        .map(link -> new RelayState.Node(
+                                link.id().chainId(),
+                                link.id().validator(),
+                                link.state().text(),
+                                link.lastError().orElse(null)))
+                        .toList(),
+                readiness.obstacles());
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.raftkms.signer.daemon.relay;
 
+import io.raftkms.signer.admin.api.RelayState.Obstacle;
 import io.raftkms.signer.config.ValidatorSettings;
 import io.raftkms.signer.home.relay.RelayNodes;
 import io.raftkms.signer.signing.link.LastAnswers.Failure;
@@ -7,6 +8,7 @@ import io.raftkms.signer.signing.link.LinkSettings.LinkId;
 import io.raftkms.signer.signing.link.LinkStatus;
 import io.raftkms.signer.signing.reason.Reason;
 import io.raftkms.signer.signing.reason.ReasonCode;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -44,6 +46,15 @@ final class RelayReadiness {
         return members.whyNoCluster()
                 .or(() -> chains().values().stream().findFirst())
                 .or(() -> plans.get().problems().stream().findFirst().map(RelayNodes::because));
+    }
+
+    /** The reasons of the cluster and of all chains. */
+    List<Obstacle> obstacles() {
+        List<Obstacle> all = new ArrayList<>();
+        members.whyNoCluster()
+                .ifPresent(why -> all.add(new Obstacle(null, why.code().word(), why.sentence())));
+        chains().forEach((chain, why) -> all.add(new Obstacle(chain, why.code().word(), why.sentence())));
+        return all;
     }
 
     /** The chains that would not be signed for a reason of their own, in the order of the configuration. */

@@ -5,10 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.peer.MemberReply;
 import io.raftkms.consensus.peer.RelayChannel;
+import io.raftkms.consensus.reach.ConnectionDiagnosis;
+import io.raftkms.consensus.reach.ConnectionStage;
+import io.raftkms.consensus.tls.RelayIdentity;
 import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.protocol.network.Network;
 import io.raftkms.signer.ManualScheduler;
 import io.raftkms.signer.admin.api.AdminJson;
+import io.raftkms.signer.admin.api.RelayState;
 import io.raftkms.signer.admin.report.FromRelay;
 import io.raftkms.signer.admin.report.RelayChain;
 import io.raftkms.signer.admin.report.RelayKey;
@@ -27,6 +31,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -54,6 +59,7 @@ class KnownMembersTest {
     private final AtomicLong now = new AtomicLong();
     private final Map<String, Channel> channels = new TreeMap<>();
     private final List<List<RelayChain>> learnt = new ArrayList<>();
+    private final List<CompletableFuture<ConnectionStage>> probes = new ArrayList<>();
     private RelayConfiguration configuration;
     private KnownMembers members;
 
@@ -156,6 +162,46 @@ class KnownMembersTest {
 
         members.overtaken(members.inOrder(KEY.id()).get(0));
         assertThat(order()).containsExactly("b", "c", "a");
+    }
+
+    @Test
+    void probesAFailingMemberAtIntervalsAndForgetsTheDiagnosisWhenItAnswers() throws IOException {
+        start("", "a:1");
+        fail("a");
+        fail("a");
+        assertThat(members.states().get(0).stage()).isNull();
+        probes.get(0).complete(ConnectionStage.SILENT);
+        fail("a");
+        assertThat(probes).hasSize(1);
+        assertThat(members.states().get(0).stage()).isEqualTo("SILENT");
+        assertThat(members.warnings()).containsExactly(members.states().get(0).problem());
+
+        now.addAndGet(KnownMembers.PROBE_PAUSE.toNanos());
+        fail("a");
+        probes.get(1).complete(ConnectionStage.CONNECTED);
+        assertThat(members.states().get(0).stage()).isEqualTo("NOT_READY");
+
+        now.addAndGet(KnownMembers.PROBE_PAUSE.toNanos());
+        fail("a");
+        answer("a", 1, said(true, 1, List.of("a:1"), KEY));
+        probes.get(2).complete(ConnectionStage.REFUSED);
+        assertThat(members.states()).containsExactly(new RelayState.Member("a:1", "a", "CONNECTED", null, null));
+    }
+
+    @Test
+    void advisesAdmissionOnlyWhileNoMemberAcceptsTheRelay() throws IOException {
+        start("", "a:1", "b:1", "c:1");
+        answer("a", 1, ToRelay.refusing("a", "no"));
+        assertThat(members.states().get(0).stage()).isEqualTo("CERTIFICATE_REFUSED");
+        assertThat(members.states().get(0).next()).contains("cluster relay admit r --fingerprint abab");
+
+        answer("b", 1, said(true, 1, THREE, KEY));
+        assertThat(members.states().get(0).next()).doesNotContain("cluster relay admit");
+    }
+
+    private void fail(String member) {
+        timer.tick();
+        channels.get(member).asked.completeExceptionally(new IOException("away"));
     }
 
     @Test
@@ -364,8 +410,14 @@ class KnownMembersTest {
         configuration = ((ConfigurationReading.OfRelay) ConfigurationFile.readRelay(file)).configuration();
         members = new KnownMembers(
                 configuration,
+                new RelayIdentity("r", List.of(), Instant.MAX, "ab".repeat(32), true),
                 new SavedMembers(home.resolve("members.json"), Runnable::run),
                 address -> channels.compute(address.host(), (host, before) -> new Channel(host)),
+                (from, to) -> {
+                    CompletableFuture<ConnectionStage> stage = new CompletableFuture<>();
+                    probes.add(stage);
+                    return stage.thenApply(seen -> new ConnectionDiagnosis(from, to, seen, ""));
+                },
                 timer,
                 now::get);
         members.serve(configuration.validators());

@@ -2,6 +2,7 @@ package io.raftkms.signer.operator.homes;
 
 import io.raftkms.consensus.MemberSettings;
 import io.raftkms.consensus.names.HostPort;
+import io.raftkms.consensus.names.SocketAddressText;
 import io.raftkms.consensus.storage.SavedFile;
 import io.raftkms.signer.config.ClusterSettings;
 import io.raftkms.signer.config.Configuration;
@@ -18,6 +19,9 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -75,7 +79,7 @@ public final class FirstMembers {
 
     /** The address and role of a first member. */
     public static MemberPlan plan(Path ca, String name) throws IOException {
-        return plan(configuration(ca, name));
+        return plan(settings(ca, name).configuration());
     }
 
     private static MemberPlan plan(Configuration configuration) {
@@ -94,11 +98,20 @@ public final class FirstMembers {
     /**
      * Invites a first member. Every invitation for a name has the same member id, so a failed attempt can be repeated.
      *
+     * @param bind replaces the address on which the member listens, in this invitation only
+     * @param httpPort likewise
      * @throws IOException also if the member's raftkms.toml has errors
      */
-    public static Invitation invite(AuthorityDirectory authority, Path ca, String name, Duration validity)
+    public static Invitation invite(
+            AuthorityDirectory authority,
+            Path ca,
+            String name,
+            Optional<String> bind,
+            OptionalInt httpPort,
+            Duration validity)
             throws IOException {
-        Configuration configuration = configuration(ca, name);
+        Derived settings = listening(settings(ca, name), bind, httpPort);
+        Configuration configuration = settings.configuration();
         ClusterSettings cluster = configuration.cluster().orElseThrow();
         if (!cluster.id().equals(authority.authority().clusterId())) {
             throw new IOException(of(ca, name) + " belongs to another cluster, " + cluster.id());
@@ -110,6 +123,7 @@ public final class FirstMembers {
                 files.put(directory.relativize(file).toString(), Files.readAllBytes(file));
             }
         }
+        files.put(HomeLayout.CONFIGURATION, settings.text().getBytes(StandardCharsets.UTF_8));
         Map<String, String> keyFiles = new HashMap<>();
         Optional.ofNullable(files.remove(KEY_LIST)).stream()
                 .flatMap(list -> new String(list, StandardCharsets.UTF_8).lines())
@@ -124,12 +138,44 @@ public final class FirstMembers {
                 authority, plan(configuration), cluster.self().listener(), others, files, keyFiles, validity);
     }
 
-    private static Configuration configuration(Path ca, String name) throws IOException {
+    private static Derived listening(Derived settings, Optional<String> bind, OptionalInt httpPort) throws IOException {
+        String text = settings.text();
+        SocketAddressText before = settings.configuration().http().listen();
+        String bound = settings.configuration().cluster().orElseThrow().bindHost();
+        // HTTP on the member's own address cannot be bound behind NAT either.
+        SocketAddressText http = new SocketAddressText(
+                before.host().equals(bound) && !before.loopback() ? bind.orElse(bound) : before.host(),
+                httpPort.orElse(before.port()));
+        if (bind.isPresent()) {
+            text = with(text, "cluster", "bind", bind.get());
+        }
+        if (!http.equals(before)) {
+            text = with(text, "http", "listen", http.toString());
+        }
+        return Derived.of(text);
+    }
+
+    /** Sets a string that needs no escapes. In a file with an unusual layout, the result fails to parse. */
+    private static String with(String toml, String table, String key, String value) {
+        String line = "\n" + key + " = \"" + value + "\"";
+        Matcher header = Pattern.compile("(?m)^\\h*\\[" + table + "].*").matcher(toml);
+        if (!header.find()) {
+            return toml + "\n[" + table + "]" + line + "\n";
+        }
+        Matcher next = Pattern.compile("(?m)^\\h*\\[").matcher(toml);
+        int end = next.find(header.end()) ? next.start() : toml.length();
+        return toml.substring(0, header.end())
+                + line
+                + toml.substring(header.end(), end).replaceFirst("\n\\h*" + key + "\\h*=.*", "")
+                + toml.substring(end);
+    }
+
+    private static Derived settings(Path ca, String name) throws IOException {
         Path file = of(ca, name).resolve(HomeLayout.CONFIGURATION);
-        Configuration configuration = Derived.of(SavedFile.text(file)).configuration();
-        if (configuration.cluster().isEmpty()) {
+        Derived settings = Derived.of(SavedFile.text(file));
+        if (settings.configuration().cluster().isEmpty()) {
             throw new IOException(file + " has no [cluster] table");
         }
-        return configuration;
+        return settings;
     }
 }

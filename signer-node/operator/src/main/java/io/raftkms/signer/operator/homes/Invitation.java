@@ -122,7 +122,7 @@ public record Invitation(
         return plan().settings(listener);
     }
 
-    MemberPlan plan() {
+    public MemberPlan plan() {
         return new MemberPlan(
                 id(), host, raftPort, peerPort, Optional.ofNullable(bind), httpPort, Optional.ofNullable(site));
     }

@@ -14,11 +14,14 @@ import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * An invitation as text that survives a pipe, a terminal and a clipboard. Between a first and a last line, it has in
  * Base64: the format (one byte), the {@link Invitation} as JSON, and the SHA-256 of both. The hash detects damage; it
  * proves nothing about the sender.
+ *
+ * <p>An instance is the input of {@code join}, which may also be a {@link RelayInvitation}.
  *
  * <p>No failure quotes the input or has a cause, because the message of a parser could quote it.
  */
@@ -34,7 +37,13 @@ public final class InvitationText {
     /** The invitation of a recovery has the definitions of all chains. */
     private static final int MAX_BYTES = 8 * 1024 * 1024;
 
-    private InvitationText() {}
+    private final String text;
+    private final String source;
+
+    private InvitationText(String text, String source) {
+        this.text = text;
+        this.source = source;
+    }
 
     public static String of(Invitation invitation) {
         byte[] json = AdminJson.bytes(invitation);
@@ -68,8 +77,25 @@ public final class InvitationText {
      * @param source names the input in messages
      * @throws CommandException {@code INVITATION_UNUSABLE}
      */
-    public static Invitation read(InputStream in, String source) throws IOException {
-        String text = upToEnd(in, source);
+    public static InvitationText read(InputStream in, String source) throws IOException {
+        return new InvitationText(upToEnd(in, source), source);
+    }
+
+    /**
+     * Empty unless the input invites a relay.
+     *
+     * @throws CommandException {@code INVITATION_UNUSABLE}
+     */
+    public Optional<RelayInvitation> forRelay() {
+        try {
+            return text.contains("BEGIN " + LABEL) ? Optional.empty() : RelayInvitation.in(text);
+        } catch (IllegalArgumentException e) {
+            throw unusable(source + " contains " + e.getMessage());
+        }
+    }
+
+    /** @throws CommandException {@code INVITATION_UNUSABLE} unless the input invites a member */
+    public Invitation forMember() {
         byte[] all = lastBlock(text, source);
         byte[] content = {};
         byte[] json = {};
@@ -124,11 +150,22 @@ public final class InvitationText {
                 line.append((char) next);
             } else if (line.indexOf("-END " + LABEL) >= 0) {
                 break;
+            } else if (RelayInvitation.mayEndWith(line) && in.available() == 0 && invitesRelay(read)) {
+                break;
             } else {
                 line.setLength(0);
             }
         }
         return SavedText.lenientText(read.toByteArray());
+    }
+
+    /** A relay's invitation has no last line of its own, so it ends when it is complete and nothing else has arrived. */
+    private static boolean invitesRelay(ByteArrayOutputStream read) {
+        try {
+            return RelayInvitation.in(SavedText.lenientText(read.toByteArray())).isPresent();
+        } catch (IllegalArgumentException reportedLater) {
+            return true;
+        }
     }
 
     static byte[] sha256(byte[] content) {

@@ -104,13 +104,20 @@ public record MemberArgument(
                 + (usual ? "" : ":" + member.raftPort() + "," + member.peerPort());
     }
 
-    /** Whether the plan has this address, and everything else that the argument gives. */
+    /** Writes the argument that gives the member this plan, without the defaults. */
+    public static String of(MemberPlan plan, Optional<String> bind) {
+        return shortest(new MemberSettings.Member(plan.id(), plan.host(), plan.raftPort(), plan.peerPort()))
+                + bind.map(address -> "," + LISTEN + address).orElse("")
+                + (plan.httpPort() == MemberPlans.FIRST_HTTP_PORT ? "" : "," + HTTP + plan.httpPort())
+                + plan.site().map(place -> "," + SITE + place).orElse("")
+                + (plan.id().isWitness() ? "," + WITNESS : "");
+    }
+
+    /** Whether the plan agrees with all that other members know of this one. Only its own host knows where it listens. */
     public boolean describes(MemberPlan plan) {
         return host.equals(plan.host())
                 && raftPort == plan.raftPort()
                 && peerPort == plan.peerPort()
-                && (bind.isEmpty() || bind.equals(plan.bind()))
-                && httpPort.orElse(plan.httpPort()) == plan.httpPort()
                 && (site.isEmpty() || site.equals(plan.site()))
                 && (!witness || plan.id().isWitness());
     }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.NullMarked;
 /** Turns the {@code --member} arguments into a plan: it assigns ids, and ports that do not clash on one machine. */
 @NullMarked
 public final class MemberPlans {
-    private static final int FIRST_HTTP_PORT = 26680;
+    static final int FIRST_HTTP_PORT = 26680;
     private static final int NONCE_BYTES = 8;
 
     private final SecureRandom random;

@@ -8,6 +8,9 @@ import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.names.HostPort;
 import io.raftkms.consensus.names.SocketAddressText;
 import io.raftkms.consensus.peer.WelcomeOutcome;
+import io.raftkms.consensus.reach.ConnectionDiagnosis;
+import io.raftkms.consensus.reach.ConnectionStage;
+import io.raftkms.consensus.reach.MemberPort;
 import io.raftkms.signer.admin.api.AdminJson;
 import io.raftkms.signer.admin.api.Welcome;
 import java.util.ArrayList;
@@ -18,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -36,6 +40,7 @@ final class ClusterSurvey {
 
     private final Map<MemberId, Welcome> answers = new LinkedHashMap<>();
     private final List<String> problems = new ArrayList<>();
+    private final List<ConnectionDiagnosis> failures = new ArrayList<>();
     private boolean someTooOld;
 
     private ClusterSurvey() {}
@@ -72,7 +77,7 @@ final class ClusterSurvey {
                 problems.add(address + ": the cluster has not formed yet, or its members are changing");
             }
         } else if (outcome instanceof WelcomeOutcome.Failed failed) {
-            problems.add(address + ": " + failed.why());
+            failures.add(failed.diagnosis());
         } else {
             someTooOld = true;
             problems.add(address + ": it runs an older release");
@@ -115,6 +120,49 @@ final class ClusterSurvey {
     /** A first member needs no answer, since it may be the first to start. */
     void requireUnused(MemberId self) {
         requireUnused(self, answers.keySet());
+        answers.forEach((member, answer) -> {
+            if (!answer.members().isEmpty() && !answer.lists(self)) {
+                throw used(self, member);
+            }
+        });
+        requireAccepted(failures);
+    }
+
+    /**
+     * What was seen at these members' ports, and the likely causes. A port that is only closed is left out, because that
+     * is normal for a member that has not started yet or is being replaced.
+     */
+    List<String> warningsAbout(List<Member> members) {
+        return failuresOf(members).stream()
+                .filter(seen -> seen.stage() != ConnectionStage.REFUSED && seen.stage() != ConnectionStage.CLOSED)
+                .map(seen -> seen.sentence() + ". To do: " + seen.advice(false))
+                .toList();
+    }
+
+    private List<ConnectionDiagnosis> failuresOf(List<Member> members) {
+        return failures.stream()
+                .filter(seen -> members.stream()
+                        .anyMatch(member -> MemberPort.peerOf(member)
+                                .address()
+                                .equals(seen.to().address())))
+                .toList();
+    }
+
+    private static void requireAccepted(List<ConnectionDiagnosis> seen) {
+        List<String> refusals = seen.stream()
+                .filter(one -> one.stage() == ConnectionStage.CERTIFICATE_REFUSED)
+                .map(ConnectionDiagnosis::sentence)
+                .toList();
+        if (!refusals.isEmpty()) {
+            throw new CommandException(
+                    MessageCode.INVITATION_UNUSABLE,
+                    "the cluster refuses the invitation's certificate. Nothing was written\n"
+                            + String.join("\n", refusals),
+                    "the invited member was probably removed or replaced, or has used a newer certificate. Then run `"
+                            + Remedy.named("cluster invite") + "` with a new name, as NAME=HOST. If that member has"
+                            + " never run, check the clocks of the refusing host and of the machine with the CA, and"
+                            + " check that you used the current CA. The refusing member's log has the reason.");
+        }
     }
 
     private void requireUnused(MemberId self, Set<MemberId> believed) {
@@ -146,6 +194,7 @@ final class ClusterSurvey {
         }
         List<Member> current = membersOf(answerOf(like));
         current.forEach(member -> requireNoClash(self, member));
+        requireAccepted(failuresOf(current));
         List<Member> listed = new ArrayList<>();
         Stream.concat(current.stream().filter(this::answered), current.stream()).forEachOrdered(member -> {
             if (!sharePort(member, self) && listed.stream().noneMatch(other -> sharePort(member, other))) {
@@ -205,6 +254,7 @@ final class ClusterSurvey {
                             + "` again, and name a current member with --via.");
         }
         if (confirmed.isEmpty()) {
+            requireAccepted(failures);
             throw noMajority();
         }
         return confirmed.get(0);
@@ -220,15 +270,24 @@ final class ClusterSurvey {
 
     private CommandException noMajority() {
         String detail = "the new member needs the same answer from a majority of the cluster's voters"
-                + (problems.isEmpty() ? "" : ". " + String.join("; ", problems));
+                + Stream.concat(problems.stream(), failures.stream().map(ConnectionDiagnosis::sentence))
+                        .map(line -> "\n" + line)
+                        .collect(Collectors.joining());
+        String causes = failures.stream()
+                .collect(Collectors.toMap(
+                        ConnectionDiagnosis::stage, seen -> seen, (first, same) -> first, TreeMap::new))
+                .values()
+                .stream()
+                .map(seen -> "For " + seen.to() + ": " + seen.advice(false) + ". ")
+                .collect(Collectors.joining());
         return someTooOld
                 ? new CommandException(MessageCode.MEMBER_TOO_OLD, detail)
                 : new CommandException(
                         MessageCode.GROUP_NO_ANSWER,
                         detail,
-                        "check that the members run, and that their firewalls let this host reach their peer ports."
-                                + " If all these addresses are outdated, run `" + Remedy.named("cluster invite")
-                                + "` again, and name a current member with --via.");
+                        causes
+                                + "A new member can join only after all first members have started. If all these addresses are outdated, run `"
+                                + Remedy.named("cluster invite") + "` again, and name a current member with --via.");
     }
 
     /** One member alone cannot lock another member out of the new one. */

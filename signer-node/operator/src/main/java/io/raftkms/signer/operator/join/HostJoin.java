@@ -2,10 +2,13 @@ package io.raftkms.signer.operator.join;
 
 import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.MemberSettings.Member;
+import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Placeholder;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.names.HostPort;
+import io.raftkms.consensus.names.SocketAddressText;
 import io.raftkms.consensus.peer.WelcomeCalls;
 import io.raftkms.consensus.ratis.PortBinding;
 import io.raftkms.consensus.storage.SavedFile;
@@ -26,6 +29,7 @@ import io.raftkms.signer.operator.homes.Invitation;
 import io.raftkms.signer.operator.homes.InvitedHome;
 import io.raftkms.signer.operator.host.Environment;
 import io.raftkms.signer.operator.host.RootCommand;
+import io.raftkms.signer.operator.init.MemberArgument;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -41,6 +45,8 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public final class HostJoin {
     private static final Duration ANSWER = Duration.ofSeconds(10);
+
+    private static final String EVERY_ADDRESS = "0.0.0.0";
 
     private final Invitation invitation;
     private final Path home;
@@ -73,7 +79,7 @@ public final class HostJoin {
                     warnings);
             warnings.forEach(warning -> err.println("warning: " + warning));
             err.flush();
-            service.ifPresent(unit -> unit.start(start, environment.poller(), () -> answers(configuration)));
+            service.ifPresent(unit -> unit.start(start, environment.poller(), "member", () -> answers(configuration)));
             joined.accept(report, configuration.cluster().orElseThrow().self());
             place.finish();
         }
@@ -108,17 +114,23 @@ public final class HostJoin {
                     "check the clocks of this host and of the machine with the CA, and create a new invitation.");
         }
         ClusterSurvey survey = ask(tls);
+        Optional<Member> answered = Optional.empty();
         if (invitation.forFirstMember()) {
             survey.requireUnused(invitation.id());
         } else {
             ClusterSurvey.Found found = survey.forNewMember(invitation.self());
             made.configure(found.members(), found.like(), found.welcome(), found.revoked());
             predecessor = found.predecessor();
+            answered = Optional.of(found.like());
             if (!invitation.listener() && !invitation.id().isWitness()) {
                 found.ownSettings().forEach(table -> warnings.add(notCopied(table)));
             }
         }
-        checkPorts(configuration(draft).cluster().orElseThrow(), starts);
+        ClusterSettings cluster = configuration(draft).cluster().orElseThrow();
+        checkPorts(cluster, starts, answered);
+        warnings.addAll(survey.warningsAbout(cluster.members().stream()
+                .filter(other -> !other.equals(cluster.self()))
+                .toList()));
         hostFingerprint(draft);
     }
 
@@ -146,30 +158,56 @@ public final class HostJoin {
                         + home.resolve(HomeLayout.CONFIGURATION) + ", and restart this member";
     }
 
-    /** Finds an invitation that went to the wrong host. A home that is not started here may be meant for a container. */
-    private void checkPorts(ClusterSettings cluster, boolean starts) {
+    /**
+     * Finds an invitation that went to the wrong host. A home that is not started here may be meant for a container.
+     *
+     * @param answered a current member; empty for a first member
+     */
+    private void checkPorts(ClusterSettings cluster, boolean starts, Optional<Member> answered) {
         Member self = cluster.self();
         try {
             new PortBinding("Raft", cluster.bindHost(), self.raftPort()).requireFree(false);
             new PortBinding("peer", cluster.bindHost(), self.peerPort()).requireFree(false);
         } catch (MemberFaultException e) {
+            String ports = "port " + self.raftPort() + " or " + self.peerPort();
             boolean inUse = e.fault() == MessageCode.PORT_IN_USE;
+            boolean elsewhere = !inUse && !SocketAddressText.isEveryAddress(cluster.bindHost());
             String detail = inUse
-                    ? "another process uses port " + self.raftPort() + " or " + self.peerPort() + " on "
-                            + cluster.bindHost()
-                    : "member " + self.id().name() + " listens on " + cluster.bindHost()
-                            + ", which is not an address of this host";
-            if (starts) {
-                throw new CommandException(
-                        e.fault(),
-                        detail,
-                        inUse
-                                ? "stop that process, or give the member other ports."
-                                : "check that this is the right host. Behind NAT, append ,listen=0.0.0.0 to the"
-                                        + " member's address.");
+                    ? "another process uses " + ports + " on " + cluster.bindHost()
+                    : "member " + self.id().name() + " cannot listen on " + cluster.bindHost() + ", " + ports
+                            + (elsewhere ? ". That is probably not an address of this host" : "");
+            if (!starts) {
+                warnings.add(detail
+                        + (elsewhere
+                                ? ". Behind NAT, set bind = \"" + EVERY_ADDRESS + "\" under [cluster] in "
+                                        + home.resolve(HomeLayout.CONFIGURATION)
+                                : ""));
+                return;
             }
-            warnings.add(detail);
+            throw new CommandException(e.fault(), detail, elsewhere ? behindNat(answered) : otherPorts(inUse));
         }
+    }
+
+    private Advice behindNat(Optional<Member> answered) {
+        Remedy invite = Remedy.local("cluster invite")
+                .with(MemberArgument.of(invitation.plan(), Optional.of(EVERY_ADDRESS)), "--ca", Placeholder.DIR)
+                .withIf(answered.isPresent() && invitation.listener(), "--listener")
+                .with(answered.map(member -> List.of("--via", HostPort.of(member.host(), member.peerPort())))
+                        .orElse(List.of()));
+        return Advice.of(
+                "check that this is the right host. If it is behind NAT, forward both ports to it. Then join with the"
+                        + " output of this command, where DIR is the CA's directory: ",
+                invite);
+    }
+
+    /** The other first members have this member's ports in their files, so an invitation cannot change them. */
+    private Advice otherPorts(boolean inUse) {
+        return Advice.of(
+                inUse ? "stop that process. Or " : "",
+                invitation.forFirstMember()
+                        ? "create the cluster again with `" + Remedy.named("cluster init") + "`, and"
+                        : "create a new invitation, and",
+                " give the member free ports above 1023.");
     }
 
     /** Reads the configuration in a directory, as the member will read it in its home. */

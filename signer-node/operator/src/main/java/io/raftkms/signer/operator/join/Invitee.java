@@ -1,5 +1,6 @@
 package io.raftkms.signer.operator.join;
 
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.names.HostPort;
 import io.raftkms.signer.operator.homes.AuthorityDirectory;
 import io.raftkms.signer.operator.homes.ClusterHomes.MemberPlan;
@@ -17,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 
@@ -32,15 +34,28 @@ public record Invitee(String member, boolean listener, List<String> via) {
     public Invitation invite(Path ca, Duration validity, Environment environment, Consumer<String> warn)
             throws IOException, UnusableMaterialException {
         AuthorityDirectory issuer = AuthorityDirectory.open(ca, environment.clock(), environment.random());
-        Optional<String> first = firstMember(ca);
-        if (first.isPresent()) {
+        List<String> names = FirstMembers.names(ca);
+        if (!member.contains("=")) {
             require(
-                    !listener && via.isEmpty(),
-                    first.get() + " is one of the first members, so --listener and --via do not apply. To invite a new"
-                            + " member, use a new name");
-            return FirstMembers.invite(issuer, ca, first.get(), validity);
+                    names.contains(member),
+                    "give the new member as NAME=HOST"
+                            + (names.isEmpty() ? "" : ", or name a first member: " + String.join(", ", names)));
+            requireNoOptions(member);
+            return FirstMembers.invite(issuer, ca, member, Optional.empty(), OptionalInt.empty(), validity);
         }
         MemberArgument argument = MemberArgument.parse(member);
+        String name = argument.name();
+        if (names.contains(name)) {
+            MemberPlan first = FirstMembers.plan(ca, name);
+            if (argument.describes(first)) {
+                requireNoOptions(name);
+                return FirstMembers.invite(issuer, ca, name, argument.bind(), argument.httpPort(), validity);
+            }
+            warn.accept("warning: the cluster was created with " + MemberArgument.of(first, first.bind())
+                    + ", so this invitation is for another member, which can join only a running cluster. To change the"
+                    + " address or role of a first member before the first start, run `" + Remedy.named("cluster init")
+                    + "` again.");
+        }
         require(!(listener && argument.witness()), "a witness has a Raft vote, so it cannot be a --listener");
         List<Address> known = KnownAddresses.read(ca, issuer.authority().clusterId());
         List<HostPort> contacts = via.isEmpty()
@@ -63,20 +78,11 @@ public record Invitee(String member, boolean listener, List<String> via) {
         return invitation;
     }
 
-    /** The argument means a first member if it is only the name, or repeats what that member was created with. */
-    private Optional<String> firstMember(Path ca) throws IOException {
-        List<String> names = FirstMembers.names(ca);
-        if (!member.contains("=")) {
-            require(
-                    names.contains(member),
-                    "give the new member as NAME=HOST"
-                            + (names.isEmpty() ? "" : ", or name a first member: " + String.join(", ", names)));
-            return Optional.of(member);
-        }
-        MemberArgument argument = MemberArgument.parse(member);
-        return names.contains(argument.name()) && argument.describes(FirstMembers.plan(ca, argument.name()))
-                ? Optional.of(argument.name())
-                : Optional.empty();
+    private void requireNoOptions(String first) {
+        require(
+                !listener && via.isEmpty(),
+                first + " is one of the first members, so --listener and --via do not apply. To invite a new member,"
+                        + " use a new name");
     }
 
     private static void require(boolean holds, String otherwise) {

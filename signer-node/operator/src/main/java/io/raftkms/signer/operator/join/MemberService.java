@@ -15,10 +15,10 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /**
- * The systemd unit that runs a member.
+ * The systemd unit that runs a member or a relay.
  *
  * @param systemctl the command that controls systemd
- * @param limit how long the member may take to answer
+ * @param limit how long the process may take to answer
  */
 public record MemberService(String unit, List<String> systemctl, Duration limit) {
     /** A JVM on a busy host needs most of this. */
@@ -41,12 +41,13 @@ public record MemberService(String unit, List<String> systemctl, Duration limit)
     }
 
     /**
-     * Enables and starts the unit. systemd reports success as soon as the process exists, so this also waits for the
-     * member.
+     * Enables and starts the unit. systemd reports success as soon as the process exists, so this also waits for an
+     * answer. A unit that is active is not restarted.
      *
-     * @throws CommandException {@code MEMBER_NOT_RUNNING} if the member exits or does not answer
+     * @param role "member" or "relay"
+     * @throws CommandException {@code MEMBER_NOT_RUNNING} if the process exits or does not answer
      */
-    void start(RootCommand prepared, Poller poller, BooleanSupplier answers) {
+    void start(RootCommand prepared, Poller poller, String role, BooleanSupplier answers) {
         try {
             if (prepared.run() != 0) {
                 throw notRunning("systemctl failed");
@@ -54,10 +55,10 @@ public record MemberService(String unit, List<String> systemctl, Duration limit)
             Poller.Wait wait = poller.start(limit);
             while (!answers.getAsBoolean()) {
                 if (hasFailed()) {
-                    throw notRunning("the member exited");
+                    throw notRunning("the " + role + " exited");
                 }
                 if (!wait.again()) {
-                    throw notRunning("the member did not answer within " + limit.toSeconds() + " s");
+                    throw notRunning("the " + role + " did not answer within " + limit.toSeconds() + " s");
                 }
             }
         } catch (IOException e) {
@@ -87,6 +88,7 @@ public record MemberService(String unit, List<String> systemctl, Duration limit)
         return new CommandException(
                 MessageCode.MEMBER_NOT_RUNNING,
                 "the home is complete, but the service " + unit + " did not start: " + why,
-                "find the cause with `sudo journalctl -u " + unit + "`. Fix it, and run this command again.");
+                "find the cause with `sudo journalctl -u " + unit
+                        + "`. If the service still runs from an earlier home, restart it. Then run this command again.");
     }
 }

@@ -87,7 +87,8 @@ public record RelaySetup(
         throw new CommandException(MessageCode.RELAY_CA_NOT_FOUND, String.join("; ", reasons));
     }
 
-    private Result create(SecureRandom random) throws IOException {
+    /** @throws FileAlreadyExistsException if the directory exists and is not empty */
+    public Result create(SecureRandom random) throws IOException {
         if (dryRun) {
             requireEmpty(home);
             return new Result(relay, home.toString(), null, true, false, true, null);

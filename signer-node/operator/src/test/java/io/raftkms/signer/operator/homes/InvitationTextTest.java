@@ -48,7 +48,8 @@ class InvitationTextTest {
     void readsNothingAfterTheLastLine() throws IOException {
         InputStream terminal = new ByteArrayInputStream(bytes(TEXT + "next"));
 
-        assertThat(InvitationText.read(terminal, "the terminal").member()).isEqualTo(INVITATION.member());
+        assertThat(InvitationText.read(terminal, "the terminal").forMember().member())
+                .isEqualTo(INVITATION.member());
         assertThat(terminal.readAllBytes()).isEqualTo(bytes("next"));
     }
 
@@ -97,7 +98,8 @@ class InvitationTextTest {
     }
 
     private static Invitation read(String text) throws IOException {
-        return InvitationText.read(new ByteArrayInputStream(bytes(text)), "the input");
+        return InvitationText.read(new ByteArrayInputStream(bytes(text)), "the input")
+                .forMember();
     }
 
     private static byte[] bytes(String text) {

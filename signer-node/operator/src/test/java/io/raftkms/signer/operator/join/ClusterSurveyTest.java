@@ -9,6 +9,9 @@ import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.names.HostPort;
 import io.raftkms.consensus.peer.WelcomeOutcome;
+import io.raftkms.consensus.reach.ConnectionDiagnosis;
+import io.raftkms.consensus.reach.ConnectionStage;
+import io.raftkms.consensus.reach.MemberPort;
 import io.raftkms.signer.admin.api.AdminJson;
 import io.raftkms.signer.admin.api.Welcome;
 import java.util.HashMap;
@@ -126,8 +129,59 @@ class ClusterSurveyTest {
         assertThat(found.revoked()).containsExactly("0a");
     }
 
+    @Test
+    void firstMemberJoinsUnlessAMemberOfItsCaRefusesIt() {
+        for (ConnectionStage stage : ConnectionStage.values()) {
+            hosts.put(port(B), failed(port(B), stage));
+            ClusterSurvey survey = survey(B, C);
+            if (stage == ConnectionStage.CERTIFICATE_REFUSED) {
+                assertFails(() -> survey.requireUnused(A.id()), MessageCode.INVITATION_UNUSABLE);
+            } else {
+                survey.requireUnused(A.id());
+            }
+        }
+    }
+
+    @Test
+    void firstMemberThatTheFormedClusterDoesNotListIsRefused() {
+        answer(List.of(B, C, D), B);
+
+        assertFails(() -> survey(B).requireUnused(A.id()), MessageCode.HELLO_BEGUN_ANEW);
+    }
+
+    @Test
+    void newMemberIsStoppedByTheRefusalOfACurrentMemberButNotOfAFormerOne() {
+        hosts.put(port(C), failed(port(C), ConnectionStage.CERTIFICATE_REFUSED));
+        assertRefused(survey(A, C), NEW, MessageCode.INVITATION_UNUSABLE);
+
+        answer(List.of(A, B, C), A, B);
+        assertRefused(survey(A, C), NEW, MessageCode.INVITATION_UNUSABLE);
+
+        answer(List.of(A, B, D), A, B);
+        assertThat(survey(A, C).forNewMember(NEW).members()).containsExactly(A, B, D, NEW);
+    }
+
+    @Test
+    void warnsOfAnEarlierClusterButNotOfAMemberThatHasNotStarted() {
+        WelcomeOutcome.Failed earlier = failed(port(B), ConnectionStage.OTHER_CLUSTER);
+        hosts.put(port(B), earlier);
+
+        assertThat(survey(B, C).warningsAbout(List.of(B, C)))
+                .singleElement()
+                .asString()
+                .startsWith(earlier.diagnosis().sentence());
+    }
+
+    private static WelcomeOutcome.Failed failed(HostPort port, ConnectionStage stage) {
+        return new WelcomeOutcome.Failed(new ConnectionDiagnosis("this host", MemberPort.peerAt(port), stage, ""));
+    }
+
     private static void assertRefused(ClusterSurvey survey, Member self, MessageCode code) {
-        assertThatThrownBy(() -> survey.forNewMember(self))
+        assertFails(() -> survey.forNewMember(self), code);
+    }
+
+    private static void assertFails(Runnable step, MessageCode code) {
+        assertThatThrownBy(step::run)
                 .isInstanceOfSatisfying(
                         CommandException.class,
                         refusal -> assertThat(refusal.failures().get(0).code()).isEqualTo(code));
@@ -137,7 +191,7 @@ class ClusterSurveyTest {
         return ClusterSurvey.of(
                 Stream.of(contacts).map(ClusterSurveyTest::port).toList(),
                 port -> CompletableFuture.completedFuture(
-                        hosts.getOrDefault(port, new WelcomeOutcome.Failed("no answer"))));
+                        hosts.getOrDefault(port, failed(port, ConnectionStage.REFUSED))));
     }
 
     private void answer(List<Member> membership, Member... answering) {

@@ -42,7 +42,7 @@ class MemberServiceTest {
 
     private static void start(MemberService service, BooleanSupplier answers) throws IOException {
         try (RootCommand prepared = service.prepareStart()) {
-            service.start(prepared, Poller.SYSTEM, answers);
+            service.start(prepared, Poller.SYSTEM, "member", answers);
         }
     }
 

@@ -18,7 +18,9 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Clock;
 import java.time.Duration;
+import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -185,6 +187,48 @@ class JoinCommandTest {
     }
 
     @Test
+    void adviceForAFirstMemberBehindNatKeepsItAFirstMember() throws Exception {
+        String behindNat = members.replaceFirst("127.0.0.1", BehindNat.ADDRESS);
+        works("cluster init --invite --out n" + behindNat);
+        Files.writeString(at("invitation"), works("cluster invite a --ca n/ca"));
+        String member = invitation().member();
+
+        String advised = BehindNat.advice(at("invitation"), Clock.fixed(CommandRun.NOW, ZoneOffset.UTC), "n/ca");
+        Files.writeString(at("invitation"), works(advised));
+        JsonNode joined = new ObjectMapper().readTree(works("join invitation --home a --json"));
+
+        assertThat(joined.path("first").asBoolean()).isTrue();
+        assertThat(joined.path("member").asText()).startsWith(member + "=" + BehindNat.ADDRESS);
+        assertThat(joined.path("warnings")).isEmpty();
+        assertThat(at("a/raftkms.toml")).content().contains("bind = \"0.0.0.0\"", "site = \"fra\"");
+    }
+
+    @Test
+    void firstMemberMayListenElsewhereButNotMove() throws Exception {
+        works("cluster init --invite --out l" + members.replace(",site=fra", ",listen=127.0.0.2"));
+        Files.writeString(
+                at("invitation"), works("cluster invite a=" + address(0) + ",listen=127.0.0.1,http=9000 --ca l/ca"));
+        assertThat(invitation().forFirstMember()).isTrue();
+        assertThat(invitation().bind()).isEqualTo("127.0.0.1");
+        assertThat(invitation().httpPort()).isEqualTo(9000);
+
+        assertThat(CommandRun.line(directory, "cluster invite a=" + address(3) + " --ca l/ca")
+                        .err())
+                .startsWith("warning:");
+    }
+
+    @Test
+    void relayThatReachesNoMemberLeavesNothing() throws Exception {
+        Files.writeString(
+                at("invitation"),
+                "raftkms relay init r --member 127.0.0.1:" + ports.get(1) + " --ca-fingerprint AB" + ":AB".repeat(31));
+
+        refused("join invitation --home r", MessageCode.RELAY_CA_NOT_FOUND);
+
+        assertThat(at("r")).doesNotExist();
+    }
+
+    @Test
     void laterInvitationsKnowEarlierOnes() throws Exception {
         invite("d=" + address(3));
         invite("e=" + address(1) + " --listener");
@@ -238,7 +282,7 @@ class JoinCommandTest {
 
     private Invitation invitation() throws IOException {
         try (InputStream in = Files.newInputStream(at("invitation"))) {
-            return InvitationText.read(in, "the file");
+            return InvitationText.read(in, "the file").forMember();
         }
     }
 

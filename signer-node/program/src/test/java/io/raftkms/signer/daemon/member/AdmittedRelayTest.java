@@ -3,8 +3,11 @@ package io.raftkms.signer.daemon.member;
 import static io.raftkms.signer.daemon.member.StatusScene.soon;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.ledger.Command;
+import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.storage.DataDirectory;
 import io.raftkms.signer.admin.api.ChainDefinition;
 import io.raftkms.signer.admin.api.ChainDefinition.RelayNode;
@@ -19,6 +22,7 @@ import io.raftkms.signer.config.RelayConfiguration;
 import io.raftkms.signer.daemon.member.StatusScene.Run;
 import io.raftkms.signer.daemon.relay.RelayProcess;
 import io.raftkms.signer.home.definitions.AcceptedDefinitions;
+import io.raftkms.signer.program.CommandRun;
 import io.raftkms.signer.simulator.ChainDriver;
 import java.io.IOException;
 import java.io.InputStream;
@@ -96,8 +100,10 @@ class AdmittedRelayTest {
 
         ChainDefinition chain = defineFor("host");
         soon().until(() -> savedChains().contains(DEFINED));
-        soon().untilAsserted(() ->
-                assertThat(state()).as("a prepared chain").isEqualTo(new RelayState(null, List.of(), List.of())));
+        soon().untilAsserted(() -> assertThat(state())
+                .as("a prepared chain")
+                .extracting(RelayState::notReady, RelayState::links, RelayState::warnings)
+                .containsExactly(null, List.of(), List.of()));
         enrol(DEFINED);
         nodes.start();
         assertSigns();
@@ -121,6 +127,55 @@ class AdmittedRelayTest {
         DataDirectory data = new DataDirectory(scene.configuration("c").dataDirectory());
         soon().until(() ->
                 AcceptedDefinitions.read(data).relay("host").orElseThrow().removed());
+    }
+
+    @Test
+    void relayJoinsWithItsInvitationAndItsHostShowsEachStep() throws Exception {
+        start("");
+        Path invitation = directory.resolve("invitation");
+        String text = scene.works("cluster relay invite host" + on("b"));
+        Files.writeString(invitation, text);
+
+        String admit = printed(scene.works("join invitation --home r"), "cluster relay admit");
+        assertThat(relayStatus(15).path("running").asBoolean()).isFalse();
+        refused("chain list -c r/relay.toml", 10, "relay");
+        CommandRun forMembers = CommandRun.in(directory.resolve("r"), "chain", "list");
+        assertThat(forMembers.exitCode()).isEqualTo(11);
+        assertThat(forMembers.err()).contains("raftkms status").doesNotContain("init");
+
+        startRelay("r");
+        String settings = Files.readString(configuration.file());
+        Files.writeString(invitation, scene.works("cluster relay invite host --json" + on("b")));
+        JsonNode again = new ObjectMapper().readTree(scene.works("join invitation --home r --json"));
+        assertThat(again.path("created").asBoolean()).isFalse();
+        assertThat(again.path("start").isTextual()).isFalse();
+        assertThat(again.path("next").asText()).isEqualTo("raftkms " + admit);
+        for (String other : List.of(
+                text.replace("init host", "init other"),
+                text.replaceFirst("fingerprint \\S+", "fingerprint 00" + ":00".repeat(31)))) {
+            Files.writeString(invitation, other);
+            refused("join invitation --home r", 11, MessageCode.FILE_EXISTS.code());
+        }
+        Files.writeString(invitation, text);
+        refused("join invitation --home m/a", 11, MessageCode.FILE_EXISTS.code());
+        assertThat(configuration.file()).hasContent(settings);
+
+        soon().until(() -> relayStatus(25).path("admitted").isBoolean());
+        scene.works(printed(scene.run("status -c r").out(), "cluster relay admit") + on("a"));
+        defineFor("host");
+        soon().untilAsserted(() ->
+                assertThat(relayStatus(0).findValuesAsText("state")).containsExactly("inactive"));
+        enrol(DEFINED);
+        nodes.start();
+        assertSigns();
+        soon().untilAsserted(() ->
+                assertThat(relayStatus(0).findValuesAsText("connected")).containsExactly("true"));
+    }
+
+    private JsonNode relayStatus(int exitCode) throws IOException {
+        CommandRun run = CommandRun.in(directory.resolve("r"), "status", "--json");
+        assertThat(run.exitCode()).as(run.out() + run.err()).isEqualTo(exitCode);
+        return new ObjectMapper().readTree(run.out());
     }
 
     private void mistakeInAnotherTableStopsNothing() throws Exception {

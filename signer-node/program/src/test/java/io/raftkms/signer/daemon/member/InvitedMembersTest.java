@@ -8,6 +8,7 @@ import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings;
 import io.raftkms.consensus.cluster.FreePorts;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.signer.cli.join.BehindNat;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.config.ConfigurationFile;
 import io.raftkms.signer.config.ConfigurationReading;
@@ -78,6 +79,12 @@ class InvitedMembersTest {
         awaitMembers(3);
         refused("join d.txt --home d2", MessageCode.HELLO_BEGUN_ANEW, "d2");
 
+        // The invitation of the replaced first member is dead, even if it is printed again.
+        invite("c", "c");
+        Awaitility.await()
+                .atMost(PATIENCE)
+                .untilAsserted(() -> refused("join c.txt --home c2", MessageCode.INVITATION_UNUSABLE, "c2"));
+
         // Of the members that the CA knows, only one is left.
         Files.writeString(
                 directory.resolve("admin/ca/members.txt"),
@@ -88,6 +95,14 @@ class InvitedMembersTest {
         assertThat(names("w")).containsExactlyInAnyOrder("a", "b", "d", "w");
         assertThat(configuration("w").isWitness()).isTrue();
         assertThat(configuration("w").cluster().orElseThrow().site()).contains("ams");
+
+        invite("n", "n=" + address(ports, 3).replace("127.0.0.1", BehindNat.ADDRESS) + ",site=ams --listener");
+        Path invitation = directory.resolve("n.txt");
+        Files.writeString(invitation, works(BehindNat.advice(invitation, Clock.systemUTC(), "admin/ca")));
+        works("join n.txt --home n");
+        assertThat(configuration("n").cluster().orElseThrow().bindHost()).isEqualTo("0.0.0.0");
+        assertThat(configuration("n").cluster().orElseThrow().self().listener()).isTrue();
+        assertThat(configuration("n").cluster().orElseThrow().site()).contains("ams");
     }
 
     private static String address(List<Integer> ports, int member) {

@@ -169,7 +169,8 @@ class SavedFormsTest {
                         invitation,
                         PASTED,
                         file -> AdminJson.text(
-                                InvitationText.read(new ByteArrayInputStream(Files.readAllBytes(file)), "it"))),
+                                InvitationText.read(new ByteArrayInputStream(Files.readAllBytes(file)), "it")
+                                        .forMember())),
                 new Kind(
                         "bundle",
                         "bundle.json",

@@ -114,7 +114,7 @@ class CarryOverTest {
         works(RECOVER + "new --invite --survivor old/b --fenced b=retired-by-ops");
         Files.writeString(at("invitation"), works("cluster invite b --ca new/ca"));
         try (InputStream in = Files.newInputStream(at("invitation"))) {
-            assertThat(InvitationText.read(in, "the file").files().keySet())
+            assertThat(InvitationText.read(in, "the file").forMember().files().keySet())
                     .contains("recovery.json", "origin.json")
                     .noneMatch(file -> file.contains("consensus"));
         }

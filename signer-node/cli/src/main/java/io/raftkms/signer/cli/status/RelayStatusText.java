@@ -1,0 +1,59 @@
+package io.raftkms.signer.cli.status;
+
+import io.raftkms.signer.operator.relay.RelayStatus;
+import io.raftkms.signer.operator.relay.RelayStatus.Chain;
+import io.raftkms.signer.operator.relay.RelayStatus.Problem;
+import io.raftkms.signer.operator.text.Table;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.NullMarked;
+
+/** The text of {@code status} on a relay's host. Problems with the same advice share it. */
+@NullMarked
+final class RelayStatusText {
+    private RelayStatusText() {}
+
+    static List<String> lines(RelayStatus status) {
+        List<String> lines = new ArrayList<>(List.of(status.headline()));
+        if (!status.members().isEmpty()) {
+            lines.add(members(status));
+        }
+        Map<String, List<Problem>> byAdvice = status.problems().stream()
+                .collect(Collectors.groupingBy(Problem::next, LinkedHashMap::new, Collectors.toList()));
+        byAdvice.forEach((next, problems) -> {
+            lines.add("");
+            problems.forEach(problem ->
+                    lines.add((problem.chainId() == null ? "" : problem.chainId() + ": ") + problem.cause()));
+            lines.add("  to do: " + next);
+        });
+        if (!status.chains().isEmpty()) {
+            Table table = new Table("%-12s  %-12s  %s", "CHAIN", "SIGNER PORT", "NODE");
+            status.chains().forEach(chain -> table.row(chain.chainId(), chain.address(), node(chain)));
+            lines.add("");
+            lines.addAll(table.lines());
+        }
+        // Members and nodes have supplied parts of the text.
+        return lines.stream().map(line -> line.replaceAll("\\p{C}", "?")).toList();
+    }
+
+    private static String members(RelayStatus status) {
+        List<String> answering = status.members().stream()
+                .filter(member -> member.name() != null)
+                .map(member -> member.name() + " at " + member.address())
+                .toList();
+        Boolean admitted = status.admitted();
+        return (admitted == null ? "" : admitted ? "admitted, " : "not admitted, ")
+                + answering.size() + " of " + status.members().size() + " members answer"
+                + (answering.isEmpty() ? "" : ": " + String.join(", ", answering));
+    }
+
+    private static String node(Chain chain) {
+        if (chain.state().equals(RelayStatus.INACTIVE)) {
+            return "not dialed: the chain is prepared, or has left the cluster";
+        }
+        return (chain.connected() ? "connected" : "not connected") + " (" + chain.state() + ")";
+    }
+}

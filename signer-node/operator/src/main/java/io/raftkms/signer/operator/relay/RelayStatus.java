@@ -1,0 +1,242 @@
+package io.raftkms.signer.operator.relay;
+
+import io.raftkms.consensus.MemberFaultException;
+import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.ExitCode;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Remedy;
+import io.raftkms.consensus.reach.ConnectionStage;
+import io.raftkms.consensus.tls.RelayIdentity;
+import io.raftkms.signer.admin.api.RelayState;
+import io.raftkms.signer.admin.api.RelayState.Member;
+import io.raftkms.signer.admin.api.RelayState.Node;
+import io.raftkms.signer.admin.calls.AdminClient;
+import io.raftkms.signer.admin.calls.RelayRoute;
+import io.raftkms.signer.admin.report.RelayChain;
+import io.raftkms.signer.admin.report.Verdict;
+import io.raftkms.signer.config.RelayConfiguration;
+import io.raftkms.signer.home.StartLine;
+import io.raftkms.signer.home.relay.RelayNodes;
+import io.raftkms.signer.home.relay.SavedChains;
+import io.raftkms.signer.operator.text.Text;
+import io.raftkms.signer.signing.link.LinkState;
+import io.raftkms.signer.signing.reason.ReasonCode;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What {@code status} shows on a relay's host. It judges only this relay: a chain that is down here may still sign through
+ * another one. The JSON form is final: fields may be added, but never changed or removed.
+ *
+ * @param verdict the name of the worst {@link Verdict} among the problems
+ * @param admitted null if no member has said so, and for a certificate from the CA, which needs no admission
+ * @param members empty unless the relay runs this release
+ * @param problems the worst first
+ */
+@NullMarked
+public record RelayStatus(
+        String verdict,
+        String headline,
+        String relay,
+        String fingerprint,
+        boolean running,
+        @Nullable Boolean admitted,
+        List<Member> members,
+        List<Chain> chains,
+        List<Problem> problems) {
+    /** The state of a chain that is prepared, removed or moved out, whose node the relay therefore does not dial. */
+    public static final String INACTIVE = "inactive";
+
+    private static final String UNKNOWN = "unknown";
+    private static final String ASK_A_MEMBER = "run `" + Remedy.named("status") + "` on a member for the next step";
+
+    /**
+     * One node of a chain.
+     *
+     * @param address where the relay dials it
+     * @param state that of its link, {@code inactive} or {@code unknown}
+     */
+    public record Chain(String chainId, String address, String state, boolean connected) {
+        static Chain of(String chainId, String address, String state) {
+            return new Chain(
+                    chainId,
+                    address,
+                    state,
+                    state.equals(LinkState.ADMITTED.text()) || state.equals(LinkState.PARKED.text()));
+        }
+    }
+
+    /**
+     * @param chainId null unless it concerns one chain
+     * @param next what to do
+     */
+    public record Problem(String verdict, @Nullable String chainId, String cause, String next) {
+        Problem(Verdict verdict, @Nullable String chainId, String cause, String next) {
+            this(verdict.name(), chainId, cause, next);
+        }
+    }
+
+    /** Reads the relay's home, and asks its process. */
+    public static RelayStatus of(RelayConfiguration configuration) throws MemberFaultException {
+        RelayIdentity own = RelayIdentity.of(RelayMove.certificateIn(configuration.home()))
+                .orElseThrow(() -> new CommandException(
+                        MessageCode.TLS_MISMATCH, configuration.tls().certificate() + " is not a relay's certificate"));
+        List<RelayChain> defined = SavedChains.of(configuration).read();
+        try (AdminClient client = new AdminClient(configuration.socket())) {
+            return running(configuration, own, defined, client.get(RelayRoute.STATE));
+        } catch (CommandException silent) {
+            if (silent.failures().get(0).code() != MessageCode.MEMBER_NOT_RUNNING) {
+                throw silent;
+            }
+            return stopped(configuration, own, defined, silent.failures().get(0).detail());
+        }
+    }
+
+    private static RelayStatus stopped(
+            RelayConfiguration configuration, RelayIdentity own, List<RelayChain> defined, String seen) {
+        Stream<Chain> planned = RelayNodes.of(configuration, own, defined).nodes().stream()
+                .map(node -> Chain.of(node.chainId(), node.address().toString(), UNKNOWN));
+        return new RelayStatus(
+                Verdict.DOWN.name(),
+                Verdict.DOWN + ": relay " + own.name() + " is not running",
+                own.name(),
+                own.fingerprint(),
+                false,
+                null,
+                List.of(),
+                withInactive(planned, defined),
+                List.of(new Problem(
+                        Verdict.DOWN, null, seen, "start the relay: " + StartLine.ofRelay(configuration.file()))));
+    }
+
+    static RelayStatus running(
+            RelayConfiguration configuration, RelayIdentity own, List<RelayChain> defined, RelayState state) {
+        List<Member> members = Objects.requireNonNullElse(state.members(), List.of());
+        List<Node> nodes = state.nodes() != null
+                ? state.nodes()
+                : state.links().stream().map(RelayStatus::ofOlderRelay).toList();
+        List<Chain> dialed = nodes.stream()
+                .map(node -> Chain.of(node.chainId(), node.address(), node.state()))
+                .toList();
+        boolean answered = members.stream().anyMatch(member -> member.name() != null);
+        List<Problem> problems = new ArrayList<>();
+        for (Member member : members) {
+            if (member.problem() != null) {
+                problems.add(new Problem(
+                        answered ? Verdict.DEGRADED : Verdict.DOWN,
+                        null,
+                        member.problem(),
+                        Objects.requireNonNullElse(member.next(), examine(configuration))));
+            }
+        }
+        problems.addAll(obstacles(configuration, state, !problems.isEmpty()));
+        nodes.forEach(node -> unconnected(node, dialed).ifPresent(problems::add));
+        state.warnings().stream()
+                .filter(warning -> members.stream().noneMatch(member -> warning.equals(member.problem())))
+                .forEach(warning -> problems.add(new Problem(Verdict.DEGRADED, null, warning, examine(configuration))));
+        problems.sort(Comparator.comparing((Problem problem) -> Verdict.valueOf(problem.verdict()))
+                .reversed());
+        String verdict =
+                problems.isEmpty() ? Verdict.OK.name() : problems.get(0).verdict();
+        return new RelayStatus(
+                verdict,
+                verdict + ": relay " + own.name() + " is running, and " + connected(dialed),
+                own.name(),
+                own.fingerprint(),
+                true,
+                own.selfSigned() ? admitted(members, answered) : null,
+                members,
+                withInactive(dialed.stream(), defined),
+                problems);
+    }
+
+    /** See {@link RelayState#links}. */
+    private static Node ofOlderRelay(String link) {
+        int at = link.indexOf('@');
+        int state = link.lastIndexOf(": ");
+        return new Node(
+                link.substring(0, at),
+                link.substring(at + 1, state),
+                link.substring(state + 2).replace('_', '-'),
+                null);
+    }
+
+    private static @Nullable Boolean admitted(List<Member> members, boolean answered) {
+        boolean refused = members.stream()
+                .anyMatch(member -> ConnectionStage.CERTIFICATE_REFUSED.name().equals(member.stage()));
+        return answered || refused ? answered : null;
+    }
+
+    /** @param explained whether there are problems that say why members do not answer */
+    private static List<Problem> obstacles(RelayConfiguration configuration, RelayState state, boolean explained) {
+        if (state.obstacles() == null) {
+            return Stream.ofNullable(state.notReady())
+                    .map(why -> new Problem(Verdict.DOWN, null, why, examine(configuration)))
+                    .toList();
+        }
+        List<Problem> problems = new ArrayList<>();
+        for (RelayState.Obstacle obstacle : state.obstacles()) {
+            ReasonCode reason = ReasonCode.ofWord(obstacle.reason());
+            if (reason != ReasonCode.MEMBERS_UNREACHABLE) {
+                Verdict verdict = reason == ReasonCode.PAUSED ? Verdict.DEGRADED : Verdict.DOWN;
+                problems.add(new Problem(verdict, obstacle.chainId(), obstacle.cause(), ASK_A_MEMBER));
+            } else if (!explained) {
+                problems.add(new Problem(
+                        Verdict.DOWN, null, "no member has answered yet", "wait a few seconds, and check again"));
+            }
+        }
+        return problems;
+    }
+
+    /** A link that waits for its key does not dial, so it has seen nothing of its node. */
+    private static Optional<Problem> unconnected(Node node, List<Chain> dialed) {
+        if (!node.state().equals(LinkState.DIALING.text()) && !node.state().equals(LinkState.HANDSHAKE.text())) {
+            return Optional.empty();
+        }
+        boolean hasOther = dialed.stream()
+                .anyMatch(other -> other.connected() && other.chainId().equals(node.chainId()));
+        return Optional.of(new Problem(
+                hasOther ? Verdict.DEGRADED : Verdict.DOWN,
+                node.chainId(),
+                "no node is connected at " + node.address()
+                        + (node.lastError() == null ? "" : " (" + node.lastError() + ")"),
+                "start the node if it is stopped. Otherwise, " + ASK_A_MEMBER));
+    }
+
+    private static String examine(RelayConfiguration configuration) {
+        return "check the relay's files and connections: "
+                + Remedy.run("doctor").at(configuration.file());
+    }
+
+    private static String connected(List<Chain> dialed) {
+        long connected = dialed.stream().filter(Chain::connected).count();
+        return dialed.isEmpty()
+                ? "has no active chain"
+                : "is connected to " + connected + " of " + Text.counted(dialed.size(), "node");
+    }
+
+    private static List<Chain> withInactive(Stream<Chain> dialed, List<RelayChain> defined) {
+        Stream<Chain> inactive = defined.stream()
+                .filter(chain -> !chain.active())
+                .flatMap(chain ->
+                        chain.ports().stream().map(port -> Chain.of(chain.id(), "tcp://127.0.0.1:" + port, INACTIVE)));
+        return Stream.concat(dialed, inactive)
+                .sorted(Comparator.comparing(Chain::chainId))
+                .toList();
+    }
+
+    /** As for a member, a process that does not run has a code of its own. */
+    public ExitCode exitCode() {
+        return switch (Verdict.valueOf(verdict)) {
+            case OK -> ExitCode.OK;
+            case DEGRADED -> ExitCode.DEGRADED;
+            case DOWN -> running ? ExitCode.FOUND : ExitCode.WRONG_PLACE;
+        };
+    }
+}
