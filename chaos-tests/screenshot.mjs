@@ -9,13 +9,13 @@ try {
   const page = await browser.newPage({ viewport: { width: WIDTH, height: 800 }, colorScheme: 'light' });
   await page.goto(url);
   await page.locator('h1', { hasText: /^(OK|DEGRADED): / }).waitFor();
-  await page.locator('#latency canvas').waitFor();
-  // Warnings can contain paths of this machine, and the picture should show a healthy cluster.
-  if (await page.locator('#warnings').isVisible()) {
-    throw new Error(await page.locator('#warnings').innerText());
+  await page.locator('.strip').first().waitFor();
+  // Problems can contain paths of this machine, and the picture should show a healthy cluster.
+  if (await page.locator('#problems').isVisible()) {
+    throw new Error(await page.locator('#problems').innerText());
   }
-  // The picture ends below the latency chart.
-  const { y: height } = await page.locator('#links-title').boundingBox();
+  // The picture ends above the latency chart, which would show how busy this machine is.
+  const { y: height } = await page.locator('#latency-title').boundingBox();
   await page.screenshot({ path, fullPage: true, caret: 'initial', clip: { x: 0, y: 0, width: WIDTH, height } });
 } finally {
   await browser.close();

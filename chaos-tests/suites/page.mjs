@@ -1,10 +1,11 @@
 // Called by chaos-tests/suites/page: node chaos-tests/suites/page.mjs PLACE SCREENSHOTS
 // PLACE contains the home directories of a running demo in demo/cluster, and its output in demo.txt.
-// The checks use only visible text, because the web UI's content security policy forbids injected scripts.
+// The checks inject no script elements, because the web UI's content security policy forbids them.
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { launchBrowser } from '../browser.mjs';
+import { checkBlocks } from './page-blocks.mjs';
 
 const [place, screenshots] = process.argv.slice(2).map(path => resolve(path));
 
@@ -119,6 +120,10 @@ async function answer(change) {
 
 try {
   await page.goto(origin);
+  const sample = {
+    status: await (await fetch(`${origin}api/status`)).json(),
+    live: await (await fetch(`${origin}api/live`)).json(),
+  };
   await check('begins with the verdict and the last position', () =>
     shows('h1', /^(OK|DEGRADED): demo-1 signs at \d+\/0\/\w+$/),
   );
@@ -134,6 +139,10 @@ try {
     return (await page.locator('#members tbody tr').count()) === 4;
   });
   await check('counts signed requests', () => shows('#chains td[data-head="Signed"]', /^[1-9]/));
+  await check('claims no blocks for a chain without RPC', async () => {
+    await shows('#chains .blocks', /^No blocks seen$/);
+    return !(await page.locator('.strip').isVisible());
+  });
   await check('shows the link that the node asks on', () => shows('#links tr', /admitted/));
   await check('draws the latency', async () => {
     await shows('#latency-text', /Last minute: [\d,]+ requests, the slowest/);
@@ -150,7 +159,7 @@ try {
   );
   await check('signs again, but is not OK', () => shows('h1', /^DEGRADED: demo-1 signs /));
   console.log(`    ${Date.now() - begun} ms after the kill`);
-  await check('says what to do about it', () => shows('#warnings li', /no answer from.*systemctl start raftkms/));
+  await check('says what to do about it', () => shows('#problems li', /no answer from.*systemctl start raftkms/));
 
   mkdirSync(screenshots, { recursive: true });
   for (const colorScheme of ['light', 'dark']) {
@@ -192,6 +201,7 @@ try {
     await shows('#links tr', /chain-177/);
     return (await page.locator('#chains tbody th').count()) === 1;
   });
+  await checkBlocks(page, sample, check, screenshots);
   await check('no errors in the console, and no requests elsewhere', async () => {
     complaints.forEach(complaint => console.log(`    ${complaint}`));
     return complaints.length === 0;

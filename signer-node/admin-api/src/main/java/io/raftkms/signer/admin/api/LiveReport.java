@@ -1,5 +1,6 @@
 package io.raftkms.signer.admin.api;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import java.util.List;
 
@@ -10,10 +11,24 @@ import java.util.List;
  * @param periodMs length of the periods in which each member counts its requests
  * @param lateMs signatures that take longer count as late
  * @param leaders changes of leadership that the asked member has seen, the oldest first
+ * @param blocks of the chains of which a member has read commits; empty from older programs
  */
-public record LiveReport(long periodMs, long lateMs, List<Member> members, List<LeaderChange> leaders) {
-    public static LiveReport of(List<Member> members, List<LeaderChange> leaders) {
-        return new LiveReport(AnswerHistory.PERIOD.toMillis(), AnswerHistory.LATE.toMillis(), members, leaders);
+public record LiveReport(
+        long periodMs, long lateMs, List<Member> members, List<LeaderChange> leaders, List<BlockStrip> blocks) {
+    public LiveReport {
+        blocks = blocks == null ? List.of() : blocks;
+    }
+
+    /** @param blocks joined from those of the members, which the report then leaves out */
+    public static LiveReport of(List<Member> members, List<LeaderChange> leaders, List<BlockStrip> blocks) {
+        return new LiveReport(
+                AnswerHistory.PERIOD.toMillis(),
+                AnswerHistory.LATE.toMillis(),
+                members.stream()
+                        .map(one -> new Member(one.name(), one.chains(), one.requests(), one.slowestMs(), List.of()))
+                        .toList(),
+                leaders,
+                blocks);
     }
 
     /**
@@ -22,10 +37,19 @@ public record LiveReport(long periodMs, long lateMs, List<Member> members, List<
      * @param chains since the member's start; null if it did not report
      * @param requests number of requests in each period, the present period first; without the refused ones
      * @param slowestMs the slowest answer of each of these periods, 0 if there was none
+     * @param blocks what this member read while it led; absent from the JSON if there are none, and from older programs
      */
-    public record Member(String name, List<Chain> chains, List<Long> requests, List<Double> slowestMs) {
+    public record Member(String name, List<Chain> chains, List<Long> requests, List<Double> slowestMs, @JsonInclude(JsonInclude.Include.NON_EMPTY) List<BlockStrip> blocks) {
+        public Member {
+            blocks = blocks == null
+                    ? List.of()
+                    : blocks.stream()
+                            .filter(strip -> strip != null && strip.chainId() != null && strip.marks() != null)
+                            .toList();
+        }
+
         public static Member silent(String name) {
-            return new Member(name, null, List.of(), List.of());
+            return new Member(name, null, List.of(), List.of(), List.of());
         }
 
         /** False for the answer of an older program, which is a report of another kind. */

@@ -22,8 +22,8 @@ import picocli.CommandLine.Mixin;
         description = {
             "Show the live status of the cluster. Run this command on a running member. The screen is refreshed"
                     + " every second until you press Ctrl-C.",
-            "The page begins like `status`, with OK, DEGRADED or DOWN. Tables of chains, members and links follow."
-                    + " If the output is not a terminal, the command prints one page and exits."
+            "The page begins like `status`, with OK, DEGRADED or DOWN. Tables of chains, their last blocks, members"
+                    + " and links follow. If the output is not a terminal, the command prints one page and exits."
         },
         exitCodeList = {
             ExitHelp.OK + "one page was printed",
@@ -75,7 +75,7 @@ public final class TopCommand extends BaseCommand {
 
     private static List<String> page(MemberConnection connection) {
         String file = connection.configuration().file().toString();
-        return TopPage.of(connection.status(), connection.get(AdminRoute.ANSWERS)).stream()
+        return TopPage.of(connection.status(), connection.get(AdminRoute.ANSWERS), connection.get(AdminRoute.LIVE).blocks()).stream()
                 .map(line -> ConfigurationPaths.fill(line, file))
                 .toList();
     }

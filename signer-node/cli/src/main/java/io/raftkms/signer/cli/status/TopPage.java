@@ -1,5 +1,6 @@
 package io.raftkms.signer.cli.status;
 
+import io.raftkms.signer.admin.api.BlockStrip;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.signer.admin.api.AnswersReport;
 import io.raftkms.signer.admin.report.ChainStatus;
@@ -23,7 +24,7 @@ final class TopPage {
 
     private TopPage() {}
 
-    static List<String> of(ClusterReport report, AnswersReport answers) {
+    static List<String> of(ClusterReport report, AnswersReport answers, List<BlockStrip> blocks) {
         OverviewText overview = new OverviewText(report, report.overview(), false);
         List<String> page = new ArrayList<>(overview.head());
         page.add(lastMinute(answers));
@@ -34,6 +35,10 @@ final class TopPage {
         page.addAll(ChainTable.lines(shown, chain -> List.of()));
         if (chains.size() > shown.size()) {
             page.add(rest(chains.subList(shown.size(), chains.size())));
+        }
+        if (!blocks.isEmpty()) {
+            page.add("");
+            page.addAll(BlockRows.of(blocks, MOST_CHAINS));
         }
         page.add("");
         page.addAll(StatusText.members(report));

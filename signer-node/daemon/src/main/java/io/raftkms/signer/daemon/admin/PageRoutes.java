@@ -1,5 +1,6 @@
 package io.raftkms.signer.daemon.admin;
 
+import io.raftkms.signer.daemon.chain.ClusterBlocks;
 import io.raftkms.consensus.Leadership;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.cluster.ClusterMember;
@@ -49,7 +50,8 @@ public final class PageRoutes implements RouteGroup {
             new PageFile("/page/page.js", "page/page.js", SCRIPT),
             new PageFile("/page/chains.js", "page/chains.js", SCRIPT),
             new PageFile("/page/tables.js", "page/tables.js", SCRIPT),
-            new PageFile("/page/warnings.js", "page/warnings.js", SCRIPT),
+            new PageFile("/page/problems.js", "page/problems.js", SCRIPT),
+            new PageFile("/page/blocks.js", "page/blocks.js", SCRIPT),
             new PageFile("/page/latency.js", "page/latency.js", SCRIPT),
             new PageFile("/page/leaders.js", "page/leaders.js", SCRIPT),
             new PageFile("/page/reports.js", "page/reports.js", SCRIPT),
@@ -60,6 +62,7 @@ public final class PageRoutes implements RouteGroup {
 
     private final AnswersView answers;
     private final LeaderHistory leaders;
+    private final ClusterBlocks blocks;
 
     /** @param resource on the class path, from this package or absolute */
     record PageFile(String path, String resource, String contentType) {
@@ -78,6 +81,7 @@ public final class PageRoutes implements RouteGroup {
     public PageRoutes(ClusterMember member, AnswersView answers) {
         this.answers = answers;
         this.leaders = LeaderHistory.of(member, System::nanoTime);
+        this.blocks = new ClusterBlocks(member, System::nanoTime);
     }
 
     @Override
@@ -91,7 +95,7 @@ public final class PageRoutes implements RouteGroup {
         AdminRoutes.read(router, AdminRoute.LIVE).handler(context -> {
             harden(context.response());
             AdminRoutes.answer(
-                    context, answers.lastMinutes().thenApply(members -> LiveReport.of(members, leaders.latest())));
+                    context, answers.lastMinutes().thenApply(members -> LiveReport.of(members, leaders.latest(), blocks.join(members))));
         });
     }
 

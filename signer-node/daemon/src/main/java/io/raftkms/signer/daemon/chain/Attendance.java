@@ -98,6 +98,10 @@ final class Attendance {
         lateInARow = 0;
     }
 
+    boolean isOutside() {
+        return outside;
+    }
+
     /** Begins anew, when this member stops or begins to read commits. */
     void forget() {
         endRow();

@@ -1,5 +1,6 @@
 package io.raftkms.signer.daemon.chain;
 
+import io.raftkms.signer.admin.api.BlockStrip;
 import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.signer.admin.api.ChainObservation;
 import io.raftkms.signer.daemon.chain.WatchedKey.CommitResult;
@@ -43,6 +44,7 @@ public final class CommitWatch {
     private final CommitCounts counts;
     private final Set<String> unwatched = new ConcurrentSkipListSet<>();
     private final Map<String, ChainCommits> chains = new ConcurrentSkipListMap<>();
+    private final Map<String, BlockHistory> histories = new ConcurrentSkipListMap<>();
 
     /** @param configured where this member's chains are read; a reload changes that */
     public CommitWatch(ClusterMember member, ChainReaders configured, SignerMetrics metrics, LongSupplier nanoTime) {
@@ -92,11 +94,22 @@ public final class CommitWatch {
                 : List.of();
     }
 
+    /**
+     * The last blocks that this member has read, also as an earlier leader. They are no part of the {@link #observations},
+     * which members exchange all the time. Calls no node, and any thread may ask.
+     */
+    public List<BlockStrip> blocks() {
+        return histories.values().stream()
+                .flatMap(history -> history.strip().stream())
+                .toList();
+    }
+
     /** Starts to compare what is new. Called again and again by one thread, which it holds for up to half a second. */
     public void check() {
         List<RpcSources> watched = configured.all(chain -> true);
         Set<String> ids = watched.stream().map(RpcSources::chainId).collect(Collectors.toSet());
         chains.keySet().retainAll(ids);
+        histories.keySet().retainAll(ids);
         unwatched.retainAll(ids);
         boolean leads = member.leadership().ready();
         Map<String, ChainTasks.Task> checks = new LinkedHashMap<>();
@@ -133,6 +146,7 @@ public final class CommitWatch {
                 Witnesses.of(settings, configured, readers, nanoTime),
                 ledger,
                 counts,
+                histories.computeIfAbsent(settings.chainId(), id -> new BlockHistory(id, nanoTime)),
                 nanoTime,
                 clock);
         chains.put(settings.chainId(), anew);

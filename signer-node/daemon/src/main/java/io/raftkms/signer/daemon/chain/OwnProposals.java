@@ -1,5 +1,6 @@
 package io.raftkms.signer.daemon.chain;
 
+import java.util.List;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.consensus.rule.Reservation;
 import io.raftkms.protocol.signbytes.BlockId;
@@ -22,7 +23,7 @@ final class OwnProposals {
     private final String chainId;
     private final String address;
     /** The ledger keeps only some ten heights, and commits may be read later. */
-    private final TreeMap<HeightRoundStep, BlockId> proposed = new TreeMap<>();
+    private final TreeMap<HeightRoundStep, CanonicalProposal> proposed = new TreeMap<>();
 
     private long lost;
     private long lastLost;
@@ -40,7 +41,7 @@ final class OwnProposals {
             if (one.at().step() == Step.PROPOSAL
                     && !proposed.containsKey(one.at())
                     && CanonicalMessage.parse(one.signBytes()).orElse(null) instanceof CanonicalProposal proposal) {
-                proposed.put(one.at(), proposal.blockId());
+                proposed.put(one.at(), proposal);
             }
         }
         while (proposed.size() > KEPT) {
@@ -48,24 +49,35 @@ final class OwnProposals {
         }
     }
 
-    /** Counts a commit. A proposal for a round after the deciding one had no chance, and is left out. */
+    /** Counts a commit. */
     void add(Commit commit) {
         newest = commit.height();
-        if (commit.height() < 1 || commit.round() < 0 || !commit.block().isComplete()) {
-            return;
-        }
-        Collection<BlockId> own = proposed.subMap(
-                        new HeightRoundStep(commit.height(), 0, Step.PROPOSAL),
-                        true,
-                        new HeightRoundStep(commit.height(), commit.round(), Step.PROPOSAL),
-                        true)
-                .values();
-        if (own.contains(commit.block())) {
+        Collection<CanonicalProposal> own = candidates(commit);
+        if (own.stream().anyMatch(proposal -> proposal.blockId().equals(commit.block()))) {
             lost = 0;
         } else if (!own.isEmpty()) {
             lost++;
             lastLost = commit.height();
         }
+    }
+
+    /** A proposal with a proof-of-lock round repeats an earlier block, whose header still names its first proposer. */
+    boolean isAuthorOf(Commit commit) {
+        return candidates(commit).stream()
+                .anyMatch(proposal -> proposal.polRound() < 0 && proposal.blockId().equals(commit.block()));
+    }
+
+    /** A proposal for a round after the deciding one had no chance, and is left out. */
+    private Collection<CanonicalProposal> candidates(Commit commit) {
+        if (commit.height() < 1 || commit.round() < 0 || !commit.block().isComplete()) {
+            return List.of();
+        }
+        return proposed.subMap(
+                        new HeightRoundStep(commit.height(), 0, Step.PROPOSAL),
+                        true,
+                        new HeightRoundStep(commit.height(), commit.round(), Step.PROPOSAL),
+                        true)
+                .values();
     }
 
     /** Begins anew, when this member stops or begins to read commits, and while the key is no validator. */

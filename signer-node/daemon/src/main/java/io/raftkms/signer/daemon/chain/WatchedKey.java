@@ -119,6 +119,15 @@ final class WatchedKey {
         return inside;
     }
 
+    /** As of the last commit that was counted. */
+    boolean isOutsideTheSet() {
+        return attendance.isOutside();
+    }
+
+    boolean hasProposed(Commit commit) {
+        return proposals.isAuthorOf(commit);
+    }
+
     /** Looks for the key's votes at a height that the chain has been deciding for a while. */
     void lookAtOpenHeight(long open, Optional<ValidatorSet> set, Optional<ConsensusState> cast) {
         Optional<HeightRoundStep> lastVote = state.stream()
@@ -193,11 +202,11 @@ final class WatchedKey {
 
     /** The height of the newest signature that the cluster is known to have made; 0 if there is none. */
     long signedHeight() {
-        return state.stream()
-                .flatMap(WatchedKey::signedHere)
-                .mapToLong(HeightRoundStep::height)
-                .max()
-                .orElse(0);
+        return state.map(WatchedKey::signedHeightOf).orElse(0L);
+    }
+
+    static long signedHeightOf(KeyState state) {
+        return signedHere(state).mapToLong(HeightRoundStep::height).max().orElse(0);
     }
 
     /** In ascending order; without imported positions, guesses, and what was signed before a lowering. */

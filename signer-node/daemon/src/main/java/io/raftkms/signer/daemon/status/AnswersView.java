@@ -1,5 +1,7 @@
 package io.raftkms.signer.daemon.status;
 
+import java.util.function.Supplier;
+import io.raftkms.signer.admin.api.BlockStrip;
 import io.raftkms.consensus.GroupStatus;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.cluster.ClusterMember;
@@ -28,11 +30,14 @@ public final class AnswersView {
 
     private final ClusterMember member;
     private final RecentAnswers recent;
+    private final Supplier<List<BlockStrip>> blocks;
     private final String start = UUID.randomUUID().toString();
 
-    public AnswersView(ClusterMember member, RecentAnswers recent) {
+    /** @param blocks the last blocks that this member has read */
+    public AnswersView(ClusterMember member, RecentAnswers recent, Supplier<List<BlockStrip>> blocks) {
         this.member = member;
         this.recent = recent;
+        this.blocks = blocks;
     }
 
     /** The latest answers of all members; completes shortly after half a second at the latest. */
@@ -90,7 +95,7 @@ public final class AnswersView {
                         .toList());
     }
 
-    /** How this member answered in the last minutes. */
+    /** How this member answered in the last minutes, and the blocks that it read. */
     public LiveReport.Member ownMinutes() {
         AnswerHistory history = recent.history();
         List<AnswerHistory.Period> latest = history.latest();
@@ -103,6 +108,7 @@ public final class AnswersView {
                 latest.stream().map(AnswerHistory.Period::requests).toList(),
                 latest.stream()
                         .map(period -> period.slowest().toNanos() / 1000 / 1000.0)
-                        .toList());
+                        .toList(),
+                blocks.get());
     }
 }

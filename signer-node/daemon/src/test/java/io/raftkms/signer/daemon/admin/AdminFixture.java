@@ -42,7 +42,7 @@ final class AdminFixture implements AutoCloseable {
         commands = TestParts.ledgerCommands(member, view, () -> List.of(KEY));
         SignerMetrics metrics = new SignerMetrics();
         metrics.gauge(MetricFamily.LEADER.series(), () -> 1);
-        PageRoutes page = new PageRoutes(member, new AnswersView(member, answers));
+        PageRoutes page = new PageRoutes(member, new AnswersView(member, answers, List::of));
         server = AdminServer.of(
                 vertx, view, metrics, List.of(commands, new LeadershipCommands(member, view, null), page));
         member.answerStatus(FakeMember.B, AdminJson.bytes(facts));

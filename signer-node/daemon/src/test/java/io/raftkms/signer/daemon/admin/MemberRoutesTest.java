@@ -2,6 +2,7 @@ package io.raftkms.signer.daemon.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import io.raftkms.signer.FakeMember;
 import io.raftkms.signer.admin.api.AnswersReport;
 import io.raftkms.signer.admin.api.ProcessReport;
@@ -12,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 class MemberRoutesTest {
     private final FakeMember member = new FakeMember();
-    private final AnswersView answers = new AnswersView(member, new RecentAnswers(System::nanoTime));
+    private final AnswersView answers = new AnswersView(member, new RecentAnswers(System::nanoTime), List::of);
 
     @Test
     void reportsThisProcess() {

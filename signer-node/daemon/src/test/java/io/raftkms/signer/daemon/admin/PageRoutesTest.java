@@ -2,6 +2,11 @@ package io.raftkms.signer.daemon.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkms.signer.admin.api.AdminJson;
+import io.raftkms.signer.admin.calls.AdminRoute;
+import io.raftkms.signer.admin.api.BlockStrip;
+import io.raftkms.consensus.rule.Enrolment;
+import io.raftkms.consensus.ledger.Command;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.raftkms.protocol.privval.PrivvalRequest;
@@ -136,6 +141,29 @@ class PageRoutesTest {
                             .getPathMatcher("glob:" + glob)
                             .matches(Path.of(resource)));
         });
+    }
+
+    @Test
+    void aFollowerAsksForTheLeadersBlocksOnlyWhenSomebodyLooks() {
+        admin.server.listenSocket(admin.socket);
+        admin.member.commit(new Command.Enrol(AdminFixture.KEY, new Enrolment.NewChain(1)));
+        admin.member.follow(FakeMember.B, 3);
+        BlockStrip strip = new BlockStrip("chain-1", 4, ".PnX", 20);
+
+        try (AdminClient client = admin.client()) {
+            client.get(AdminRoute.STATUS);
+            assertThat(admin.member.statusCalls)
+                    .isNotEmpty()
+                    .noneMatch(call -> new String(call.request(), StandardCharsets.US_ASCII).equals("minutes"));
+
+            admin.member.answerStatus(
+                    FakeMember.B,
+                    AdminJson.bytes(new LiveReport.Member("b", List.of(), List.of(), List.of(), List.of(strip))));
+            LiveReport report = client.get(AdminRoute.LIVE);
+
+            assertThat(report.blocks()).containsExactly(strip);
+            assertThat(report.members()).allMatch(member -> member.blocks().isEmpty());
+        }
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.raftkms.signer.daemon.chain;
 
+import io.raftkms.signer.admin.api.BlockStrip;
 import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.consensus.rule.KeyId;
@@ -155,6 +156,10 @@ final class WatchedChain implements AutoCloseable {
 
     ChainObservation seen() {
         return watch.observations().get(0);
+    }
+
+    List<BlockStrip> blocks() {
+        return watch.blocks();
     }
 
     List<String> warnings() {

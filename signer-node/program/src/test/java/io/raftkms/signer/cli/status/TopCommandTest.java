@@ -2,6 +2,10 @@ package io.raftkms.signer.cli.status;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.stream.Stream;
+import io.raftkms.signer.admin.api.LiveReport;
+import io.raftkms.signer.admin.api.BlockMark;
+import io.raftkms.signer.admin.api.BlockStrip;
 import io.raftkms.signer.admin.api.AnswersReport;
 import io.raftkms.signer.admin.report.SampleCluster;
 import io.raftkms.signer.admin.report.SampleStatus;
@@ -38,7 +42,7 @@ class TopCommandTest {
         AnswersReport answers = new AnswersReport(List.of(
                 new AnswersReport.Member("a", "start", List.of(new AnswersReport.Answer(1, 1_000_000, 7_800, true)))));
         Map<String, Object> reports =
-                Map.of("/api/status", SampleStatus.ready("00", "admitted"), "/v1/answers", answers);
+                Map.of("/api/status", SampleStatus.ready("00", "admitted"), "/v1/answers", answers, "/api/live", LiveReport.of(List.of(), List.of(), List.of(new BlockStrip("chain-1", 6, "?.PnX-", 0))));
 
         try (AdminAnswers member = new AdminAnswers(home.data("admin.sock"), reports)) {
             CommandRun run = top();
@@ -47,6 +51,7 @@ class TopCommandTest {
             assertThat(run.out())
                     .startsWith(
                             "DEGRADED: chain-1 signs at 7/0/precommit\nmember a leads, 1 of 3 members answer, none may fail\nlast minute: 1 signed, 0 without an answer, p50 7.8 ms, p99 7.8 ms\n")
+                    .containsPattern("\nchain-1 +\\?\\.PnX- 6\n")
                     .doesNotContain("\u001b");
         }
     }
@@ -54,7 +59,7 @@ class TopCommandTest {
     @Test
     void putsTheRealPathIntoAdvice() throws IOException {
         Map<String, Object> reports =
-                Map.of("/api/status", SampleStatus.notReady("no leader", "raftkms start -c FILE"), "/v1/answers", NONE);
+                Map.of("/api/status", SampleStatus.notReady("no leader", "raftkms start -c FILE"), "/v1/answers", NONE, "/api/live", OLDER_LIVE);
 
         try (AdminAnswers member = new AdminAnswers(home.data("admin.sock"), reports)) {
             assertThat(top().out()).contains("raftkms start -c " + home.configuration());
@@ -74,21 +79,24 @@ class TopCommandTest {
         return CommandRun.in(directory, "top", "-c", home.configuration().toString());
     }
 
+    /** An older member tells no blocks. */
+    private static final Map<String, Object> OLDER_LIVE = Map.of("members", List.of());
+
     private static final AnswersReport NONE = new AnswersReport(List.of());
 
     @Test
     void beginsWithTheVerdictOfTheStatus() {
-        assertThat(TopPage.of(new SampleCluster(1).report(), NONE).get(0)).startsWith("OK: chain-1 ");
-        assertThat(TopPage.of(new SampleCluster(1).lose("c").report(), NONE).get(0))
+        assertThat(TopPage.of(new SampleCluster(1).report(), NONE, List.of()).get(0)).startsWith("OK: chain-1 ");
+        assertThat(TopPage.of(new SampleCluster(1).lose("c").report(), NONE, List.of()).get(0))
                 .startsWith("DEGRADED: ");
-        assertThat(TopPage.of(SampleStatus.ready("00", "dialing"), NONE).get(0)).startsWith("DOWN: ");
-        assertThat(TopPage.of(SampleStatus.notReady("no leader", "raftkms start -c FILE"), NONE))
+        assertThat(TopPage.of(SampleStatus.ready("00", "dialing"), NONE, List.of()).get(0)).startsWith("DOWN: ");
+        assertThat(TopPage.of(SampleStatus.notReady("no leader", "raftkms start -c FILE"), NONE, List.of()))
                 .containsSubsequence("DOWN: chain-1 does not sign", "no leader", "  to do: raftkms start -c FILE");
     }
 
     @Test
     void showsMembersWithLagLinksAndPositions() {
-        List<String> lines = TopPage.of(SampleStatus.ready("00", "admitted"), NONE).stream()
+        List<String> lines = TopPage.of(SampleStatus.ready("00", "admitted"), NONE, List.of()).stream()
                 .map(line -> line.replaceAll(" +", " "))
                 .toList();
 
@@ -108,13 +116,31 @@ class TopCommandTest {
         List<String> chains =
                 IntStream.range(100, 300).mapToObj(i -> "chain-" + i).toList();
 
-        List<String> page = TopPage.of(SampleStatus.withChains(chains, List.of("chain-250")), NONE);
+        List<String> page = TopPage.of(SampleStatus.withChains(chains, List.of("chain-250")), NONE, List.of());
 
         assertThat(page.get(0)).isEqualTo("DEGRADED: 199 of 200 chains sign");
         assertThat(page.get(9)).matches("chain-250 +paused .*");
         assertThat(page.get(6)).isEqualTo("  to do: raftkms resume -c FILE --chain-id chain-250");
         assertThat(page).contains("and 190 more: 190 signing").hasSizeLessThan(40);
         assertThat(page).allSatisfy(line -> assertThat(line).hasSizeLessThanOrEqualTo(80));
+    }
+
+    @Test
+    void showsTheNewestBlocksWithinEightyColumnsAndChainsThatMissedFirst() {
+        List<BlockStrip> strips = IntStream.range(100, 140)
+                .mapToObj(i -> new BlockStrip(
+                        "a-rather-long-chain-id-" + i, 128_000_000, ".".repeat(98) + (i == 139 ? "XP" : ".P"), 0))
+                .toList();
+
+        List<String> rows = BlockRows.of(strips, 10);
+
+        assertThat(rows).hasSize(13).allSatisfy(line -> assertThat(line).hasSizeLessThan(80));
+        assertThat(rows.get(1)).isEqualTo("a-rather-long-chain-id-139 " + ".".repeat(40) + "XP 128000000");
+        assertThat(rows.get(2)).startsWith("a-rather-long-chain-id-100 ");
+        assertThat(rows.get(12).split("  "))
+                .extracting(entry -> entry.charAt(0))
+                .containsExactlyInAnyOrderElementsOf(
+                        Stream.of(BlockMark.values()).map(BlockMark::symbol).toList());
     }
 
     @Test

@@ -1,10 +1,11 @@
-import { fillTable, find, write } from './dom.js';
+import { attendance, showBlocks, showLegend } from './blocks.js';
+import { children, fillTable, find, write } from './dom.js';
 import { duration, NONE, number } from './text.js';
 
 /** More chains than this get a filter, and the rest of the table is folded. */
 const FEW = 12;
 
-/** The table of chains. The member has sorted it: chains that need an operator come first. */
+/** The table of chains, each with its blocks. The member has sorted it: chains that need an operator come first. */
 export class ChainTable {
   #filter = /** @type {HTMLInputElement} */ (find('#filter'));
   #unfolded = false;
@@ -33,15 +34,28 @@ export class ChainTable {
           text.toLowerCase().includes(wanted),
         ),
       );
-      // A prepared chain comes last, and must not be folded away if it is a problem.
       const listed = new Set(status.overview.problems.map(problem => problem.chain_id));
-      matching.sort((one, other) => Number(listed.has(other.chain_id)) - Number(listed.has(one.chain_id)));
-      const chains = this.#unfolded ? matching : matching.slice(0, FEW);
-      fillTable('#chains', chains.map(chain => row(chain, live, listed.has(chain.chain_id))), chains.map(explanation));
+      const strips = new Map(live.blocks.map(strip => [strip.chain_id, strip]));
+      // Neither a prepared chain that is a problem, nor a signing chain that misses blocks, may be folded away.
+      const urgency = (/** @type {import('./reports.js').Chain} */ { chain_id: id }) =>
+        listed.has(id) ? 2 : Number(matching.length > FEW && attendance(strips.get(id)).missed > 0);
+      const sorted = [...matching].sort((one, other) => urgency(other) - urgency(one));
+      const chains = this.#unfolded ? sorted : sorted.slice(0, FEW);
+      fillTable(
+        '#chains',
+        chains.map(chain => row(chain, live, strips.get(chain.chain_id), listed.has(chain.chain_id))),
+        (cell, index) => {
+          const chain = chains[index];
+          const [blocks, text] = children(cell, 2, 'div');
+          showBlocks(blocks, chain, strips.get(chain.chain_id));
+          write(text, explanation(chain, listed.has(chain.chain_id)));
+        },
+      );
+      showLegend(chains.some(chain => strips.has(chain.chain_id)));
       this.#shown(chains);
       find('#filter-row').hidden = status.chains.length <= FEW && wanted === '';
       find('#more-row').hidden = matching.length <= FEW;
-      write(find('#more'), rest(matching.slice(chains.length)));
+      write(find('#more'), rest(sorted.slice(chains.length)));
       write(find('#all'), this.#unfolded ? 'Show fewer' : `Show all ${matching.length}`);
       write(find('#chains-note'), note(status, live, chains));
     };
@@ -52,22 +66,39 @@ export class ChainTable {
 /**
  * @param {import('./reports.js').Chain} chain
  * @param {import('./reports.js').Live} live
+ * @param {import('./reports.js').Strip | undefined} strip
  * @param {boolean} listed whether the chain is among the problems
  * @returns {import('./dom.js').Cell[]}
  */
-function row(chain, live, listed) {
+function row(chain, live, strip, listed) {
   const counts = live.members.flatMap(member => member.chains ?? []).filter(one => one.chain_id === chain.chain_id);
   return [
     chain.chain_id,
     { text: chain.label, shade: chain.signs ? 'good' : chain.retired || (chain.state === 'prepared' && !listed) ? 'idle' : 'bad' },
     chain.last_signed_ms === null ? NONE : `${duration(chain.last_signed_ms)} ago`,
-    chain.missed_blocks === null ? NONE : `${chain.missed_blocks} of ${chain.checked_blocks}`,
+    missed(chain, strip),
     chain.position ?? NONE,
     chain.nodes.join(', ') || NONE,
     .../** @type {const} */ (['signed', 'late', 'unanswered', 'refused']).map(kind =>
       number(counts.reduce((sum, one) => sum + one[kind], 0)),
     ),
   ];
+}
+
+/**
+ * The status counts only the blocks that the present leader has read. The strip also has those of earlier leaders.
+ *
+ * @param {import('./reports.js').Chain} chain
+ * @param {import('./reports.js').Strip | undefined} strip
+ */
+function missed(chain, strip) {
+  if (chain.checked_blocks === null) {
+    return NONE;
+  }
+  const seen = attendance(strip);
+  return seen.checked >= chain.checked_blocks
+    ? `${seen.missed} of ${seen.checked}`
+    : `${chain.missed_blocks} of ${chain.checked_blocks}`;
 }
 
 /**
@@ -83,12 +114,14 @@ function addresses(chain) {
  * Without a leader, all chains have the cause that stands below the heading.
  *
  * @param {import('./reports.js').Chain} chain
+ * @param {boolean} listed whether the chain is among the problems, which then have its cause
  */
-function explanation(chain) {
+function explanation(chain, listed) {
   const rotation = chain.next_key
     ? `Rotation pending: the cluster switches to key ${chain.next_key} when the chain starts to use that key.`
     : '';
-  const trouble = chain.signs || chain.state === 'no_leader' ? '' : `${chain.cause}\nTo do: ${chain.next}`;
+  const explained = chain.signs || listed || chain.state === 'no_leader';
+  const trouble = explained ? '' : `${chain.cause}\nTo do: ${chain.next}`;
   const labelled = addresses(chain).map(address => `Validator address: ${address}`);
   return [...labelled, rotation, trouble].filter(Boolean).join('\n');
 }
@@ -121,7 +154,7 @@ function note(status, live, shown) {
       ),
   );
   return (
-    `Missed blocks are shown only for chains with the rpc setting.` +
+    `Blocks are seen only while the leader can read the chain's RPC.` +
     ` The last four columns count requests since each member started` +
     `${silent.length === 0 ? '' : `, excluding ${silent.join(', ')}`}.` +
     ` Late: signed after more than ${duration(live.late_ms)}.` +

@@ -36,28 +36,44 @@ export function write(element, cell) {
 }
 
 /**
+ * Gives an element this many children, and keeps those that it has.
+ *
+ * @param {Element} parent
+ * @param {number} count
+ * @param {string} tag of new children
+ */
+export function children(parent, count, tag) {
+  while (parent.children.length > count) {
+    parent.lastElementChild?.remove();
+  }
+  while (parent.children.length < count) {
+    parent.append(document.createElement(tag));
+  }
+  return /** @type {HTMLElement[]} */ (Array.from(parent.children));
+}
+
+/**
  * Fills the body of a table, and hides its section if there are no rows.
  *
  * @param {string} selector
  * @param {Cell[][]} rows
- * @param {string[]} [notes] for each row, a text that is shown below it across the table; empty for none
+ * @param {(cell: HTMLElement, index: number) => void} [explain] fills a cell below each row, across the table
  */
-export function fillTable(selector, rows, notes) {
+export function fillTable(selector, rows, explain) {
   const table = find(selector);
   const body = /** @type {HTMLTableSectionElement} */ (table.querySelector('tbody'));
   const heads = Array.from(table.querySelectorAll('thead th'), head => head.textContent ?? '');
-  const step = notes === undefined ? 1 : 2;
+  const step = explain === undefined ? 1 : 2;
   while (body.rows.length > step * rows.length) {
     body.deleteRow(-1);
   }
   rows.forEach((cells, index) => {
     const row = body.rows[step * index] ?? addRow(body, heads);
     cells.forEach((cell, column) => write(row.cells[column], cell));
-    if (notes !== undefined) {
+    if (explain !== undefined) {
       const below = body.rows[step * index + 1] ?? addNote(body, heads.length);
-      write(below.cells[0], notes[index]);
-      below.hidden = notes[index] === '';
-      row.classList.toggle('explained', !below.hidden);
+      explain(below.cells[0], index);
+      row.classList.add('explained');
     }
   });
   table.closest('section')?.toggleAttribute('hidden', rows.length === 0);

@@ -2,10 +2,10 @@ import { ChainTable } from './chains.js';
 import { find, write } from './dom.js';
 import { LatencyPlot } from './latency.js';
 import { showLeaders } from './leaders.js';
+import { showProblems } from './problems.js';
 import { askMember } from './reports.js';
 import { showLinks, showMembers, showTolerance } from './tables.js';
 import { clock } from './text.js';
-import { showWarnings } from './warnings.js';
 
 /** The page of the cluster: asks the member that serves it again and again, and shows what it answers. */
 
@@ -25,7 +25,6 @@ let answeredAt = /** @type {number | null} */ (null);
 function show(status, live) {
   const { overview, health } = status;
   say(overview.headline, overview.verdict, SHADES[overview.verdict]);
-  // The cause of a chain is below its row.
   explain(health.cause, health.next);
   write(find('#health'), overview.cluster);
   document.title = `${overview.verdict} ${status.cluster_id}`;
@@ -34,8 +33,8 @@ function show(status, live) {
     `Cluster ${status.cluster_id}, reported by member ${status.self} at ${clock(0)}, Raft term ${status.term}`,
   );
   find('#facts').hidden = false;
+  showProblems(status);
   chains.show(status, live);
-  showWarnings(status);
   showMembers(status);
   showTolerance(status);
   showLeaders(status, live);

@@ -1,6 +1,6 @@
 /**
  * What a member reports. Names and meanings are those of the Java records ClusterReport, ChainStatus,
- * Overview, ClusterHealth, Tolerance.Summary, MemberFacts, LedgerReport and LiveReport.
+ * Overview, ClusterHealth, Tolerance.Summary, MemberFacts, LedgerReport, LiveReport and BlockStrip.
  *
  * @typedef {{height: number, round: number, step: string}} Mark
  * @typedef {{chain_id: string, public_key: string, address: string, mark: Mark, state: string,
@@ -8,7 +8,7 @@
  * @typedef {{holder: string, host: string, validator: string, state: string, since_seconds: number,
  *     last_asked: string | null, last_error: string | null, round_trip_ms: number | null}} Link
  * @typedef {{chain_id: string, state: string, label: string, signs: boolean, retired: boolean, next_key?: string,
- *     addresses: {hex: string, bech32: string | null}[],
+ *     addresses: {hex: string, bech32: string | null}[], rpc_trouble?: string,
  *     position: string | null, last_signed_ms: number | null, missed_blocks: number | null,
  *     checked_blocks: number | null, nodes: string[], cause: string | null, next: string | null, links: Link[]}} Chain
  * @typedef {{version: string, configuration: string | null,
@@ -22,7 +22,8 @@
  *     behind: number | null, witness: boolean, facts: Facts | null}} Member
  * @typedef {{title: string, address: string, version: string | null, heard_ms: number, reachable: boolean}} Relay
  * @typedef {{healthy: boolean, cause: string | null, next: string | null}} Health
- * @typedef {{chain_id: string | null, member: string | null, cause: string, next: string | null}} Problem
+ * @typedef {{verdict: string, chain_id: string | null, state: string | null, member: string | null,
+ *     cause: string, next: string | null}} Problem
  * @typedef {{verdict: 'OK' | 'DEGRADED' | 'DOWN', headline: string, cluster: string, problems: Problem[]}} Overview
  * @typedef {{address: string, chains: string[], threshold: number, generation: number, fitting: string[],
  *     unfinished: string[]}} Shares
@@ -34,7 +35,9 @@
  * @typedef {{chain_id: string, signed: number, late: number, unanswered: number, refused: number}} ChainCounts
  * @typedef {{name: string, chains: ChainCounts[] | null, requests: number[], slowest_ms: number[]}} LiveMember
  * @typedef {{age_ms: number, term: number, leader: string | null}} LeaderChange
- * @typedef {{period_ms: number, late_ms: number, members: LiveMember[], leaders: LeaderChange[]}} Live
+ * @typedef {{chain_id: string, height: number, marks: string, age_ms: number}} Strip
+ * @typedef {{period_ms: number, late_ms: number, members: LiveMember[], leaders: LeaderChange[],
+ *     blocks: Strip[]}} Live
  */
 
 /** A member waits up to a second for the others before it answers. */
@@ -53,6 +56,8 @@ async function ask(path) {
 }
 
 /** @returns {Promise<[Status, Live]>} */
-export function askMember() {
-  return Promise.all([ask('api/status'), ask('api/live')]);
+export async function askMember() {
+  const [status, live] = await Promise.all([ask('api/status'), ask('api/live')]);
+  // The member may have been downgraded while this page was open.
+  return [status, { blocks: [], ...live }];
 }

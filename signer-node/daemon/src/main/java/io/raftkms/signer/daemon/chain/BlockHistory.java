@@ -1,0 +1,108 @@
+package io.raftkms.signer.daemon.chain;
+
+import io.raftkms.protocol.files.ConsensusAddress;
+import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.consensus.rule.KeyState;
+import io.raftkms.consensus.rule.Lowering;
+import io.raftkms.signer.admin.api.BlockMark;
+import io.raftkms.signer.admin.api.BlockStrip;
+import io.raftkms.signer.marks.rpc.ChainSignatures;
+import io.raftkms.signer.marks.rpc.Commit;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The marks of the last commits that this member has read on one chain. They outlast its leadership and a change of the
+ * chain's settings, so that {@link ClusterBlocks} can join what successive leaders saw. Safe for several threads.
+ */
+@NullMarked
+final class BlockHistory {
+    private final String chainId;
+    private final LongSupplier nanoTime;
+    private final TreeMap<Long, BlockMark> marks = new TreeMap<>();
+    private Map<KeyId, Optional<Lowering>> lowerings = Map.of();
+    private List<KeyState> sealed = List.of();
+    private long readNanos;
+
+    BlockHistory(String chainId, LongSupplier nanoTime) {
+        this.chainId = chainId;
+        this.nanoTime = nanoTime;
+    }
+
+    /**
+     * Forgets the blocks when the chain has no key that signs here, and when a mark is lowered. A lowering is all that a
+     * follower learns of a chain that starts again at an earlier height.
+     *
+     * @param keys this chain's keys in the ledger, also the sealed ones
+     */
+    synchronized void follow(List<KeyState> keys) {
+        Map<KeyId, Optional<Lowering>> now = new HashMap<>();
+        keys.stream().filter(key -> !key.sealed()).forEach(key -> now.put(key.key(), key.lowering()));
+        boolean lowered = now.entrySet().stream()
+                .anyMatch(key -> !key.getValue().equals(lowerings.getOrDefault(key.getKey(), key.getValue())));
+        if (now.isEmpty() || lowered) {
+            marks.clear();
+        }
+        lowerings = now;
+        sealed = keys.stream().filter(KeyState::sealed).toList();
+    }
+
+    /** @param keys those that sign here, after they have counted the commit */
+    synchronized void add(Commit commit, Collection<WatchedKey> keys) {
+        if (keys.isEmpty()) {
+            return;
+        }
+        // A rotation seals the old key before the commits of its last blocks are read.
+        Stream<BlockMark> ofOldKeys = sealed.stream()
+                .filter(key -> commit.height() <= key.mark().height())
+                .flatMap(key -> vote(commit, ConsensusAddress.of(key.key().publicKey()).hex()).stream());
+        BlockMark mark = Stream.concat(ofOldKeys, keys.stream().map(key -> mark(commit, key)))
+                .max(Comparator.naturalOrder())
+                .orElseThrow();
+        if (!marks.isEmpty() && commit.height() <= marks.lastKey() - BlockStrip.LENGTH) {
+            // The higher blocks were those of an earlier chain, or of a node that was wrong.
+            marks.clear();
+        }
+        marks.put(commit.height(), mark);
+        marks.headMap(marks.lastKey() - BlockStrip.LENGTH, true).clear();
+        readNanos = nanoTime.getAsLong();
+    }
+
+    private static BlockMark mark(Commit commit, WatchedKey key) {
+        Optional<BlockMark> vote = vote(commit, key.address());
+        if (vote.isPresent()) {
+            return vote.get() == BlockMark.SIGNED && key.hasProposed(commit) ? BlockMark.PROPOSED : vote.get();
+        }
+        if (!commit.isFinal()) {
+            return BlockMark.NOT_SEEN;
+        }
+        return key.isOutsideTheSet() ? BlockMark.OUTSIDE : BlockMark.MISSED;
+    }
+
+    /** Empty if the commit has no precommit of this address. */
+    private static Optional<BlockMark> vote(Commit commit, String address) {
+        return Optional.ofNullable(commit.precommits().get(address))
+                .map(readable -> readable.map(vote -> vote.blockId().isNil() ? BlockMark.NIL : BlockMark.SIGNED)
+                        .orElse(BlockMark.NOT_SEEN));
+    }
+
+    /** Empty until a commit has been read. */
+    synchronized Optional<BlockStrip> strip() {
+        return marks.isEmpty()
+                ? Optional.empty()
+                : Optional.of(BlockStrip.of(
+                        chainId,
+                        marks.lastKey(),
+                        height -> marks.getOrDefault(height, BlockMark.NOT_SEEN),
+                        TimeUnit.NANOSECONDS.toMillis(nanoTime.getAsLong() - readNanos)));
+    }
+}

@@ -1,0 +1,120 @@
+import { children, find, write } from './dom.js';
+
+/**
+ * What needs attention, the worst first, each with what to do. As in `raftkms status`, problems that differ only in
+ * names and numbers form a group. Its first problem is shown and the others are folded, so that forty chains with one
+ * fault hide no other fault.
+ *
+ * @typedef {object} Entry
+ * @property {string} kind equal within a group
+ * @property {string | null} name of its chain
+ * @property {string} title
+ * @property {import('./dom.js').Shade} shade
+ * @property {string} cause empty if the title says it
+ * @property {string} help
+ */
+
+/** How many chains of a folded group are named. */
+const NAMED = 4;
+
+/** @param {import('./reports.js').Status} status */
+export function showProblems(status) {
+  const entries = [
+    // A fault of the cluster is below the heading.
+    ...status.overview.problems
+      .filter(one => one.chain_id !== null || one.cause !== status.health.cause)
+      .map(one => ofProblem(one, status)),
+    ...status.keys.filter(key => key.paused_from !== null && key.paused_from > key.mark.height + 1).map(ofComingPause),
+  ];
+  const groups = [...new Set(entries.map(entry => entry.kind))].map(kind => entries.filter(one => one.kind === kind));
+  children(find('#problems ul'), groups.length, 'li').forEach((item, index) => showGroup(item, groups[index]));
+  find('#problems').hidden = entries.length === 0;
+}
+
+/**
+ * @param {HTMLElement} item
+ * @param {Entry[]} group
+ */
+function showGroup(item, [first, ...others]) {
+  if (item.children.length === 0) {
+    item.append(document.createElement('div'), document.createElement('details'));
+    item.children[1].append(document.createElement('summary'), document.createElement('ul'));
+  }
+  const [shown, folded] = item.children;
+  const [summary, list] = folded.children;
+  item.dataset.severity = first.shade;
+  showEntry(shown, first);
+  folded.toggleAttribute('hidden', others.length === 0);
+  const names = others.flatMap(other => other.name ?? []);
+  const named = names.length > NAMED ? [...names.slice(0, NAMED), '…'] : names;
+  write(summary, `Likewise ${others.length} more${named.length === 0 ? '' : `: ${named.join(', ')}`}`);
+  children(list, others.length, 'li').forEach((other, index) => showEntry(other, others[index]));
+}
+
+/**
+ * @param {Element} place
+ * @param {Entry} entry
+ */
+function showEntry(place, entry) {
+  const [title, cause, help] = children(place, 3, 'p');
+  write(title, { text: entry.title, shade: entry.shade });
+  write(cause, entry.cause);
+  write(help, entry.help);
+}
+
+/**
+ * Adds a period, unless the text ends with a command, which could then not be pasted.
+ *
+ * @param {string} text
+ */
+function sentence(text) {
+  return /(: |\bsudo )raftkms [^;]*$|\.$/.test(text) ? text : `${text}.`;
+}
+
+/**
+ * @param {import('./reports.js').Problem} problem
+ * @param {import('./reports.js').Status} status
+ * @returns {Entry}
+ */
+function ofProblem(problem, status) {
+  const chain = status.chains.find(one => one.chain_id === problem.chain_id);
+  const general = problem.member === null ? problem.cause : `Member ${problem.member}: ${problem.cause}`;
+  return {
+    kind: `${problem.verdict} ${problem.state} ${shape(problem.cause, status)}`,
+    name: problem.chain_id,
+    title: chain === undefined ? sentence(general) : `${chain.chain_id}: ${chain.label}`,
+    shade: problem.verdict === 'DOWN' ? 'bad' : 'warn',
+    cause: chain === undefined ? '' : problem.cause,
+    help: problem.next === null ? '' : `To do: ${problem.next}`,
+  };
+}
+
+/**
+ * A cause without its numbers and chain ids.
+ *
+ * @param {string} cause
+ * @param {import('./reports.js').Status} status
+ */
+function shape(cause, status) {
+  return cause
+    .split(/[\s():,;]+/)
+    .map(word => (/\d/.test(word) || status.chains.some(chain => chain.chain_id === word) ? '*' : word))
+    .join(' ');
+}
+
+/**
+ * The chain still signs, so the status does not list this.
+ *
+ * @param {import('./reports.js').EnrolledKey} key
+ * @returns {Entry}
+ */
+function ofComingPause(key) {
+  return {
+    kind: 'coming pause',
+    name: key.chain_id,
+    title: `The key of chain ${key.chain_id} will be paused from height ${key.paused_from}.`,
+    shade: 'warn',
+    cause: '',
+    help: '',
+  };
+}
