@@ -86,7 +86,8 @@ export function showBlocks(place, chain, strip) {
   const heights = `${number(first)} to ${number(strip.height)}`;
   picture.setAttribute('aria-label', `Blocks ${heights} of ${chain.chain_id}: ${summary}.${missedAt(strip, first)}`);
   write(counts, summary);
-  write(range, `Blocks ${heights}${strip.age_ms < OLD_MS ? '' : `, last read ${duration(strip.age_ms)} ago`}`);
+  const age = strip.age_ms < OLD_MS ? '' : `, last read ${duration(strip.age_ms)} ago`;
+  write(range, `Up to block ${number(strip.height)}${age}`);
 }
 
 /**
