@@ -1,7 +1,7 @@
 package io.raftkms.signer.admin.api;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 
 /**
@@ -39,7 +39,12 @@ public record LiveReport(
      * @param slowestMs the slowest answer of each of these periods, 0 if there was none
      * @param blocks what this member read while it led; absent from the JSON if there are none, and from older programs
      */
-    public record Member(String name, List<Chain> chains, List<Long> requests, List<Double> slowestMs, @JsonInclude(JsonInclude.Include.NON_EMPTY) List<BlockStrip> blocks) {
+    public record Member(
+            String name,
+            List<Chain> chains,
+            List<Long> requests,
+            List<Double> slowestMs,
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) List<BlockStrip> blocks) {
         public Member {
             blocks = blocks == null
                     ? List.of()

@@ -27,7 +27,8 @@ final class BlockRows {
     /** Chains that missed one of the shown blocks come first. */
     static List<String> of(List<BlockStrip> strips, int mostChains) {
         int length = length(strips);
-        Table table = new Table("%-" + ID_WIDTH + "s %-" + length + "s %s", "CHAIN", "LAST " + length + " BLOCKS", HEIGHT);
+        Table table =
+                new Table("%-" + ID_WIDTH + "s %-" + length + "s %s", "CHAIN", "LAST " + length + " BLOCKS", HEIGHT);
         strips.stream()
                 .sorted(Comparator.comparing(strip -> !marks(strip, length).contains(symbol(BlockMark.MISSED))))
                 .limit(mostChains)

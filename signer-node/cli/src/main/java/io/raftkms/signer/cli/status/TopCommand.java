@@ -75,7 +75,11 @@ public final class TopCommand extends BaseCommand {
 
     private static List<String> page(MemberConnection connection) {
         String file = connection.configuration().file().toString();
-        return TopPage.of(connection.status(), connection.get(AdminRoute.ANSWERS), connection.get(AdminRoute.LIVE).blocks()).stream()
+        return TopPage.of(
+                        connection.status(),
+                        connection.get(AdminRoute.ANSWERS),
+                        connection.get(AdminRoute.LIVE).blocks())
+                .stream()
                 .map(line -> ConfigurationPaths.fill(line, file))
                 .toList();
     }

@@ -1,8 +1,8 @@
 package io.raftkms.signer.cli.status;
 
-import io.raftkms.signer.admin.api.BlockStrip;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.signer.admin.api.AnswersReport;
+import io.raftkms.signer.admin.api.BlockStrip;
 import io.raftkms.signer.admin.report.ChainStatus;
 import io.raftkms.signer.admin.report.ClusterReport;
 import io.raftkms.signer.operator.text.Table;

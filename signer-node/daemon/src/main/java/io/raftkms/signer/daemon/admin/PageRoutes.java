@@ -1,11 +1,11 @@
 package io.raftkms.signer.daemon.admin;
 
-import io.raftkms.signer.daemon.chain.ClusterBlocks;
 import io.raftkms.consensus.Leadership;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.signer.admin.api.LiveReport;
 import io.raftkms.signer.admin.calls.AdminRoute;
+import io.raftkms.signer.daemon.chain.ClusterBlocks;
 import io.raftkms.signer.daemon.status.AnswersView;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
@@ -95,7 +95,9 @@ public final class PageRoutes implements RouteGroup {
         AdminRoutes.read(router, AdminRoute.LIVE).handler(context -> {
             harden(context.response());
             AdminRoutes.answer(
-                    context, answers.lastMinutes().thenApply(members -> LiveReport.of(members, leaders.latest(), blocks.join(members))));
+                    context,
+                    answers.lastMinutes()
+                            .thenApply(members -> LiveReport.of(members, leaders.latest(), blocks.join(members))));
         });
     }
 

@@ -1,12 +1,11 @@
 package io.raftkms.signer.daemon.chain;
 
-import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.consensus.rule.Lowering;
+import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.signer.admin.api.BlockMark;
 import io.raftkms.signer.admin.api.BlockStrip;
-import io.raftkms.signer.marks.rpc.ChainSignatures;
 import io.raftkms.signer.marks.rpc.Commit;
 import java.util.Collection;
 import java.util.Comparator;
@@ -64,7 +63,8 @@ final class BlockHistory {
         // A rotation seals the old key before the commits of its last blocks are read.
         Stream<BlockMark> ofOldKeys = sealed.stream()
                 .filter(key -> commit.height() <= key.mark().height())
-                .flatMap(key -> vote(commit, ConsensusAddress.of(key.key().publicKey()).hex()).stream());
+                .flatMap(key ->
+                        vote(commit, ConsensusAddress.of(key.key().publicKey()).hex()).stream());
         BlockMark mark = Stream.concat(ofOldKeys, keys.stream().map(key -> mark(commit, key)))
                 .max(Comparator.naturalOrder())
                 .orElseThrow();

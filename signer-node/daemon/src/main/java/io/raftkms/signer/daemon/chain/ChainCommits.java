@@ -28,9 +28,7 @@ import io.raftkms.signer.marks.rpc.ValidatorSet;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -50,8 +48,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>If a commit has a signature of a key above its mark, the cluster could sign something else there: the key was
  * enrolled too low, or another signer has it. Then the mark is raised, also when it is no alarm yet. Whoever begins to
- * lead searches the older blocks for such signatures, so none is forgotten when a leader is lost before it has raised
- * the mark. A search that fails is repeated with back-off, while new commits are compared.
+ * lead searches the {@link OlderBlocks} for such signatures, so none is forgotten when a leader is lost before it has
+ * raised the mark.
  *
  * <p>Everything that the status shows comes from the nodes that are believed. The {@link Witnesses} only add verified votes.
  */
@@ -69,14 +67,10 @@ final class ChainCommits {
     private static final int PRUNING_MARGIN = 5;
     /** A cache that cannot be passed keeps an unfinished commit for a day, so it is awaited only for so many blocks. */
     private static final int UNFINISHED_BLOCKS = 5;
-    /** One for each second that a check lasts. */
-    private static final int MOST_NOTED = 64;
 
     /** One failed call does not make everything unknown that was seen a moment ago. */
     private static final int BLIND_FAILURES = 2;
 
-    /** For a search through older blocks, doubled twice after failures; comparing new blocks waits for it. */
-    private static final Duration SEARCH = Duration.ofSeconds(5);
     /** How long one of several addresses may fail before the status says so. */
     private static final long SPARE_PATIENCE_NANOS = Duration.ofMinutes(1).toNanos();
 
@@ -89,7 +83,9 @@ final class ChainCommits {
     private final String chainId;
     private final RpcSources settings;
     private final LedgerCalls ledger;
+    private final LedgerNotes notes;
     private final CommitCounts counts;
+    private final BlockHistory history;
     private final ChainRpc node;
     private final Witnesses witnesses;
     private final UnsettledHeights unsettled;
@@ -100,8 +96,6 @@ final class ChainCommits {
     private final Map<KeyId, WatchedKey> keys = new TreeMap<>();
     private final Map<KeyId, CopiedKeyAlarm> alarms = new TreeMap<>();
     private final Map<KeyId, OlderBlocks> searches = new TreeMap<>();
-    /** This chain's keys in the ledger at several times, oldest first. Guarded by itself. */
-    private final Deque<List<KeyState>> noted = new ArrayDeque<>();
 
     private final Set<Long> foreignAt = new HashSet<>();
     /** The witnesses that were named in the log for a vote that does not fit the chain. */
@@ -129,21 +123,6 @@ final class ChainCommits {
     private volatile List<String> warnings = List.of();
     private volatile Optional<Seen> seen = Optional.empty();
 
-    /** The search through the blocks below the row, for one key. */
-    private static final class OlderBlocks {
-        /** The first height whose commit is compared for this key. */
-        private final long rowStart;
-
-        private final RetryPause retry;
-        private boolean searched;
-        private Optional<String> warning = Optional.empty();
-
-        OlderBlocks(long rowStart, LongSupplier nanoTime) {
-            this.rowStart = rowStart;
-            this.retry = new RetryPause(nanoTime);
-        }
-    }
-
     /** The result of the last check, from which any thread can make an observation. */
     private record Seen(
             Optional<Tip> tip,
@@ -159,12 +138,15 @@ final class ChainCommits {
             Witnesses witnesses,
             LedgerCalls ledger,
             CommitCounts counts,
+            BlockHistory history,
             LongSupplier nanoTime,
             Clock clock) {
         this.chainId = settings.chainId();
         this.settings = settings;
         this.ledger = ledger;
+        this.notes = new LedgerNotes(chainId, ledger);
         this.counts = counts;
+        this.history = history;
         this.node = node;
         this.witnesses = witnesses;
         this.unsettled = new UnsettledHeights(nanoTime);
@@ -291,32 +273,18 @@ final class ChainCommits {
         open = new OpenValidators(node);
     }
 
-    /**
-     * Takes note of what the cluster has signed, also while a check waits for a node. The ledger keeps only some ten heights,
-     * which are three seconds on a fast chain. Any thread may call this.
-     */
+    /** Takes note of what the cluster has signed, also while a check waits for a node. Any thread may call this. */
     void noteLedger() {
-        synchronized (noted) {
-            if (noted.size() == MOST_NOTED) {
-                noted.removeFirst();
-            }
-            noted.addLast(ledger.applied().keys().stream()
-                    .filter(key -> key.key().chainId().equals(chainId) && !key.sealed())
-                    .toList());
-        }
+        notes.note();
     }
 
     private void remember() {
-        List<List<KeyState>> states;
-        synchronized (noted) {
-            noteLedger();
-            states = List.copyOf(noted);
-            noted.clear();
-        }
-        states.forEach(this::remember);
+        notes.take().forEach(this::remember);
     }
 
-    private void remember(List<KeyState> enrolled) {
+    private void remember(List<KeyState> all) {
+        history.follow(all);
+        List<KeyState> enrolled = all.stream().filter(key -> !key.sealed()).toList();
         List<KeyId> ids = enrolled.stream().map(KeyState::key).toList();
         keys.keySet().retainAll(ids);
         alarms.keySet().retainAll(ids);
@@ -357,7 +325,7 @@ final class ChainCommits {
         // The node may be pruned, or the chain may have begun above height 1.
         next = Math.max(next, Math.min(status.earliest(), newest));
         for (WatchedKey key : List.copyOf(keys.values())) {
-            search(key, searches.computeIfAbsent(key.key(), id -> new OlderBlocks(next, nanoTime)));
+            search(key, searches.computeIfAbsent(key.key(), id -> new OlderBlocks(key, next, nanoTime)));
         }
         compareUpTo(newest);
 
@@ -425,33 +393,17 @@ final class ChainCommits {
     }
 
     private void search(WatchedKey key, OlderBlocks older) throws IOException, InterruptedException {
-        if (older.searched || !older.retry.isOver()) {
+        if (!older.isDue()) {
             return;
         }
-        Duration limit = SEARCH.multipliedBy(1L << Math.min(older.retry.failures(), 2));
-        ChainSignatures.Search search = key.signatures().search(node, key.mark(), limit, nanoTime);
+        ChainSignatures.Search search = older.search(node);
         if (key.judge(search) != VoteFinding.NOTHING) {
             // Another member may have signed it as a leader that this one does not know of yet.
             ledger.complete();
             remember();
             act(key, key.judge(search), search.highest().orElseThrow().height());
         }
-        Optional<String> trouble = search.trouble()
-                .or(() ->
-                        search.newest() < older.rowStart - 1 ? Optional.of(behind(search.newest())) : Optional.empty());
-        older.searched = trouble.isEmpty();
-        older.warning =
-                trouble.map(why -> "chain " + chainId + ": older blocks have not been searched for signatures of "
-                        + key.address() + ", so the key's mark may be too low. The search will be retried. It failed"
-                        + " with: " + why);
-        if (!older.searched) {
-            older.retry.failed();
-            if (older.retry.failures() == 1) {
-                older.warning.ifPresent(LOG::warn);
-            }
-        } else if (older.retry.failures() > 0) {
-            LOG.info("chain {}: older blocks have now been searched for signatures of {}", chainId, key.address());
-        }
+        older.conclude(search, this::behind);
     }
 
     private void act(WatchedKey key, VoteFinding finding, long height) throws IOException, InterruptedException {
@@ -498,6 +450,7 @@ final class ChainCommits {
             }
         }
         unsettled.compared(height, settled);
+        history.add(commit, keys.values());
     }
 
     /** Several nodes may show the same foreign vote. */
@@ -609,7 +562,7 @@ final class ChainCommits {
         List<String> lines = new ArrayList<>();
         alarms.values().forEach(alarm -> alarm.line().ifPresent(lines::add));
         keys.values().forEach(key -> key.warnings().forEach(text -> lines.add("WARNING: " + text)));
-        searches.values().forEach(older -> older.warning.ifPresent(text -> lines.add("WARNING: " + text)));
+        searches.values().forEach(older -> older.warning().ifPresent(text -> lines.add("WARNING: " + text)));
         // If the node of a prepared chain falls silent, the chain's line in the status has the remedy.
         boolean fellSilent =
                 keys.isEmpty() && halt.tip().isPresent() && !node.failures().isEmpty();

@@ -1,7 +1,7 @@
 package io.raftkms.signer.daemon.chain;
 
-import io.raftkms.signer.admin.api.BlockStrip;
 import io.raftkms.consensus.cluster.ClusterMember;
+import io.raftkms.signer.admin.api.BlockStrip;
 import io.raftkms.signer.admin.api.ChainObservation;
 import io.raftkms.signer.daemon.chain.WatchedKey.CommitResult;
 import io.raftkms.signer.daemon.metrics.MetricFamily;

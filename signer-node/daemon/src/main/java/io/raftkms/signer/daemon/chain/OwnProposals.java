@@ -1,15 +1,14 @@
 package io.raftkms.signer.daemon.chain;
 
-import java.util.List;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.consensus.rule.Reservation;
-import io.raftkms.protocol.signbytes.BlockId;
 import io.raftkms.protocol.signbytes.CanonicalMessage;
 import io.raftkms.protocol.signbytes.CanonicalMessage.CanonicalProposal;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.signer.marks.rpc.Commit;
 import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 
@@ -64,7 +63,8 @@ final class OwnProposals {
     /** A proposal with a proof-of-lock round repeats an earlier block, whose header still names its first proposer. */
     boolean isAuthorOf(Commit commit) {
         return candidates(commit).stream()
-                .anyMatch(proposal -> proposal.polRound() < 0 && proposal.blockId().equals(commit.block()));
+                .anyMatch(proposal ->
+                        proposal.polRound() < 0 && proposal.blockId().equals(commit.block()));
     }
 
     /** A proposal for a round after the deciding one had no chance, and is left out. */

@@ -1,12 +1,11 @@
 package io.raftkms.signer.daemon.status;
 
-import java.util.function.Supplier;
-import io.raftkms.signer.admin.api.BlockStrip;
 import io.raftkms.consensus.GroupStatus;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.signer.admin.api.AnswerHistory;
 import io.raftkms.signer.admin.api.AnswersReport;
+import io.raftkms.signer.admin.api.BlockStrip;
 import io.raftkms.signer.admin.api.LiveReport;
 import io.raftkms.signer.admin.calls.Nothing;
 import io.raftkms.signer.daemon.calls.PeerCalls;
@@ -20,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * How all members answered requests: the latest answers, and the last minutes. Older programs answer {@link
@@ -32,6 +32,11 @@ public final class AnswersView {
     private final RecentAnswers recent;
     private final Supplier<List<BlockStrip>> blocks;
     private final String start = UUID.randomUUID().toString();
+
+    /** For a member that reads no blocks. */
+    public AnswersView(ClusterMember member, RecentAnswers recent) {
+        this(member, recent, List::of);
+    }
 
     /** @param blocks the last blocks that this member has read */
     public AnswersView(ClusterMember member, RecentAnswers recent, Supplier<List<BlockStrip>> blocks) {

@@ -2,13 +2,13 @@ package io.raftkms.signer.daemon.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.List;
 import io.raftkms.signer.FakeMember;
 import io.raftkms.signer.admin.api.AnswersReport;
 import io.raftkms.signer.admin.api.ProcessReport;
 import io.raftkms.signer.daemon.metrics.RecentAnswers;
 import io.raftkms.signer.daemon.status.AnswersView;
 import io.raftkms.signer.home.OwnProgram;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class MemberRoutesTest {

@@ -2,19 +2,19 @@ package io.raftkms.signer.daemon.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkms.signer.admin.api.AdminJson;
-import io.raftkms.signer.admin.calls.AdminRoute;
-import io.raftkms.signer.admin.api.BlockStrip;
-import io.raftkms.consensus.rule.Enrolment;
-import io.raftkms.consensus.ledger.Command;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.raftkms.consensus.ledger.Command;
+import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.protocol.privval.PrivvalRequest;
 import io.raftkms.protocol.signbytes.BlockId;
 import io.raftkms.protocol.signbytes.SignBytes.Proposal;
 import io.raftkms.signer.FakeMember;
+import io.raftkms.signer.admin.api.AdminJson;
+import io.raftkms.signer.admin.api.BlockStrip;
 import io.raftkms.signer.admin.api.LiveReport;
 import io.raftkms.signer.admin.calls.AdminClient;
+import io.raftkms.signer.admin.calls.AdminRoute;
 import io.raftkms.signer.signing.link.LinkSettings.LinkId;
 import io.raftkms.signer.signing.link.RequestOutcome;
 import java.io.InputStream;

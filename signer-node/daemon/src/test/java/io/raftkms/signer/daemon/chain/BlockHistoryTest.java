@@ -4,23 +4,23 @@ import static io.raftkms.signer.daemon.chain.WatchedChain.CHAIN;
 import static io.raftkms.signer.daemon.chain.WatchedChain.FIRST;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkms.protocol.signbytes.CanonicalMessage;
-import io.raftkms.signer.marks.rpc.Commit;
-import io.raftkms.signer.admin.api.AdminJson;
-import io.raftkms.signer.admin.api.BlockStrip;
-import io.raftkms.protocol.files.ConsensusAddress;
-import io.raftkms.protocol.ConsensusPublicKey;
-import io.raftkms.signer.RecordedKey;
-import io.raftkms.protocol.signbytes.HeightRoundStep;
-import io.raftkms.consensus.rule.Reservation;
 import io.raftkms.consensus.ledger.Command;
-import io.raftkms.protocol.signbytes.Step;
+import io.raftkms.consensus.rule.Reservation;
+import io.raftkms.protocol.ConsensusPublicKey;
+import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.protocol.signbytes.BlockId;
-import io.raftkms.signer.signing.leader.Requests;
-import io.raftkms.signer.FakeMember;
-import io.raftkms.signer.marks.rpc.FakeNode;
+import io.raftkms.protocol.signbytes.CanonicalMessage;
 import io.raftkms.protocol.signbytes.CanonicalMessage.CanonicalProposal;
 import io.raftkms.protocol.signbytes.CanonicalMessage.CanonicalVote;
+import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.protocol.signbytes.Step;
+import io.raftkms.signer.FakeMember;
+import io.raftkms.signer.RecordedKey;
+import io.raftkms.signer.admin.api.AdminJson;
+import io.raftkms.signer.admin.api.BlockStrip;
+import io.raftkms.signer.marks.rpc.Commit;
+import io.raftkms.signer.marks.rpc.FakeNode;
+import io.raftkms.signer.signing.leader.Requests;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -68,7 +68,8 @@ class BlockHistoryTest {
         chain.sign(101);
         // It repeats the block of round 0, which another validator made.
         reserve(chain, new CanonicalProposal(102, 1, 0, Requests.BLOCK, Requests.TIME, CHAIN));
-        CanonicalVote vote = new CanonicalVote(Step.PRECOMMIT.messageType(), 102, 1, Requests.BLOCK, Requests.TIME, CHAIN);
+        CanonicalVote vote =
+                new CanonicalVote(Step.PRECOMMIT.messageType(), 102, 1, Requests.BLOCK, Requests.TIME, CHAIN);
         reserve(chain, vote);
         chain.show(vote, node);
         lookAt(103);
@@ -185,13 +186,15 @@ class BlockHistoryTest {
     }
 
     private static void voteNil(WatchedChain on, FakeNode showing, long height) {
-        CanonicalVote vote = new CanonicalVote(Step.PRECOMMIT.messageType(), height, 0, BlockId.NIL, Requests.TIME, CHAIN);
+        CanonicalVote vote =
+                new CanonicalVote(Step.PRECOMMIT.messageType(), height, 0, BlockId.NIL, Requests.TIME, CHAIN);
         reserve(on, vote);
         on.show(vote, showing);
     }
 
     private static void reserve(WatchedChain on, CanonicalMessage message) {
-        on.member.commit(new Command.Reserve(on.keyId, new Reservation(message.at().orElseThrow(), message.signBytes())));
+        on.member.commit(
+                new Command.Reserve(on.keyId, new Reservation(message.at().orElseThrow(), message.signBytes())));
     }
 
     private static Commit withoutVotes(long height) {

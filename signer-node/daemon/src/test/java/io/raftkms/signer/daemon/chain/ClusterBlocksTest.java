@@ -3,10 +3,10 @@ package io.raftkms.signer.daemon.chain;
 import static io.raftkms.signer.daemon.chain.WatchedChain.CHAIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkms.signer.admin.api.LiveReport;
+import io.raftkms.signer.FakeMember;
 import io.raftkms.signer.admin.api.AdminJson;
 import io.raftkms.signer.admin.api.BlockStrip;
-import io.raftkms.signer.FakeMember;
+import io.raftkms.signer.admin.api.LiveReport;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;

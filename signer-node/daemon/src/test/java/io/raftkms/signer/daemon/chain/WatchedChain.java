@@ -1,6 +1,5 @@
 package io.raftkms.signer.daemon.chain;
 
-import io.raftkms.signer.admin.api.BlockStrip;
 import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.consensus.rule.KeyId;
@@ -13,6 +12,7 @@ import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.signer.FakeMember;
 import io.raftkms.signer.RecordedKey;
+import io.raftkms.signer.admin.api.BlockStrip;
 import io.raftkms.signer.admin.api.ChainDefinition;
 import io.raftkms.signer.admin.api.ChainDefinition.RelayNode;
 import io.raftkms.signer.admin.api.ChainDraft;

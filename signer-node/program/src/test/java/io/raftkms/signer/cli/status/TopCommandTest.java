@@ -2,11 +2,10 @@ package io.raftkms.signer.cli.status;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.stream.Stream;
-import io.raftkms.signer.admin.api.LiveReport;
+import io.raftkms.signer.admin.api.AnswersReport;
 import io.raftkms.signer.admin.api.BlockMark;
 import io.raftkms.signer.admin.api.BlockStrip;
-import io.raftkms.signer.admin.api.AnswersReport;
+import io.raftkms.signer.admin.api.LiveReport;
 import io.raftkms.signer.admin.report.SampleCluster;
 import io.raftkms.signer.admin.report.SampleStatus;
 import io.raftkms.signer.cli.console.TerminalScreen;
@@ -21,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,8 +41,13 @@ class TopCommandTest {
     void printsOnePlainPageIfTheOutputIsNoTerminal() throws IOException {
         AnswersReport answers = new AnswersReport(List.of(
                 new AnswersReport.Member("a", "start", List.of(new AnswersReport.Answer(1, 1_000_000, 7_800, true)))));
-        Map<String, Object> reports =
-                Map.of("/api/status", SampleStatus.ready("00", "admitted"), "/v1/answers", answers, "/api/live", LiveReport.of(List.of(), List.of(), List.of(new BlockStrip("chain-1", 6, "?.PnX-", 0))));
+        Map<String, Object> reports = Map.of(
+                "/api/status",
+                SampleStatus.ready("00", "admitted"),
+                "/v1/answers",
+                answers,
+                "/api/live",
+                LiveReport.of(List.of(), List.of(), List.of(new BlockStrip("chain-1", 6, "?.PnX-", 0))));
 
         try (AdminAnswers member = new AdminAnswers(home.data("admin.sock"), reports)) {
             CommandRun run = top();
@@ -58,8 +63,13 @@ class TopCommandTest {
 
     @Test
     void putsTheRealPathIntoAdvice() throws IOException {
-        Map<String, Object> reports =
-                Map.of("/api/status", SampleStatus.notReady("no leader", "raftkms start -c FILE"), "/v1/answers", NONE, "/api/live", OLDER_LIVE);
+        Map<String, Object> reports = Map.of(
+                "/api/status",
+                SampleStatus.notReady("no leader", "raftkms start -c FILE"),
+                "/v1/answers",
+                NONE,
+                "/api/live",
+                OLDER_LIVE);
 
         try (AdminAnswers member = new AdminAnswers(home.data("admin.sock"), reports)) {
             assertThat(top().out()).contains("raftkms start -c " + home.configuration());
@@ -86,10 +96,14 @@ class TopCommandTest {
 
     @Test
     void beginsWithTheVerdictOfTheStatus() {
-        assertThat(TopPage.of(new SampleCluster(1).report(), NONE, List.of()).get(0)).startsWith("OK: chain-1 ");
-        assertThat(TopPage.of(new SampleCluster(1).lose("c").report(), NONE, List.of()).get(0))
+        assertThat(TopPage.of(new SampleCluster(1).report(), NONE, List.of()).get(0))
+                .startsWith("OK: chain-1 ");
+        assertThat(TopPage.of(new SampleCluster(1).lose("c").report(), NONE, List.of())
+                        .get(0))
                 .startsWith("DEGRADED: ");
-        assertThat(TopPage.of(SampleStatus.ready("00", "dialing"), NONE, List.of()).get(0)).startsWith("DOWN: ");
+        assertThat(TopPage.of(SampleStatus.ready("00", "dialing"), NONE, List.of())
+                        .get(0))
+                .startsWith("DOWN: ");
         assertThat(TopPage.of(SampleStatus.notReady("no leader", "raftkms start -c FILE"), NONE, List.of()))
                 .containsSubsequence("DOWN: chain-1 does not sign", "no leader", "  to do: raftkms start -c FILE");
     }
