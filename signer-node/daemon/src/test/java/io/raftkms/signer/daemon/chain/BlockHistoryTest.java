@@ -5,6 +5,8 @@ import static io.raftkms.signer.daemon.chain.WatchedChain.FIRST;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkms.consensus.ledger.Command;
+import io.raftkms.consensus.ledger.KeySelection;
+import io.raftkms.consensus.rule.Pause;
 import io.raftkms.consensus.rule.Reservation;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.files.ConsensusAddress;
@@ -24,6 +26,7 @@ import io.raftkms.signer.signing.leader.Requests;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -132,6 +135,7 @@ class BlockHistoryTest {
         chain.sign(100, node);
         lookAt(101);
         chain.member.follow(FakeMember.B, 2);
+        chain.member.commit(new Command.Pause(new KeySelection.Every(), new Pause(OptionalLong.empty())));
         chain.member.commit(new Command.Lower(chain.keyId, HeightRoundStep.ZERO, true, "the chain starts again"));
         chain.checkAfterASecond();
 

@@ -3,6 +3,8 @@ package io.raftkms.signer.daemon.chain;
 import static io.raftkms.signer.daemon.chain.WatchedChain.CHAIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkms.consensus.ledger.Command;
+import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.signer.FakeMember;
 import io.raftkms.signer.admin.api.AdminJson;
 import io.raftkms.signer.admin.api.BlockStrip;
@@ -22,7 +24,7 @@ class ClusterBlocksTest {
 
     @BeforeEach
     void enrol() {
-        chain.enrolUnconfirmed(1);
+        chain.member.commit(new Command.Enrol(chain.keyId, new Enrolment.NewChain(1)));
         chain.member.follow(FakeMember.B, 2);
     }
 
