@@ -41,7 +41,8 @@ record StatusParts(ClusterView view, AnswersView answers, LocalFacts facts) {
                                 .probe()
                                 .start(cluster.member().self().name(), port, PROBE),
                         System::nanoTime));
-        AnswersView answers = new AnswersView(cluster.member(), links.recent());
+        AnswersView answers =
+                new AnswersView(cluster.member(), links.recent(), parts.chains().commits()::blocks);
         cluster.peers()
                 .serve(new PeerCallHandler.Served(
                         parts.signing().leader(), view, answers, links.relayed(), links.relays()));

@@ -33,11 +33,6 @@ public final class AnswersView {
     private final Supplier<List<BlockStrip>> blocks;
     private final String start = UUID.randomUUID().toString();
 
-    /** For a member that reads no blocks. */
-    public AnswersView(ClusterMember member, RecentAnswers recent) {
-        this(member, recent, List::of);
-    }
-
     /** @param blocks the last blocks that this member has read */
     public AnswersView(ClusterMember member, RecentAnswers recent, Supplier<List<BlockStrip>> blocks) {
         this.member = member;
