@@ -109,7 +109,7 @@ class NodeAdviceTest {
 
         ChainStatus line = soon().until(
                         () -> {
-                            catchThrowable(scene.node()::restart);
+                            Throwable unused = catchThrowable(scene.node()::restart);
                             return scene.report("a").chain(CHAIN).orElseThrow();
                         },
                         chain -> ReasonCode.WRONG_CHAIN.word().equals(chain.reason())
