@@ -326,6 +326,22 @@ class AlertsTest {
     }
 
     @Test
+    void dashboardShowsTheShareOfMissedBlocks() throws Exception {
+        cluster.enrol();
+        cluster.votes = height -> height % 3 == 0 ? Vote.LATE : Vote.IN_TIME;
+        cluster.run(LIMIT);
+
+        String query = Json.LENIENT
+                .readTree(Project.root().resolve("deploy/grafana/raftkms.json").toFile())
+                .findValuesAsText("expr")
+                .stream()
+                .filter(expression -> expression.contains("in_time"))
+                .findFirst()
+                .orElseThrow();
+        assertRules("abs((" + query + ") - 1 / 3) < bool 0.02");
+    }
+
+    @Test
     void missedBlocksAreShownOnlyWhileTheChainIsSeen() {
         cluster.enrol();
         cluster.run(Duration.ofMinutes(1));
