@@ -39,7 +39,7 @@ public final class CommandTree {
         ExitHelp.insertNumbers(commandLine);
         ChainArgument.addTo(commandLine, environment.directory());
         commandLine.setExecutionStrategy(parsed -> {
-            int exitCode = new CommandLine.RunLast().execute(parsed);
+            int exitCode = run(parsed, environment);
             return isCut(commandLine.getOut()) ? notWritten(commandLine) : exitCode;
         });
         commandLine.setExecutionExceptionHandler((failure, command, parsed) -> new FailedCommand(command, environment)
@@ -51,6 +51,21 @@ public final class CommandTree {
             return ExitCode.USAGE.code();
         });
         return commandLine;
+    }
+
+    private static int run(CommandLine.ParseResult parsed, Environment environment) {
+        List<CommandLine> path = parsed.asCommandLineList();
+        CommandLine command = path.get(path.size() - 1);
+        // The root has no advice, and its writer must stay the one that knows of a closed pipe.
+        if (path.size() > 1) {
+            DefaultConfiguration.omission(environment).ifPresent(change -> AdviceWriter.addTo(command, change));
+        }
+        try {
+            return new CommandLine.RunLast().execute(parsed);
+        } finally {
+            command.getOut().flush();
+            command.getErr().flush();
+        }
     }
 
     /**
