@@ -26,7 +26,7 @@ import picocli.CommandLine.Option;
             ExitHelp.NOT_RUNNING
         })
 public final class ChainListCommand extends MemberCommand<ChainListCommand.Result> {
-    @Option(names = "--all", description = "Also list the removed chains.")
+    @Option(names = "--all", description = "Also list the removed chains, with the members that still have their key.")
     private boolean all;
 
     /** What {@code --json} prints. */

@@ -118,6 +118,9 @@ public final class ChainRotation {
     private Result prepare(Runnable confirmNeverSigned, Consumer<Remedy> notReturned) {
         List<KeyReport> ledger = run.connection().ledger().keys();
         if (chain.rotated().filter(after -> signs(ledger, after)).isPresent()) {
+            run.say("note: a rotation of " + id
+                    + " has just finished, and this command has not begun another. To rotate"
+                    + " again, repeat the command.");
             return switched(chain.rotated().orElseThrow());
         }
         return chain.next() == null ? begin(ledger, confirmNeverSigned) : proceed(ledger, notReturned);
@@ -126,6 +129,7 @@ public final class ChainRotation {
     private Result begin(List<KeyReport> ledger, Runnable confirmNeverSigned) {
         if (!key.isGiven()) {
             requireSigning(ledger);
+            sayLastRotation(ledger);
         }
         try (GivenKey next = key.isGiven()
                 ? key.read(run.environment(), form(known.shares().applyTo(chain).threshold()))
@@ -149,6 +153,7 @@ public final class ChainRotation {
             }
             if (key.isGiven()) {
                 requireSigning(ledger);
+                sayLastRotation(ledger);
             }
             cluster.check(chain, wanted);
             if (key.isGiven()) {
@@ -166,6 +171,15 @@ public final class ChainRotation {
             cluster.define(chain, wanted);
             return ready(after, pushed);
         }
+    }
+
+    /** An operator who repeats the command to see the transaction again may not know that the chain has switched. */
+    private void sayLastRotation(List<KeyReport> ledger) {
+        KeyHolders.find(ledger, chain.key())
+                .flatMap(present -> LastRotation.recent(ledger, present))
+                .ifPresent(last -> run.say("note: " + last.sentence() + " This command is for ANOTHER rotation. If you"
+                        + " do not want one, send no transaction, and cancel it once it is pending: "
+                        + Remedy.run("chain rotate").with(id, "--cancel").at(known.file())));
     }
 
     /** Gives the key of the pending rotation to the members that lack it. */

@@ -4,10 +4,12 @@ import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.message.Remedy;
+import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.signer.admin.api.ChainDefinition;
 import io.raftkms.signer.admin.report.ChainStatus;
 import io.raftkms.signer.admin.report.ClusterReport;
 import io.raftkms.signer.admin.report.MemberFacts;
+import io.raftkms.signer.admin.report.StoredKeyFacts;
 import io.raftkms.signer.home.definitions.ResolvedChain;
 import io.raftkms.signer.operator.connection.MemberConnection;
 import io.raftkms.signer.operator.text.Text;
@@ -42,6 +44,7 @@ public record ChainView(
         List<String> withoutKey,
         List<String> unreachable) {
     private static final String REMOVED = "removed";
+    private static final Set<String> KEPT = Set.of(StoredKeyFacts.WHOLE, StoredKeyFacts.SHARE, StoredKeyFacts.DEVICE);
 
     /**
      * What {@code chain show --json} prints.
@@ -111,7 +114,7 @@ public record ChainView(
         ChainDefinition chain = known.inForce(id).map(known.shares()::applyTo).orElse(null);
         String definedIn = chain == null ? "file" : "cluster";
         if (chain != null && chain.removed()) {
-            return new ChainView(id, definedIn, REMOVED, chain, null, List.of(), List.of(), List.of(), List.of());
+            return removed(known, chain);
         }
         Map<String, List<MemberFacts.Key>> keys = known.keys(id);
         List<String> with = new ArrayList<>();
@@ -138,6 +141,24 @@ public record ChainView(
                 unusable,
                 without,
                 unreachable);
+    }
+
+    /** No member opens the key of a removed chain, so only the members' inventories show who still has it. */
+    private static ChainView removed(KnownChains known, ChainDefinition chain) {
+        String address = ConsensusAddress.of(chain.key().publicKey()).hex();
+        List<String> with = new ArrayList<>();
+        List<String> without = new ArrayList<>();
+        List<String> unreachable = new ArrayList<>();
+        for (ClusterReport.Member member : known.holders()) {
+            if (member.facts() == null) {
+                unreachable.add(member.name());
+            } else if (member.facts().stored() != null) {
+                boolean keeps = member.facts().stored().stream()
+                        .anyMatch(key -> key.address().equals(address) && KEPT.contains(key.held()));
+                (keeps ? with : without).add(member.name());
+            }
+        }
+        return new ChainView(chain.id(), "cluster", REMOVED, chain, null, with, List.of(), without, unreachable);
     }
 
     /** A member can have a share file without a share, which a repair fills. */

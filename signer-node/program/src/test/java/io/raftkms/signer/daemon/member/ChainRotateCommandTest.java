@@ -177,12 +177,17 @@ class ChainRotateCommandTest {
         assertThat(works("a", ROTATE + " --cancel").out()).contains("No rotation");
         assertThat(works("a", ROTATE + " --key plain.key --never-signed --json").out())
                 .contains("\"switched\"");
+        assertThat(works("a", ROTATE + " --no-backup --dry-run").err())
+                .as("a repeated command names the rotation that has just finished")
+                .contains(address(pending.key()), address(next), "chain rotate " + CHAIN);
         refused("a", "chain apply before.toml --yes", "If the key was rotated");
         refused("a", ROTATE + " --whole --never-signed --public-key " + old, "former key of " + CHAIN);
         works("a", "pause --chain-id " + CHAIN);
         works("a", "state export --out rotated.json --chain-id " + CHAIN);
         works("a", "chain remove --yes --format tmkms " + CHAIN);
         soon().until(() -> scene.report("a").keys().isEmpty());
+        soon().untilAsserted(() ->
+                assertThat(works("a", "chain list --all").out()).containsPattern(CHAIN + " +removed +cluster +a,b,c "));
     }
 
     private static String transaction(Run run) {
