@@ -187,7 +187,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} is unreachable. Start the member. If its disk is lost, replace the member within a day with `sudo raftkms cluster replace`."
+          summary: "{{ $labels.instance }} is unreachable. Start the member. If its disk is lost, replace the member within a day with `sudo raftkms cluster replace`. If the member was replaced or removed, delete its scrape target."
 
       # Also fires when a majority would remain, but without the key or with too few shares.
       - alert: RaftkmsQuorumAtRisk

@@ -357,7 +357,7 @@ tests:
               job: raftkms
               instance: a:26680
             exp_annotations:
-              summary: "a:26680 is unreachable. Start the member. If its disk is lost, replace the member within a day with `sudo raftkms cluster replace`."
+              summary: "a:26680 is unreachable. Start the member. If its disk is lost, replace the member within a day with `sudo raftkms cluster replace`. If the member was replaced or removed, delete its scrape target."
 
   - name: "not RaftkmsMemberDown: a member restarts"
     interval: 15s

@@ -31,6 +31,14 @@ public record HttpSettings(SocketAddressText listen) {
         return section.ifSound(() -> new HttpSettings(section.value(LISTEN)));
     }
 
+    /** The address, with the member's public name in place of an address that it binds to behind NAT. */
+    public SocketAddressText advertised(ClusterSettings cluster) {
+        boolean own = listen.host().equals(cluster.bindHost())
+                && !listen.loopback()
+                && !SocketAddressText.isEveryAddress(listen.host());
+        return own ? new SocketAddressText(cluster.self().host(), listen.port()) : listen;
+    }
+
     /**
      * Whether somebody chose the address. The default one is also in the files that {@code init} writes, so several
      * members on one host have it without anybody's wish.

@@ -13,6 +13,7 @@ import io.raftkms.signer.operator.homes.ClusterHomes.MemberPlan;
 import io.raftkms.signer.operator.homes.ClusterPlan;
 import io.raftkms.signer.operator.homes.NetworkChoice;
 import io.raftkms.signer.operator.host.Environment;
+import io.raftkms.signer.operator.init.HttpArgument;
 import io.raftkms.signer.operator.init.MemberArgument;
 import io.raftkms.signer.operator.init.MemberPlans;
 import io.raftkms.signer.operator.init.NewCluster;
@@ -98,6 +99,17 @@ public abstract class NewClusterCommand extends BaseCommand {
     private boolean invite;
 
     @Option(
+            names = "--http-listen",
+            paramLabel = HttpArgument.FORM,
+            description =
+                    "Serve the metrics, the status and the web UI of every member on this address: 0.0.0.0 for all"
+                            + " addresses, or `" + HttpArgument.OWN
+                            + "` for the address of the member's other ports. This address"
+                            + " has no authentication, so open it only to Prometheus. Later members inherit it. Default:"
+                            + " 127.0.0.1:26680; a recovery keeps the setting of the lost cluster if it is known.")
+    private String httpListen;
+
+    @Option(
             names = "--ca-days",
             paramLabel = "DAYS",
             defaultValue = "" + CertificateAuthority.LONGEST_DAYS,
@@ -158,7 +170,7 @@ public abstract class NewClusterCommand extends BaseCommand {
                 Objects.requireNonNullElse(chainId, "raftkms") + "-"
                         + HexFormat.of().formatHex(suffix),
                 chainId,
-                memberPlans(this, members, invite),
+                memberPlans(),
                 validators,
                 allowEven && members.size() % 2 == 0,
                 Duration.ofDays(caDays),
@@ -167,6 +179,30 @@ public abstract class NewClusterCommand extends BaseCommand {
                 network(Optional.empty()));
         threshold.check(this, plan, key != null);
         return plan;
+    }
+
+    private List<MemberPlan> memberPlans() {
+        List<MemberPlan> plain = memberPlans(this, members, invite);
+        if (httpListen == null) {
+            return plain;
+        }
+        try {
+            HttpArgument http = HttpArgument.parse(httpListen);
+            return new MemberPlans(environment.random(), invite)
+                            .plan(http.withPorts(members).stream()
+                                    .map(MemberArgument::parse)
+                                    .toList())
+                            .stream()
+                            .map(http::applyTo)
+                            .toList();
+        } catch (IllegalArgumentException e) {
+            throw usage("--http-listen: " + e.getMessage());
+        }
+    }
+
+    /** Whether {@code --http-listen} was given. */
+    protected final boolean choosesHttp() {
+        return httpListen != null;
     }
 
     private NetworkChoice network(Optional<ConsensusPublicKey> publicKey) {

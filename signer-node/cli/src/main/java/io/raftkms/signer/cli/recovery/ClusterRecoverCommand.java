@@ -221,7 +221,7 @@ public final class ClusterRecoverCommand extends NewClusterCommand implements Re
                 Optional.ofNullable(environment.path(backupDirectory)),
                 Optional.ofNullable(environment.path(passphraseFile)));
         RecoverySteps steps = new ClusterRecovery(environment, remains, margin, named, chain, this, this::say)
-                .run(plan, newCluster(), carryOver);
+                .run(plan, !choosesHttp(), newCluster(), carryOver);
 
         result.print(steps.json(), steps::print);
         return ExitCode.OK.code();

@@ -36,7 +36,10 @@ record Welcomes(RatisClusterMember member, Configuration started) {
                     Math.toIntExact(started.timeouts().min().toMillis()),
                     Math.toIntExact(started.timeouts().max().toMillis()),
                     started.links().toString().toLowerCase(Locale.ROOT),
-                    started.http().listen().toString(),
+                    started.cluster()
+                            .map(started.http()::advertised)
+                            .orElse(started.http().listen())
+                            .toString(),
                     member.certificates().revoked(),
                     HomeOrigin.in(started.home()).map(HomeOrigin::text).orElse(null),
                     ownSettings());

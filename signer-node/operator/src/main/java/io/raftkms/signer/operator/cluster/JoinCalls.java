@@ -37,9 +37,12 @@ final class JoinCalls implements JoinRun.Cluster {
     private final KeyPush push;
     private final Clock clock;
     private final PrintWriter err;
+    private final SeenMembers seen;
     private final Poller.Wait run;
 
-    JoinCalls(JoinGoal goal, MemberConnection connection, KeyPush push, Clock clock, PrintWriter err) {
+    JoinCalls(
+            JoinGoal goal, MemberConnection connection, KeyPush push, Clock clock, PrintWriter err, SeenMembers seen) {
+        this.seen = seen;
         this.goal = goal;
         this.connection = connection;
         this.push = push;
@@ -51,7 +54,9 @@ final class JoinCalls implements JoinRun.Cluster {
 
     @Override
     public ClusterReport status() {
-        return connection.awaitLeader();
+        ClusterReport status = connection.awaitLeader();
+        seen.note(status.members());
+        return status;
     }
 
     @Override

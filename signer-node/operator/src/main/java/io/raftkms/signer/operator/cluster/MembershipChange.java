@@ -9,6 +9,7 @@ import io.raftkms.signer.admin.api.GroupReport;
 import io.raftkms.signer.admin.api.RemoveMemberRequest;
 import io.raftkms.signer.admin.calls.AdminRoute;
 import io.raftkms.signer.admin.report.ClusterReport;
+import io.raftkms.signer.admin.report.MembersReport;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.home.definitions.AcceptedDefinitions;
 import io.raftkms.signer.home.keys.KeyInventory;
@@ -20,12 +21,13 @@ import io.raftkms.signer.signing.keys.SecretFile;
 import java.io.PrintWriter;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Adds, replaces or removes a member through the member of this host, and then says what that means for the shares. Every
+ * Adds, replaces or removes a member through the member of this host, and then says what that means for monitoring and the shares. Every
  * method may be repeated, and fails with {@link CommandException}.
  */
 @NullMarked
@@ -38,14 +40,18 @@ public final class MembershipChange {
      */
     public record Outcome(GroupReport report, String done, String already) {}
 
+    /** A member that has just caught up can be slow to answer. */
+    private static final Duration FIRST_ANSWER = Duration.ofSeconds(3);
+
     private final MemberConnection connection;
     private final Consumer<Outcome> changed;
     private final PrintWriter advice;
     private final PrintWriter err;
+    private final SeenMembers seen = new SeenMembers();
 
     /**
      * @param changed is told at once, before the wait for the shares
-     * @param advice for the {@link ShareOutlook}
+     * @param advice for the scrape targets and the {@link ShareOutlook}
      */
     public MembershipChange(
             MemberConnection connection, Consumer<Outcome> changed, PrintWriter advice, PrintWriter err) {
@@ -57,9 +63,9 @@ public final class MembershipChange {
 
     /** Takes all steps of a {@link JoinRun} that are left. */
     public void finish(JoinGoal goal, Duration wait, KeyPush push, Clock clock) {
-        ShareFollowUp shares = new ShareFollowUp(connection, connection.status(), advice);
+        ShareFollowUp shares = begin();
         GroupReport report =
-                new JoinRun(goal, new JoinCalls(goal, connection, push, clock, err), wait, this::say).run();
+                new JoinRun(goal, new JoinCalls(goal, connection, push, clock, err, seen), wait, this::say).run();
         changed.accept(new Outcome(
                 report,
                 goal.name() + goal.old().map(old -> " has replaced " + old).orElse(" was added"),
@@ -67,6 +73,7 @@ public final class MembershipChange {
                         + goal.old()
                                 .map(old -> ", and no member is named " + old)
                                 .orElse("")));
+        printTargets(goal.old(), goal.name());
         goal.old()
                 .ifPresentOrElse(
                         old -> shares.afterRemoving(old, report), () -> shares.afterAdding(goal.name(), report));
@@ -78,7 +85,7 @@ public final class MembershipChange {
     }
 
     public void remove(String name, boolean allowNoSpare) {
-        ShareFollowUp shares = new ShareFollowUp(connection, connection.status(), advice);
+        ShareFollowUp shares = begin();
         GroupReport report = connection.onLeader(
                 AdminRoute.REMOVE_MEMBER,
                 new RemoveMemberRequest(name, null, allowNoSpare),
@@ -86,14 +93,18 @@ public final class MembershipChange {
                 Remedy.run("cluster remove").with(name).withIf(allowNoSpare, "--allow-no-spare"));
         changed.accept(
                 new Outcome(report, name + " was removed", "no member is named " + name + ": nothing to remove"));
+        if (!report.already()) {
+            seen.targets(Optional.of(name), Optional.empty()).print(advice);
+        }
         shares.afterRemoving(name, report);
     }
 
     private void add(JoinGoal goal, JoiningMember joiner) {
-        ShareFollowUp shares = new ShareFollowUp(connection, connection.status(), advice);
+        ShareFollowUp shares = begin();
         GroupReport report = onLeader(goal, AdminRoute.ADD_MEMBER, joiner.request(goal.listener()));
         String name = joiner.id().name();
         changed.accept(new Outcome(report, name + " was added", name + " is already a member"));
+        printTargets(Optional.empty(), name);
         sayPushStep(goal, joiner);
         if (!goal.listener()) {
             shares.afterAdding(name, report);
@@ -102,6 +113,7 @@ public final class MembershipChange {
 
     private void replace(JoinGoal goal, String old, JoiningMember joiner) {
         ClusterReport before = connection.awaitLeader();
+        seen.note(before.members());
         if (old.equals(before.leader())) {
             throw new CommandException(MessageCode.GROUP_LEADER_STAYS, old + " is the leader; nothing was changed");
         }
@@ -120,10 +132,33 @@ public final class MembershipChange {
                 report,
                 name + " has replaced " + old,
                 name + " is already a member, and no member is named " + old + ": nothing to replace"));
+        printTargets(Optional.of(old), name);
         if (!added.already()) {
             sayPushStep(goal, joiner);
         }
         new ShareFollowUp(connection, before, advice).afterRemoving(old, report);
+    }
+
+    private ShareFollowUp begin() {
+        ClusterReport before = connection.status();
+        seen.note(before.members());
+        return new ShareFollowUp(connection, before, advice);
+    }
+
+    /** Also for a repeated command, because the first run may have been interrupted before it printed the targets. */
+    private void printTargets(Optional<String> old, String added) {
+        if (!seen.knowsHttpOf(added)) {
+            try {
+                connection.poller().start(FIRST_ANSWER).until(() -> {
+                    MembersReport now = connection.members(List.of());
+                    seen.note(now.members());
+                    return now.answering().stream().anyMatch(one -> one.name().equals(added));
+                });
+            } catch (CommandException exited) {
+                // The member of this host may be the one that was replaced. The change is made, so this is no failure.
+            }
+        }
+        seen.targets(old, Optional.of(added)).print(advice);
     }
 
     private GroupReport removeOld(JoinGoal goal, RemoveMemberRequest removal, JoiningMember joiner) {

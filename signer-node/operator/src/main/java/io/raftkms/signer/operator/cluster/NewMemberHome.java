@@ -10,6 +10,7 @@ import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.operator.homes.AuthorityDirectory;
 import io.raftkms.signer.operator.homes.ClusterHomes.MemberPlan;
 import io.raftkms.signer.operator.homes.HomeLayout;
+import io.raftkms.signer.operator.homes.HttpModel;
 import io.raftkms.signer.operator.homes.JoiningHome;
 import io.raftkms.signer.operator.homes.JoiningHome.Missing;
 import io.raftkms.signer.operator.homes.JoiningHome.MissingShareFile;
@@ -102,8 +103,11 @@ public final class NewMemberHome {
                 .filter(Objects::nonNull)
                 .toList();
         ExistingMembers known = new ExistingMembers(like, directories);
-        MemberPlan plan =
+        MemberPlan planned =
                 new MemberPlans(environment.random()).planBeside(known.configured(), known.others(), argument);
+        List<String> hosts = Stream.concat(cluster.members().stream().map(one -> one.host()), Stream.of(planned.host()))
+                .toList();
+        MemberPlan plan = HttpModel.like(like).passTo(planned, hosts);
         Missing missing = write(plan, ca, home, validity);
         String member = plan.id() + "=" + SocketAddressText.bracketed(plan.host()) + ":" + plan.raftPort() + ","
                 + plan.peerPort();

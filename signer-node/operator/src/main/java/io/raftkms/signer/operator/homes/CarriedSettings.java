@@ -1,7 +1,6 @@
 package io.raftkms.signer.operator.homes;
 
 import io.raftkms.consensus.message.Remedy;
-import io.raftkms.consensus.names.SocketAddressText;
 import io.raftkms.consensus.storage.SavedFile;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.config.KeySettings;
@@ -106,8 +105,7 @@ public final class CarriedSettings {
                 plan.allowEven(),
                 member);
         Map<Path, byte[]> files = new LinkedHashMap<>();
-        files.put(
-                Path.of(HomeLayout.CONFIGURATION), withHttp(made.text(), member).getBytes(StandardCharsets.UTF_8));
+        files.put(Path.of(HomeLayout.CONFIGURATION), made.text().getBytes(StandardCharsets.UTF_8));
         if (member.id().isWitness()) {
             return files;
         }
@@ -122,15 +120,5 @@ public final class CarriedSettings {
             }
         }
         return files;
-    }
-
-    /** Keeps the address that monitoring uses, if it can work on the member's host and no other port was chosen. */
-    private String withHttp(String text, MemberPlan member) {
-        SocketAddressText listen = survivor.http().listen();
-        boolean fits = List.of("0.0.0.0", "::", member.host()).contains(listen.host())
-                && !SocketAddressText.isLoopback(member.host());
-        return fits
-                ? text.replace("listen = \"127.0.0.1:" + HomeLayout.HTTP_PORT + '"', "listen = \"" + listen + '"')
-                : text;
     }
 }

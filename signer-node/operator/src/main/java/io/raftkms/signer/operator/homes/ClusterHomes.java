@@ -3,6 +3,7 @@ package io.raftkms.signer.operator.homes;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings;
 import io.raftkms.consensus.message.Remedy;
+import io.raftkms.consensus.names.SocketAddressText;
 import io.raftkms.consensus.storage.Identity;
 import io.raftkms.consensus.storage.SavedFile;
 import io.raftkms.protocol.files.SecretSeed;
@@ -49,8 +50,9 @@ public final class ClusterHomes {
      *
      * @param host advertised name or address
      * @param bind address to bind to, if it differs from the host
-     * @param httpPort port of its read side on loopback
+     * @param httpPort port of its HTTP server
      * @param site the place that it can fail with
+     * @param httpHost address on which its HTTP server listens
      */
     public record MemberPlan(
             MemberId id,
@@ -59,10 +61,39 @@ public final class ClusterHomes {
             int peerPort,
             Optional<String> bind,
             int httpPort,
-            Optional<String> site) {
+            Optional<String> site,
+            String httpHost) {
+        static final String LOOPBACK = "127.0.0.1";
+
+        /** For a member whose HTTP server listens on loopback. */
+        public MemberPlan(
+                MemberId id,
+                String host,
+                int raftPort,
+                int peerPort,
+                Optional<String> bind,
+                int httpPort,
+                Optional<String> site) {
+            this(id, host, raftPort, peerPort, bind, httpPort, site, LOOPBACK);
+        }
+
         /** For a member without a site. */
         public MemberPlan(MemberId id, String host, int raftPort, int peerPort, Optional<String> bind, int httpPort) {
             this(id, host, raftPort, peerPort, bind, httpPort, Optional.empty());
+        }
+
+        /** The same member, with its HTTP server at this address. */
+        public MemberPlan withHttp(String address, int port) {
+            return new MemberPlan(id, host, raftPort, peerPort, bind, port, site, address);
+        }
+
+        public SocketAddressText httpListen() {
+            return new SocketAddressText(httpHost, httpPort);
+        }
+
+        /** The address on which its Raft and peer ports listen. */
+        public String bindHost() {
+            return bind.orElse(host);
         }
 
         MemberSettings.Member settings(boolean listener) {

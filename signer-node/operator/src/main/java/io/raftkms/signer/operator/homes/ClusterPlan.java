@@ -60,6 +60,11 @@ public record ClusterPlan(
                 clusterId, chainId, members, validators, allowEven, caValidity, memberValidity, relay, choice);
     }
 
+    ClusterPlan withMembers(List<MemberPlan> others) {
+        return new ClusterPlan(
+                clusterId, chainId, others, validators, allowEven, caValidity, memberValidity, relay, network);
+    }
+
     /** The validator nodes that the members themselves dial. */
     List<String> directLinks() {
         return relay.isPresent() ? List.of() : validators;

@@ -104,7 +104,7 @@ public record InvitedHome(Invitation invitation, Path directory) {
                         new MemberSettings.Timeouts(
                                 Duration.ofMillis(welcome.timeoutMinMs()), Duration.ofMillis(welcome.timeoutMaxMs())),
                         welcome.links(),
-                        http(like, welcome.httpListen())));
+                        http(members, like, welcome.httpListen())));
         // The new member may come before the keys, and lead when they are enrolled.
         if (welcome.origin() != null) {
             NewFiles.writeReadable(directory.resolve(HomeOrigin.FILE), welcome.origin());
@@ -118,16 +118,11 @@ public record InvitedHome(Invitation invitation, Path directory) {
         }
     }
 
-    /** If monitoring reaches the other member from outside, it must reach the new member in the same way. */
-    private SocketAddressText http(MemberSettings.Member like, String listen) {
-        String own = invitation.bind() == null ? invitation.host() : invitation.bind();
+    private SocketAddressText http(List<MemberSettings.Member> members, MemberSettings.Member like, String listen) {
+        List<String> hosts = members.stream().map(MemberSettings.Member::host).toList();
         return SocketAddressText.parse(listen)
-                .filter(other -> !other.loopback() && !SocketAddressText.isLoopback(own))
-                .filter(other -> SocketAddressText.isEveryAddress(other.host())
-                        || other.host().equals(like.host()))
-                .map(other -> new SocketAddressText(
-                        SocketAddressText.isEveryAddress(other.host()) ? other.host() : own,
-                        invitation.httpPort() == HomeLayout.HTTP_PORT ? other.port() : invitation.httpPort()))
-                .orElseGet(() -> new SocketAddressText("127.0.0.1", invitation.httpPort()));
+                .map(other -> HttpModel.like(like, other, members).passTo(invitation.plan(), hosts))
+                .orElseGet(invitation::plan)
+                .httpListen();
     }
 }

@@ -177,7 +177,7 @@ public final class NewConfiguration {
     }
 
     private static void appendHttp(StringBuilder toml, MemberPlan self) {
-        appendHttp(toml, new SocketAddressText("127.0.0.1", self.httpPort()));
+        appendHttp(toml, self.httpListen());
     }
 
     private static void appendHttp(StringBuilder toml, SocketAddressText listen) {

@@ -82,7 +82,7 @@ public record NewClusterReport(
                         member.host(),
                         member.raftPort(),
                         member.peerPort(),
-                        "127.0.0.1:" + member.httpPort(),
+                        member.httpListen().toString(),
                         member.site().orElse(null),
                         member.id().isWitness()))
                 .toList();
@@ -97,6 +97,11 @@ public record NewClusterReport(
 
     public void print(PrintWriter out) {
         printHomes(out);
+        List<ScrapeTargets.Target> targets = scrapeTargets();
+        if (targets.stream().anyMatch(ScrapeTargets.Target::isOpen)) {
+            out.println();
+            new ScrapeTargets(List.of(), targets, List.of()).print(out);
+        }
         if (invited) {
             out.println();
             out.println(startStep());
@@ -113,6 +118,11 @@ public record NewClusterReport(
                     + (plan.relay().isPresent() ? " --relay NODE-HOST" : "") + " PACKAGE");
         }
         printMovingIn(out);
+    }
+
+    /** Where the members will serve their metrics. */
+    public List<ScrapeTargets.Target> scrapeTargets() {
+        return plan.members().stream().map(ScrapeTargets.Target::of).toList();
     }
 
     /** Prints everything except how to move the validator. */

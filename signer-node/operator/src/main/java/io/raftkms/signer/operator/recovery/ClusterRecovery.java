@@ -63,10 +63,18 @@ public record ClusterRecovery(
      */
     public record Chain(RpcAddresses nodes, boolean watched, String waitingRpc) {}
 
-    /** Fails with {@link CommandException}. */
-    public RecoverySteps run(ClusterPlan plan, NewCluster cluster, CarryOver carryOver) {
-        String chainId = plan.chainId();
+    /**
+     * Fails with {@link CommandException}.
+     *
+     * @param inheritsHttp whether the new members serve HTTP as the old members did
+     */
+    public RecoverySteps run(ClusterPlan given, boolean inheritsHttp, NewCluster cluster, CarryOver carryOver) {
+        String chainId = given.chainId();
         List<RecoverySource> sources = remains.read(environment, say);
+        ClusterPlan plan = remains.httpModel(sources.get(0).clusterId(), environment)
+                .filter(model -> inheritsHttp)
+                .map(model -> model.passTo(given))
+                .orElse(given);
         SalvagedDefinitions defined = remains.definitions(sources, environment, say);
         Floors floors = floors(sources, remains.movedOut(sources, defined), chainId);
 
@@ -110,7 +118,7 @@ public record ClusterRecovery(
             NewClusterReport homes = write(plan, cluster, record, carried.files());
             Path file = cluster.directory().resolve(RecoveryFile.NAME);
             return new RecoverySteps(
-                    record, file, homes, remains.survivors(), carried.missingKeys(), chain.waitingRpc());
+                    record, file, homes, remains.survivors(), members, carried.missingKeys(), chain.waitingRpc());
         }
     }
 

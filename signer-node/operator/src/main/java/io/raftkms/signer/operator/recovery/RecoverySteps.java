@@ -1,27 +1,29 @@
 package io.raftkms.signer.operator.recovery;
 
-import io.raftkms.consensus.message.Placeholder;
+import io.raftkms.consensus.MemberSettings;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.names.HostPort;
 import io.raftkms.signer.admin.api.ChainDefinition;
-import io.raftkms.signer.admin.api.KeyFloor;
 import io.raftkms.signer.admin.api.RecoveryRecord;
 import io.raftkms.signer.admin.report.OutdatedRelays;
-import io.raftkms.signer.home.definitions.ChainChanges;
+import io.raftkms.signer.config.ClusterSettings;
 import io.raftkms.signer.operator.homes.ClusterHomes.MemberPlan;
 import io.raftkms.signer.operator.init.NewClusterReport;
+import io.raftkms.signer.operator.init.ScrapeTargets;
 import io.raftkms.signer.operator.relay.RelayMove;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /**
  * What {@code cluster recover} prints: what it found, for the operator's review, and the remaining steps.
  *
  * @param file where the record was written
+ * @param oldMembers all members of the lost cluster
  * @param missingKeys the chains for which the new homes have no key
  * @param waitingRpc with {@code --chain-waits}, the options that name the RPC node; else empty
  */
@@ -30,6 +32,7 @@ public record RecoverySteps(
         Path file,
         NewClusterReport homes,
         List<Survivor> survivors,
+        List<OldMember> oldMembers,
         List<String> missingKeys,
         String waitingRpc) {
 
@@ -73,31 +76,26 @@ public record RecoverySteps(
                 old -> out.println("retired  " + old.home() + " can never start again. Keep its key files until"
                         + " every chain signs. The keys of removed chains were not copied."
                         + " If the home is a copy, you must still fence the original."));
-        record.keys().forEach(key -> out.println(floor(key)));
         for (RecoveryRecord.LostMark mark : record.unnamedMarks()) {
             out.println("LOST     an unidentified key with the high-water mark " + mark.mark()
                     + " is not recovered (name " + mark.name() + ")");
         }
-        record.definitions().forEach(chain -> out.println("chain    " + chain.id() + ": " + definition(chain)));
-        record.definitions().stream()
-                .filter(chain -> chain.next() != null && !chain.removed())
-                .forEach(chain -> out.println("chain    " + chain.id() + ": a pending rotation also needs the key "
-                        + chain.next().publicKey() + ". If the chain has switched, that key alone is enough. If the"
-                        + " new members lack it, run this after the last step, and then repeat that step: "
-                        + Remedy.local("chain rotate").with(chain.id(), "--key", Placeholder.KEY_FILE)));
         record.admissions()
                 .forEach(relay -> out.println("relay    " + relay.name() + ": its key " + relay.fingerprint()
                         + " will be admitted, unless you revoke the relay in the new cluster first"));
-        missingKeys.forEach(id -> out.println("NO KEY   " + id + " stays down until you add "
-                + (record.definitions().stream().anyMatch(chain -> chain.id().equals(id))
-                        ? "its key"
-                        : "its key file, and its [[chain]], [[validator]] and [providers] tables, to each home")));
+        out.println();
+        new RecoveredChains(
+                        record,
+                        missingKeys,
+                        Optional.ofNullable(homes.plan().chainId()).filter(id -> !waitingRpc.isEmpty()))
+                .print(out);
         out.println();
         homes.printHomes(out);
         out.println();
         out.println("Then:");
         NewClusterReport.printSteps(out, 1, steps());
         printLaterChanges(out);
+        new ScrapeTargets(oldMembers.stream().map(this::target).toList(), homes.scrapeTargets(), List.of()).print(out);
         out.println(
                 homes.invited()
                         ? "When every chain signs, shred the directories NAME.keys, here and on the hosts, if there are any."
@@ -120,39 +118,24 @@ public record RecoverySteps(
                 + Remedy.named("chain set") + "`, and repeat that step.");
     }
 
-    private String floor(KeyFloor key) {
-        boolean waits = !waitingRpc.isEmpty()
-                && !key.sealed()
-                && key.chainId().equals(homes.plan().chainId());
-        String above = key.takeOver() != null
-                ? key.sealed() ? "" : "; the chain's height will raise this floor"
-                : waits ? ", no margin because the chain is halted" : ", " + record.margin() + " heights of margin";
-        return "floor    chain " + key.chainId() + ", key " + key.publicKey() + ": nothing at or below "
-                + (key.floorWithin() == null ? "height " + key.floorHeight() : key.floorWithin())
-                + " (" + key.highest() + " in " + key.highestFrom() + above + ")"
-                + (key.sealed() ? "; SEALED, and stays sealed" : "")
-                + (key.withoutStateFile() == null ? "" : "; only RPC can confirm this floor")
-                + (key.pausedBefore() ? "; the key was paused: find out why before you resume it" : "");
-    }
-
-    private String definition(ChainDefinition chain) {
-        if (chain.removed()) {
-            return "removed, and stays removed";
+    /** Only the home of a survivor shows where an old member served its metrics. */
+    private ScrapeTargets.Target target(OldMember old) {
+        for (Survivor survivor : survivors) {
+            Optional<MemberSettings.Member> self = survivor.configuration()
+                    .cluster()
+                    .map(ClusterSettings::self)
+                    .filter(member -> member.id().toString().equals(old.name()));
+            if (self.isPresent()) {
+                return new ScrapeTargets.Target(
+                        old.shortName(),
+                        Optional.of(self.get().host()),
+                        Optional.of(survivor.configuration().http().listen()));
+            }
         }
-        boolean hasFloor = record.keys().stream()
-                .anyMatch(key ->
-                        key.chainId().equals(chain.id()) && key.publicKey().equals(chain.publicKey()));
-        return "needs the key " + chain.publicKey()
-                + (chain.threshold() == null
-                        ? ""
-                        : " (threshold " + chain.threshold() + ", unless it was reshared since)")
-                + "; connects to " + String.join(", ", ChainChanges.nodes(chain))
-                + (chain.rpc().isEmpty() ? "" : "; uses RPC " + String.join(", ", chain.rpc()))
-                + (chain.rpcCa() == null ? "" : "; has an rpc_ca")
-                + (hasFloor
-                        ? ""
-                        : "; the chain was only prepared. If the old cluster took the chain over after the sources were"
-                                + " written, the old signer's state file is outdated");
+        return new ScrapeTargets.Target(
+                old.shortName(),
+                old.addresses().stream().map(OldMember.PeerAddress::host).findFirst(),
+                Optional.empty());
     }
 
     private List<String> steps() {

@@ -12,19 +12,25 @@ import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.home.definitions.SalvagedDefinitions;
 import io.raftkms.signer.home.definitions.SignedDefinition;
 import io.raftkms.signer.operator.homes.AuthorityDirectory;
+import io.raftkms.signer.operator.homes.HttpModel;
 import io.raftkms.signer.operator.host.Environment;
 import io.raftkms.signer.operator.recovery.Floors.RecoveredKey;
+import io.raftkms.signer.operator.text.Text;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -51,6 +57,18 @@ public record Remains(
                 .map(Survivor::configuration)
                 .filter(old -> !old.isKeyless())
                 .toList();
+    }
+
+    /** How the lost cluster served HTTP: like a survivor, or else like the first members next to its CA certificate. */
+    Optional<HttpModel> httpModel(String clusterId, Environment environment) {
+        return Stream.concat(withKeys().stream(), survivors.stream().map(Survivor::configuration))
+                .findFirst()
+                .map(HttpModel::like)
+                // Under sudo, the caller's rights cover only the certificate itself.
+                .or(() -> Optional.ofNullable(authority)
+                        .map(file ->
+                                environment.directory().resolve(file.toString()).getParent())
+                        .flatMap(ca -> HttpModel.likeFirstMember(ca, clusterId)));
     }
 
     /**
@@ -129,14 +147,7 @@ public record Remains(
                 sources.get(0).clusterId(),
                 RecoverySource.newestMembers(sources),
                 authorities(environment.path(authority)));
-        for (SignedDefinition one : found.taken()) {
-            say.accept("the definition of " + one.statement().chain().id() + " was signed by "
-                    + one.statement().member() + ", and is in "
-                    + sources.stream()
-                            .filter(source -> source.definitions().contains(one.bytes()))
-                            .map(source -> source.path().toString())
-                            .collect(Collectors.joining(", ")));
-        }
+        sayOrigins(found.taken(), sources, say);
         found.refused().forEach(why -> say.accept("warning: " + why));
         if (found.chains().isEmpty() && !found.refused().isEmpty()) {
             throw new CommandException(
@@ -145,6 +156,22 @@ public record Remains(
                     next);
         }
         return found;
+    }
+
+    /** One line for each signer and set of sources. The chains are named only if there are several lines. */
+    private static void sayOrigins(List<SignedDefinition> taken, List<RecoverySource> sources, Consumer<String> say) {
+        Map<String, List<String>> byOrigin = new TreeMap<>();
+        for (SignedDefinition one : taken) {
+            String origin = "signed by " + one.statement().member() + ", and found in "
+                    + sources.stream()
+                            .filter(source -> source.definitions().contains(one.bytes()))
+                            .map(source -> source.path().toString())
+                            .collect(Collectors.joining(", "));
+            byOrigin.computeIfAbsent(origin, any -> new ArrayList<>())
+                    .add(one.statement().chain().id());
+        }
+        byOrigin.forEach((origin, ids) -> say.accept(Text.counted(ids.size(), "chain definition") + " " + origin
+                + (byOrigin.size() == 1 ? "" : ": " + String.join(", ", ids))));
     }
 
     /** While a cluster changes its CA, the file has both certificates. */

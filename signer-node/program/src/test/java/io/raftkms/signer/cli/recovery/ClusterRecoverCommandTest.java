@@ -57,7 +57,8 @@ class ClusterRecoverCommandTest {
 
         assertThat(run.exitCode()).as(run.err()).isZero();
         assertThat(run.out())
-                .contains("nothing at or below height 170", "SEALED", RecoveryRecord.WARNING, "raftkms state recover");
+                .containsPattern("(?m)^chain-1 .* height 170 .* SEALED$")
+                .contains(RecoveryRecord.WARNING, "raftkms state recover");
         RecoveryRecord record = RecoveryFile.decode(Files.readAllBytes(directory.resolve("new/recovery.json")));
         assertThat(record.oldClusterId()).isEqualTo("old-1");
         assertThat(record.newClusterId()).startsWith("chain-1-").isNotEqualTo("old-1");
@@ -224,7 +225,9 @@ class ClusterRecoverCommandTest {
             node.times(500, CommandRun.NOW.minusSeconds(60), Duration.ofMillis(100));
             node.hasVote(address, 501, 0, Step.PREVOTE);
 
-            assertThat(recover(options).out()).contains("nothing at or below 501/0/prevote", "--chain-waits");
+            assertThat(recover(options).out())
+                    .containsPattern("(?m)^chain-1 .* 501/0/prevote .* halted$")
+                    .contains("--chain-waits");
         }
         assertThat(RecoveryFile.decode(Files.readAllBytes(directory.resolve("new/recovery.json")))
                         .keys())

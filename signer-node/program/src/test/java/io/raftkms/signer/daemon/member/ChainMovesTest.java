@@ -253,7 +253,9 @@ class ChainMovesTest {
                 + members("x");
         assertRefused(scene.run(recover), "--old-ca");
         assertThat(scene.works(recover + " --old-ca m/a/tls/ca.pem"))
-                .contains("gone: removed", "chain-2: needs the key", "aged: a pending rotation");
+                .containsPattern("(?m)^gone .* removed")
+                .containsPattern("(?m)^chain-2 +[0-9A-F]{8} ")
+                .containsPattern("(?m)^aged .* raftkms chain rotate aged --key ");
         startSuccessors("x");
         String enrol = "state recover new/recovery.json -c new/x/raftkms.toml";
 

@@ -124,7 +124,10 @@ class InvitedReceiversTest {
         assertThatThrownBy(() -> push(a, hosts.get("c")).confirmNewMember(d))
                 .satisfies(InvitedReceiversTest::isUnconfirmed);
         push(a, hosts.get("d")).confirmNewMember(d);
-        worksSoon(on("a", "cluster add " + d.id() + "=" + address(3)));
+        StatusScene.soon()
+                .untilAsserted(() -> assertThat(works(on("a", "cluster add " + d.id() + "=" + address(3))))
+                        .as("the scrape target has the port that d has opened, not the 0 of its file")
+                        .containsPattern("(?m)^  add +127\\.0\\.0\\.1:[1-9]\\d+ +member d$"));
         KeyPush.Result sent = push(a).toNewMember("d");
         assertThat(keyFiles("d")).isEqualTo(2);
         assertThat(sent.members()).extracting(KeyPush.Receiver::hostFingerprint).containsExactly(hosts.get("d"));
