@@ -8,6 +8,7 @@ import io.raftkms.consensus.reach.Diagnoses;
 import io.raftkms.signer.admin.report.ClusterReport.Member;
 import io.raftkms.signer.admin.report.ReachFacts.Trouble;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -41,7 +42,8 @@ public final class Connections {
     /** @param self the member that was asked */
     public Connections(String self, List<Member> members) {
         this.self = self;
-        this.members = members;
+        this.members =
+                members.stream().sorted(Comparator.comparing(Member::name)).toList();
     }
 
     /** Whether the member answers, or someone has heard from it since it stopped answering the asked member. */

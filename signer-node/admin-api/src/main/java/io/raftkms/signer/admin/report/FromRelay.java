@@ -25,6 +25,7 @@ import java.util.Set;
  * @param process a random number that it chose at its start; null from older releases
  * @param networks the names of the networks that it can serve; null from older releases
  * @param authorities null from older releases
+ * @param unreachable the peer ports that it cannot reach. For members of older releases, they are warnings too
  */
 public record FromRelay(
         String version,
@@ -33,17 +34,24 @@ public record FromRelay(
         String instance,
         Integer process,
         List<String> networks,
-        AuthorityFacts authorities) {
+        AuthorityFacts authorities,
+        List<ProbedPort> unreachable) {
+    private static final int MOST_MEMBERS = 16;
+
     private static final Set<KeyType> KEYS_OF_OLDER =
             Set.of(KeyType.ED25519, KeyType.SECP256K1, KeyType.BLS12_381, KeyType.ML_DSA_65);
 
-    /** Of a relay that serves the networks of this release. */
-    public FromRelay(String version, List<LinkFacts> links, List<String> warnings, String instance, Integer process) {
-        this(version, links, warnings, instance, process, NetworkSetting.names(), null);
+    public FromRelay {
+        unreachable = Objects.requireNonNullElse(unreachable, List.of());
     }
 
-    public FromRelay with(AuthorityFacts used) {
-        return new FromRelay(version, links, warnings, instance, process, networks, used);
+    /** Of a relay that serves the networks of this release. */
+    public FromRelay(String version, List<LinkFacts> links, List<String> warnings, String instance, Integer process) {
+        this(version, links, warnings, instance, process, NetworkSetting.names(), null, null);
+    }
+
+    public FromRelay with(AuthorityFacts used, List<ProbedPort> failing) {
+        return new FromRelay(version, links, warnings, instance, process, networks, used, failing);
     }
 
     /** Whether the relay reads the requests of this network's nodes. Older releases pass raw bytes on. */
@@ -95,7 +103,13 @@ public record FromRelay(
                         : null,
                 said.process,
                 said.networks,
-                said.authorities);
+                said.authorities,
+                said.unreachable.stream()
+                        .filter(Objects::nonNull)
+                        .limit(MOST_MEMBERS)
+                        .flatMap(port -> port.diagnosis("", Optional.empty()).stream())
+                        .map(ProbedPort::of)
+                        .toList());
     }
 
     private static LinkFacts plain(LinkFacts link) {

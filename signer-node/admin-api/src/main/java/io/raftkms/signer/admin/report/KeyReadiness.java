@@ -65,7 +65,8 @@ public final class KeyReadiness {
         if (members.size() - silent().size() < needed) {
             return refusal(
                     needed + " members are needed to sign, but there is no answer from " + String.join(", ", silent()),
-                    Advice.of("Start these members.")
+                    Advice.of("Start those that are stopped. `" + Remedy.named("status")
+                                    + "` shows why the others do not answer.")
                             .then(silent().stream().map(Remedy::startMember).toList()));
         }
         return brokenLinks();

@@ -167,10 +167,11 @@ final class KeyTroubles {
         });
     }
 
-    /** The beginning of the advice if the leader lacks partners and some are unreachable; else empty. */
+    /** The beginning of the advice if the leader lacks partners and some show no sign of life; else empty. */
     private Advice startHolders(ClusterReport.Member leader, KeyReport key) {
+        Connections connections = new Connections(report.self(), report.members());
         List<String> down = report.voters().stream()
-                .filter(one -> one.facts() == null && !one.witness())
+                .filter(one -> !connections.runs(one.name()) && !one.witness())
                 .map(ClusterReport.Member::name)
                 .sorted()
                 .toList();

@@ -24,6 +24,7 @@ import java.util.stream.Collectors;
  *     with several copies of it
  * @param tooOldFor the chains whose network or key type its release does not know
  * @param authorities null if it or the member runs an older release
+ * @param unreachable see {@link FromRelay}
  */
 public record RelayReport(
         String name,
@@ -38,7 +39,8 @@ public record RelayReport(
         List<String> chains,
         String title,
         List<String> tooOldFor,
-        AuthorityFacts authorities) {
+        AuthorityFacts authorities,
+        List<ProbedPort> unreachable) {
     /** What may tell the copies of a relay apart, the most readable first. */
     private static final List<Function<RelayReport, String>> WHERE = List.of(
             one -> Objects.requireNonNullElse(one.instance, one.address),
@@ -54,6 +56,7 @@ public record RelayReport(
             chains = links.stream().map(LinkFacts::chainId).distinct().toList();
         }
         title = Objects.requireNonNullElse(title, RelayIdentity.commonName(name));
+        unreachable = Objects.requireNonNullElse(unreachable, List.of());
         tooOldFor = Objects.requireNonNullElse(tooOldFor, List.of());
     }
 
@@ -93,7 +96,8 @@ public record RelayReport(
                 chains,
                 title,
                 tooOldFor,
-                authorities);
+                authorities,
+                unreachable);
     }
 
     RelayReport with(List<LinkFacts> now) {
@@ -110,7 +114,8 @@ public record RelayReport(
                 chains,
                 title,
                 tooOldFor,
-                authorities);
+                authorities,
+                unreachable);
     }
 
     /** The newest report on each copy of each relay, by name. */
@@ -175,7 +180,8 @@ public record RelayReport(
                 chains,
                 title,
                 tooOldFor,
-                authorities);
+                authorities,
+                unreachable);
     }
 
     /**
@@ -218,6 +224,7 @@ public record RelayReport(
                 chains,
                 own,
                 tooOldFor,
-                authorities);
+                authorities,
+                unreachable);
     }
 }

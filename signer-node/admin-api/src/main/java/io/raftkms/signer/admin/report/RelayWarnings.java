@@ -2,8 +2,13 @@ package io.raftkms.signer.admin.report;
 
 import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.Remedy;
+import io.raftkms.consensus.names.HostPort;
+import io.raftkms.consensus.reach.ConnectionDiagnosis;
+import io.raftkms.consensus.reach.MemberPort;
 import io.raftkms.consensus.tls.RelayIdentity;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /** The warnings about one relay. A relay is not trusted, so no advice is taken from it. */
@@ -25,8 +30,36 @@ final class RelayWarnings {
         String title = "relay " + relay.name()
                 + (relay.title().equals(RelayIdentity.commonName(relay.name())) ? "" : " on " + relay.host());
         Advice examine = Advice.of("examine the relay and its connections on its host, " + relay.host() + ": ", doctor);
-        return relay.warnings().stream()
-                .map(warning -> Warning.brief(title + ": " + warning, examine))
+        List<ConnectionDiagnosis> seen = relay.unreachable().stream()
+                .flatMap(port -> port.diagnosis("relay " + relay.name(), Optional.empty()).stream())
                 .toList();
+        List<String> worded = seen.stream().map(ConnectionDiagnosis::sentence).toList();
+        return Stream.concat(
+                        seen.stream()
+                                .filter(one -> !one.connected())
+                                .map(one -> ofConnection(report, title, one, examine)),
+                        relay.warnings().stream()
+                                .filter(warning -> !worded.contains(warning))
+                                .map(warning -> Warning.brief(title + ": " + warning, examine)))
+                .toList();
+    }
+
+    /** A relay knows only the address. Where several members share a host, the name of this one stays unknown. */
+    private static Warning ofConnection(ClusterReport report, String relay, ConnectionDiagnosis seen, Advice examine) {
+        HostPort address = seen.to().address();
+        List<String> there = report.members().stream()
+                .filter(member -> HostPort.parse(member.address())
+                        .filter(raft -> raft.host().equals(address.host()))
+                        .isPresent())
+                .map(ClusterReport.Member::name)
+                .toList();
+        Connections connections = new Connections(report.self(), report.members());
+        MemberPort to = new MemberPort(there.stream().findFirst().filter(only -> there.size() == 1), address, false);
+        ConnectionDiagnosis named = new ConnectionDiagnosis(relay, to, seen.stage(), seen.detail());
+        // The status advises no firewall rule for a host that only the relay names.
+        return Warning.of(
+                named.sentence(),
+                ". To fix this: ",
+                there.isEmpty() ? examine : named.advice(there.stream().allMatch(connections::runs)));
     }
 }

@@ -159,8 +159,7 @@ final class RequestTroubles {
                 .map(LedgerReport.Guessed::member)
                 .findFirst()
                 .map(member -> {
-                    boolean runs = report.answering().stream()
-                            .anyMatch(one -> one.name().equals(member));
+                    boolean runs = new Connections(report.self(), report.members()).runs(member);
                     Advice transfer = member.equals(report.leader())
                             ? Advice.NONE
                             : Advice.of(

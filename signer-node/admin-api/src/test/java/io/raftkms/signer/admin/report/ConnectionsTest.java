@@ -134,6 +134,42 @@ class ConnectionsTest {
     }
 
     @Test
+    void relayThatReachesOnlySomeMembersIsOneProblemForEach() {
+        ProbedPort refused = new ProbedPort("c", 26671, false, "refused", "");
+        String sentence =
+                refused.diagnosis("relay r", Optional.empty()).orElseThrow().sentence();
+        cluster.hear(new RelayReportBuilder("r", "10.0.0.5", "1")
+                .warnings(List.of(sentence))
+                .unreachable(List.of(refused))
+                .build());
+
+        assertThat(problems()).singleElement().satisfies(problem -> {
+            assertThat(problem.cause()).contains("relay r", "of c (c:26671)");
+            assertThat(problem.next()).contains("port 26671");
+            assertNoStart(problem);
+        });
+        cluster.lose("c");
+        assertThat(problems())
+                .hasSize(2)
+                .allMatch(problem -> problem.remedies().stream()
+                        .anyMatch(step -> step.action().equals("start_member")));
+    }
+
+    @Test
+    void everyWarningOfAnOlderOrSilentRelayHasARemedyOnItsHost() {
+        cluster.hear(new RelayReportBuilder("old", "10.0.0.5", "1")
+                .warnings(List.of("anything"))
+                .build());
+        cluster.hear(
+                new RelayReportBuilder("gone", "10.0.0.6", "1").heardMs(LONG).build());
+
+        assertThat(problems())
+                .map(problem -> problem.remedies().get(0).host() + " "
+                        + problem.remedies().get(0).name())
+                .containsExactlyInAnyOrder("relay old", "relay gone");
+    }
+
+    @Test
     void textOfAnotherMachineStaysText() {
         assertThat(new ProbedPort("h\n", 1, false, "silent", "").diagnosis("a", Optional.empty()))
                 .isEmpty();

@@ -241,7 +241,14 @@ class NetworkStatusTest {
                 LastAnswers.NONE,
                 Optional.of(Instant.EPOCH));
         FromRelay said = new FromRelay(
-                "0.1.0", LinkFacts.of(List.of(link), Instant.ofEpochSecond(20)), List.of(), null, null, null, null);
+                "0.1.0",
+                LinkFacts.of(List.of(link), Instant.ofEpochSecond(20)),
+                List.of(),
+                null,
+                null,
+                null,
+                null,
+                null);
 
         assertThat(FromRelay.read(AdminJson.bytes(said), List.of(chain)).links())
                 .extracting(LinkFacts::resolvedMs)
@@ -264,6 +271,7 @@ class NetworkStatusTest {
                 null,
                 null,
                 List.of(chain),
+                null,
                 null));
         assertThat(line().signs()).isTrue();
         assertThat(report().verdict().warnings()).singleElement().asString().contains("upgrade relay node");

@@ -10,6 +10,7 @@ public final class RelayReportBuilder {
     private long heardMs;
     private String certificateUntil;
     private List<LinkFacts> links = List.of();
+    private List<ProbedPort> unreachable = List.of();
     private List<String> warnings = List.of();
 
     public RelayReportBuilder(String name, String address, String version) {
@@ -38,8 +39,26 @@ public final class RelayReportBuilder {
         return this;
     }
 
+    public RelayReportBuilder unreachable(List<ProbedPort> unreachable) {
+        this.unreachable = unreachable;
+        return this;
+    }
+
     public RelayReport build() {
         return new RelayReport(
-                name, address, version, heardMs, certificateUntil, links, warnings, null, null, null, null, null, null);
+                name,
+                address,
+                version,
+                heardMs,
+                certificateUntil,
+                links,
+                warnings,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                unreachable);
     }
 }

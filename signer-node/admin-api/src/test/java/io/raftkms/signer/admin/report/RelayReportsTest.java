@@ -139,6 +139,7 @@ class RelayReportsTest {
                 null,
                 null,
                 null,
+                null,
                 null);
     }
 

@@ -25,6 +25,7 @@ public final class SampleCluster {
     private final List<String> warnings = new ArrayList<>();
     private final List<String> commits = new ArrayList<>();
     private final Map<String, ReachFacts> reach = new HashMap<>();
+    private final List<RelayReport> relays = new ArrayList<>();
     private String leader = "a";
     private boolean cutOff;
     private boolean drained;
@@ -69,6 +70,11 @@ public final class SampleCluster {
     /** What a member has seen of its connections. Without this, it reports nothing, as an older release. */
     public SampleCluster reach(String member, ReachFacts facts) {
         reach.put(member, facts);
+        return this;
+    }
+
+    public SampleCluster hear(RelayReport relay) {
+        relays.add(relay);
         return this;
     }
 
@@ -213,6 +219,7 @@ public final class SampleCluster {
                 .follows(leader == null || (cutOff && self) ? "" : leader)
                 .configuration("/var/lib/raftkms/raftkms.toml")
                 .reach(reach.get(name))
+                .relays(relays)
                 .build();
     }
 }

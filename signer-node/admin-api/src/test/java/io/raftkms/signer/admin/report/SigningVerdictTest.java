@@ -282,6 +282,7 @@ class SigningVerdictTest {
                 null,
                 null,
                 null,
+                null,
                 null);
 
         FromRelay kept = FromRelay.read(AdminJson.bytes(said), List.of("chain-1"));

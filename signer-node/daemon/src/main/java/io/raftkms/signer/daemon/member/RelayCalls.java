@@ -202,7 +202,8 @@ final class RelayCalls {
                 allowed,
                 null,
                 tooOldFor,
-                said.authorities());
+                said.authorities(),
+                said.unreachable());
         heard.remove(relay.copy());
         heard.values()
                 .removeIf(one -> one.relay().isSameProcess(relay)

@@ -17,6 +17,7 @@ import io.raftkms.protocol.network.Network;
 import io.raftkms.signer.admin.api.AdminJson;
 import io.raftkms.signer.admin.api.RelayState;
 import io.raftkms.signer.admin.report.FromRelay;
+import io.raftkms.signer.admin.report.ProbedPort;
 import io.raftkms.signer.admin.report.RelayChain;
 import io.raftkms.signer.admin.report.RelayKey;
 import io.raftkms.signer.admin.report.ToRelay;
@@ -549,8 +550,20 @@ public final class KnownMembers implements RelayTargets, AutoCloseable {
      * admission.
      */
     synchronized List<String> warningsForMembers() {
+        return warnings(failingForMembers());
+    }
+
+    /** The diagnoses behind {@link #warningsForMembers}. */
+    synchronized List<ProbedPort> unreachableForMembers() {
+        return failingForMembers()
+                .flatMap(contact -> contact.diagnosis.stream())
+                .map(ProbedPort::of)
+                .toList();
+    }
+
+    private Stream<Contact> failingForMembers() {
         boolean settled = firstAnswerNanos.stream().anyMatch(first -> nanoTime.getAsLong() - first >= SETTLE.toNanos());
-        return warnings(settled ? failing() : Stream.empty());
+        return settled ? failing() : Stream.empty();
     }
 
     private List<String> warnings(Stream<Contact> failing) {

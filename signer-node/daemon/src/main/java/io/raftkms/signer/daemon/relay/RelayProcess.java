@@ -213,7 +213,7 @@ public final class RelayProcess implements AutoCloseable {
                                 warnings(members.warningsForMembers()),
                                 instance,
                                 process)
-                        .with(AuthorityFacts.of(tls.issuer(), tls.authorities())),
+                        .with(AuthorityFacts.of(tls.issuer(), tls.authorities()), members.unreachableForMembers()),
                 watch::keysChanged,
                 chainsAtStart,
                 chains -> {

@@ -126,7 +126,7 @@ class RelayCallsTest {
 
         assertThat(calls.answer(
                                 caller,
-                                AdminJson.bytes(new FromRelay("1", List.of(), List.of(), null, null, null, null)))
+                                AdminJson.bytes(new FromRelay("1", List.of(), List.of(), null, null, null, null, null)))
                         .keys())
                 .extracting(RelayKey::chainId)
                 .containsExactly("chain-2");
@@ -154,6 +154,6 @@ class RelayCallsTest {
                 new RelayIdentity(name, List.of("chain-1"), NOW.plus(Duration.ofDays(daysLeft)), "", false);
         return calls.answer(
                 new RelayCaller(identity, address),
-                AdminJson.bytes(new FromRelay("1", List.of(), warnings, null, null, null, null)));
+                AdminJson.bytes(new FromRelay("1", List.of(), warnings, null, null, null, null, null)));
     }
 }

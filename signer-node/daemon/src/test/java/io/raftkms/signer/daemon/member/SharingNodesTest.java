@@ -90,7 +90,20 @@ class SharingNodesTest {
                 .requests(1)
                 .build();
         RelayReport relay = new RelayReport(
-                "one", "10.0.0.5", "1", heardMs, null, List.of(node), List.of(), null, null, null, null, null, null);
+                "one",
+                "10.0.0.5",
+                "1",
+                heardMs,
+                null,
+                List.of(node),
+                List.of(),
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null);
 
         assertThat(SharingNodes.mayBeConnected("chain-1", link, List.of(), List.of(relay)))
                 .isEqualTo(connected);

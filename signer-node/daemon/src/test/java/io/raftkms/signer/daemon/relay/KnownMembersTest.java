@@ -423,7 +423,7 @@ class KnownMembersTest {
         members.serve(configuration.validators());
         members.onNetworkChange(members::linked);
         members.start(
-                () -> new FromRelay("1", List.of(), List.of(), null, null, null, null),
+                () -> new FromRelay("1", List.of(), List.of(), null, null, null, null, null),
                 () -> {},
                 List.of(),
                 learnt::add);

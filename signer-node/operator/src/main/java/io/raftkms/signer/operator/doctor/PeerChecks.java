@@ -42,10 +42,6 @@ import java.util.stream.Stream;
  * addresses are the same.
  */
 final class PeerChecks {
-    /** What the peer port and the Raft port of a member look like until its hello is answered. */
-    private static final List<ConnectionStage> WAITING_FOR_HELLO =
-            List.of(ConnectionStage.CONNECTED, ConnectionStage.REFUSED);
-
     private final Configuration configuration;
     private final ClusterSettings cluster;
     private final Clock clock;
@@ -130,13 +126,11 @@ final class PeerChecks {
         List<ConnectionDiagnosis> seen = probe(member, tls);
         String name = member.id().name();
         Optional<Boolean> raftStarted = known.hasStartedRaft(name);
-        boolean onlyRaftClosed =
-                seen.stream().map(ConnectionDiagnosis::stage).toList().equals(WAITING_FOR_HELLO);
-        if (onlyRaftClosed && raftStarted.equals(Optional.of(false))) {
-            return Finding.pass(
-                    check, measured + "; TLS works. It opens its Raft port when the other members answer it");
-        }
-        Diagnoses faults = new Diagnoses(seen, port -> known.runs(name));
+        boolean onlyRaftClosed = seen.stream()
+                .allMatch(one -> one.connected() || (one.to().raft() && one.stage() == ConnectionStage.REFUSED));
+        // A member opens its Raft port only when the other members have answered its hello.
+        boolean waits = onlyRaftClosed && raftStarted.equals(Optional.of(false));
+        Diagnoses faults = new Diagnoses(waits ? List.of() : seen, port -> known.runs(name));
         if (faults.isEmpty()) {
             return tls.map(own -> Finding.pass(check, measured + "; TLS works" + validity(member, own)))
                     .orElseGet(() ->

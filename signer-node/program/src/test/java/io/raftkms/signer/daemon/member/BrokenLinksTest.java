@@ -10,9 +10,14 @@ import io.raftkms.consensus.reach.MemberPort;
 import io.raftkms.signer.admin.calls.AdminClient;
 import io.raftkms.signer.admin.report.ClusterReport;
 import io.raftkms.signer.admin.report.Problem;
-import io.raftkms.signer.program.CommandRun;
+import io.raftkms.signer.program.Program;
+import io.raftkms.signer.program.TestEnvironment;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -147,8 +152,11 @@ class BrokenLinksTest {
     }
 
     private String doctor(TestMembers members) {
-        return CommandRun.line(
-                        directory, "doctor -c " + members.configuration("a").file())
-                .out();
+        StringWriter out = new StringWriter();
+        String[] arguments = {"doctor", "-c", members.configuration("a").file().toString()};
+        Program.commandLine(TestEnvironment.of(Clock.systemUTC(), new SecureRandom(), Map.of(), directory), arguments)
+                .setOut(new PrintWriter(out))
+                .execute(arguments);
+        return out.toString();
     }
 }
