@@ -16,7 +16,9 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Set;
 
 /**
  * Writes files so that they survive a power failure: fsyncs the content first, then the directory. A reader sees either
@@ -28,6 +30,9 @@ import java.nio.file.attribute.PosixFilePermissions;
 public final class DurableFiles {
     /** A prefix and not a suffix, because Ratis would read {@code log_inprogress_7.anything} as a segment. */
     private static final String TEMPORARY_PREFIX = ".new-";
+
+    private static final FileAttribute<?> PRIVATE =
+            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
 
     private DurableFiles() {}
 
@@ -43,8 +48,7 @@ public final class DurableFiles {
     public static void replaceUnforced(Path file, byte[] content) throws IOException {
         Path temporary = temporary(file);
         Files.deleteIfExists(temporary);
-        createPrivate(temporary);
-        write(temporary, content);
+        writeNew(temporary, content);
         Files.move(temporary, file, ATOMIC_MOVE, REPLACE_EXISTING);
     }
 
@@ -54,25 +58,29 @@ public final class DurableFiles {
      * @throws java.nio.file.FileAlreadyExistsException if the file exists; it is left unchanged
      */
     public static void create(Path file, byte[] content) throws IOException {
-        createPrivate(file);
-        write(file, content);
+        writeNew(file, content);
         forceDirectory(file.getParent());
     }
 
     private static void createPrivate(Path file) throws IOException {
-        Files.createFile(file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+        Files.createFile(file, PRIVATE);
         FileOwner.copyFromDirectory(file);
     }
 
-    /** A path of another file system, such as a caller's file under sudo, has no stream that can fsync. */
-    private static void write(Path file, byte[] content) throws IOException {
+    /**
+     * A path of another file system, such as a caller's file under sudo, has no stream that can fsync. It is opened only
+     * once, because the owner of its directory could put another file in its place and receive the content.
+     */
+    private static void writeNew(Path file, byte[] content) throws IOException {
         if (file.getFileSystem().equals(FileSystems.getDefault())) {
+            createPrivate(file);
             try (FileOutputStream out = new FileOutputStream(file.toFile())) {
                 out.write(content);
                 out.getFD().sync();
             }
         } else {
-            try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+            try (FileChannel channel =
+                    FileChannel.open(file, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), PRIVATE)) {
                 Channels.newOutputStream(channel).write(content);
                 channel.force(true);
             }

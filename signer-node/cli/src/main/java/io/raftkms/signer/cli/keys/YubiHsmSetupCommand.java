@@ -75,9 +75,12 @@ final class YubiHsmSetupCommand extends BaseCommand {
                 .orElseThrow(() ->
                         usage("set password_file instead of password in `auth` of [[providers.yubihsm]]. This command"
                                 + " writes the member's new password to that file"));
-        Path out = environment.path(directory);
         YubiHsmSetup setup = new YubiHsmSetup(
-                settings, adminKey, out.resolve("yubihsm-admin.password"), signer, out.resolve("yubihsm-wrap.key"));
+                settings,
+                adminKey,
+                environment.path(directory.resolve("yubihsm-admin.password")),
+                signer,
+                environment.path(directory.resolve("yubihsm-wrap.key")));
         setup.run(restore, environment.random(), info -> confirm(info, settings, setup));
         PrintWriter text = out();
         text.println("Setup is complete. Next, import the validator key:");

@@ -43,12 +43,13 @@ public final class Descriptors {
     static void requireOpen(Path input, CommandSpec command) {
         if (isDescriptor(input)
                 && target(input).filter(target -> !target.endsWith(".jar")).isEmpty()) {
-            boolean readsPipedKey = PathRoles.name(command).startsWith("chain ") && command.findOption("--key") != null;
+            String piped = PathRoles.name(command).startsWith("chain ") ? "-" : "/dev/stdin";
             throw new CommandException(
                     MessageCode.FILE_MISSING,
                     input + " is not open, because sudo does not pass on pipes such as <(...)",
-                    readsPipedKey
-                            ? "For a key, pipe it into the command and give `--key -`. Save any other input in a file."
+                    command.findOption("--key") != null
+                            ? "For a key, pipe it into the command and give `--key " + piped
+                                    + "`. Save any other input in a file."
                             : "Save the input in a file, and name that file.");
         }
     }

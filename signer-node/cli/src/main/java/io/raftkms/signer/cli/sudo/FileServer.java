@@ -254,7 +254,19 @@ public final class FileServer {
 
     private FileChannel forReading(Path path, boolean follow) throws IOException {
         Path real = resolve(path, follow, mayRead(path) || isOnTheWay(path));
+        if (grants.stream().anyMatch(grant -> grant.isUnfinishedKey(path))) {
+            requireOwn(resolve(path, false, true));
+        }
         return FileChannel.open(mayRead(path) ? real : directory(real), StandardOpenOption.READ, NOFOLLOW_LINKS);
+    }
+
+    /** A rotation continues with the key of an interrupted run. Whoever else has written that file knows the key. */
+    private void requireOwn(Path file) throws IOException {
+        int uid = Inode.of(file).uid();
+        if (uid != Account.ROOT && uid != caller.uid() && uid != owner) {
+            throw new IOException("it belongs to user " + Integer.toUnsignedString(uid)
+                    + ", who may know the key in it. Use a directory of your own for the backup");
+        }
     }
 
     private FileChannel forWriting(Path path, FileMessage request) throws IOException {

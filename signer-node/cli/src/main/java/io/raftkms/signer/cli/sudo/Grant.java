@@ -58,6 +58,14 @@ record Grant(Kind kind, Path path) {
         return kind == Kind.WRITE_KEY && (allowsWriting(created) || leadsThrough(created));
     }
 
+    /** Whether the file is next to a key's backup, and has the name that the backup has until it is complete. */
+    boolean isUnfinishedKey(Path file) {
+        return kind == Kind.WRITE_KEY
+                && allowsWriting(file)
+                && !file.startsWith(path)
+                && file.toString().endsWith(".unfinished");
+    }
+
     private static boolean isStaged(String name) {
         return name.matches("\\.export-\\p{XDigit}+");
     }

@@ -36,6 +36,14 @@ final class PathArguments {
                                 .add(environment.directory().resolve(path).normalize()));
             }
         }
+        List<String> keys = PathRoles.KEYS_IN_DIRECTORY.get(PathRoles.name(command));
+        if (keys != null) {
+            Path out = environment
+                    .directory()
+                    .resolve(command.findOption("--out").<Path>getValue())
+                    .normalize();
+            paths.put(PathRole.KEY_OUTPUT, keys.stream().map(out::resolve).toList());
+        }
     }
 
     /** Replaces the paths in the command's fields, for commands that use them as they were typed. */

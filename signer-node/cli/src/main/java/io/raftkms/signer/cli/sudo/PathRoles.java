@@ -25,6 +25,10 @@ final class PathRoles {
     /** Unless an option names their output file, these commands write a JSON file into the current directory. */
     static final Set<String> WRITES_HERE = Set.of("chain remove", "chain rename", "drill failover", "drill site");
 
+    /** These commands write keys with fixed names into the directory of {@code --out}, which is the current one by default. */
+    static final Map<String, List<String>> KEYS_IN_DIRECTORY =
+            Map.of("yubihsm setup", List.of("yubihsm-admin.password", "yubihsm-wrap.key"));
+
     /** By the option's longest name or the operand's label. An entry that begins with a command comes first. */
     private static final Map<String, PathRole> ROLES = new HashMap<>();
 

@@ -123,6 +123,10 @@ class CallerFilesTest {
                 .allSatisfy(key -> assertThat(warnings.foreignDirectory(key)).isPresent());
         assertThat(warnings.foreignDirectory(Files.createDirectory(shared.resolve("empty"))))
                 .isPresent();
+        assertThat(warnings.foreignDirectory(
+                        own(link("of-other", ofCaller), OTHER).resolve("key")))
+                .isPresent();
+        assertThat(warnings.foreignDirectory(shared.resolve("empty/key"))).isPresent();
         assertThat(warnings.foreignDirectory(ofCaller.resolve("key"))).isEmpty();
         assertThat(warnings.foreignDirectory(directory.resolve("key"))).isEmpty();
     }
@@ -147,6 +151,20 @@ class CallerFilesTest {
             held.release();
             assertThat(second.lock().isValid()).isTrue();
         }
+    }
+
+    @Test
+    void rotationContinuesOnlyWithTheCallersOwnUnfinishedKey() throws IOException {
+        Path backup =
+                own(Files.createDirectory(directory.resolve("shared")), OTHER).resolve("key.json");
+        Path unfinished = backup.resolveSibling("key.json.c-1.unfinished");
+        Path given = serve(Grant.Kind.WRITE_KEY, backup).view(unfinished);
+
+        DurableFiles.replace(given, new byte[] {7});
+        assertThat(Files.readAllBytes(given)).containsExactly(7);
+
+        own(unfinished, OTHER);
+        assertThatThrownBy(() -> Files.readAllBytes(given)).hasMessageContaining("" + OTHER);
     }
 
     @Test

@@ -51,6 +51,24 @@ class PathRolesTest {
     }
 
     @Test
+    void keysThatGoToTheCurrentDirectoryAreKnown() {
+        Environment environment = Environment.ofProcess();
+        List<CommandLine> parsed =
+                Program.commandLine(environment).parseArgs("yubihsm", "setup").asCommandLineList();
+
+        assertThat(new PathArguments(parsed.get(2).getCommandSpec(), environment).with(PathRole.KEY_OUTPUT))
+                .containsExactly(
+                        environment.directory().resolve("yubihsm-admin.password"),
+                        environment.directory().resolve("yubihsm-wrap.key"));
+        assertThat(commands.stream()
+                        .filter(command -> command.args().stream()
+                                .filter(argument -> PathRoles.isPath(argument) && argument.defaultValue() != null)
+                                .anyMatch(path -> PathRoles.of(command, path).orElseThrow() == PathRole.KEY_OUTPUT))
+                        .map(PathRoles::name))
+                .hasSameElementsAs(PathRoles.KEYS_IN_DIRECTORY.keySet());
+    }
+
+    @Test
     void commandsThatWriteHereExist() {
         assertThat(commands).map(PathRoles::name).containsAll(PathRoles.WRITES_HERE);
     }

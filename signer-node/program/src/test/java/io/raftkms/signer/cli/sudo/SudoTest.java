@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.raftkms.signer.Main;
+import io.raftkms.signer.Project;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
@@ -88,18 +90,76 @@ class SudoTest {
         assertThat(Inode.of(fromHome).uid()).isEqualTo(CALLER);
     }
 
+    @Test
+    void newHomesInTheDirectoryOfAnotherUserBelongToTheCaller() throws Exception {
+        Path shared = Files.setAttribute(privateDirectory("shared"), "unix:uid", OTHER);
+        Path link = Files.createSymbolicLink(directory.resolve("link"), privateDirectory("of-root"));
+        Files.setAttribute(link, "unix:uid", OTHER, LinkOption.NOFOLLOW_LINKS);
+
+        Outcome made = run(("cluster init --member a=a.example --member b=b.example --member c=c.example --out "
+                        + shared.resolve("new"))
+                .split(" "));
+        assertThat(made.exitCode()).as(made.output()).isZero();
+        assertThat(run("softsign", "keygen", link.resolve("key").toString()).output())
+                .contains("warning: " + link);
+
+        try (Stream<Path> files = Stream.concat(Files.walk(shared.resolve("new")), Stream.of(link.resolve("key")))) {
+            assertThat(files)
+                    .allSatisfy(file -> assertThat(Inode.of(file).uid()).isEqualTo(CALLER));
+        }
+    }
+
+    /** On a full disk, or with a noexec /tmp, the program can use only the libraries that the build has unpacked. */
+    @Test
+    void becomesTheOwnerWithoutUnpackingALibrary() throws Exception {
+        Path lib = Files.createDirectory(directory.resolve("lib"));
+        for (String entry : Pattern.compile(File.pathSeparator)
+                .splitAsStream(System.getProperty("java.class.path"))
+                .filter(jar -> jar.endsWith(".jar"))
+                .toList()) {
+            Path link = lib.resolve(Path.of(entry).getFileName());
+            Files.deleteIfExists(link);
+            Files.createSymbolicLink(link, Path.of(entry).toAbsolutePath());
+        }
+        Path libraries = directory.resolve("libraries");
+        ProcessBuilder unpack = new ProcessBuilder(
+                Project.root().resolve("deploy/build/dist/libraries").toString(),
+                directory.toString(),
+                System.getProperty("os.arch").replace("amd64", "x86_64"),
+                libraries.toString());
+        unpack.environment().put("JAVA_HOME", System.getProperty("java.home"));
+        Outcome unpacked = outcome(unpack);
+        assertThat(unpacked.exitCode()).as(unpacked.output()).isZero();
+
+        Outcome made =
+                run(List.of("-Djna.nounpack=true", "-Djna.boot.library.path=" + libraries), "init", home.toString());
+
+        assertThat(made.exitCode()).as(made.output()).isZero();
+        assertThat(Inode.of(home.resolve("raftkms.toml")).uid()).isEqualTo(OWNER);
+        assertThat(libraries.resolve("libblst.so")).isRegularFile();
+        assertThat(libraries).isDirectoryContaining("glob:**epoll*.so");
+    }
+
     private Outcome run(String... arguments) throws IOException, InterruptedException {
+        return run(List.of(), arguments);
+    }
+
+    private Outcome run(List<String> options, String... arguments) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",
                 "-cp",
                 reachableClassPath(),
                 Main.class.getName()));
+        command.addAll(1, options);
         command.addAll(List.of(arguments));
-        ProcessBuilder builder =
-                new ProcessBuilder(command).directory(ofCaller.toFile()).redirectErrorStream(true);
+        ProcessBuilder builder = new ProcessBuilder(command).directory(ofCaller.toFile());
         builder.environment().putAll(Map.of("SUDO_UID", "" + CALLER, "SUDO_GID", "" + CALLER));
-        Process process = builder.start();
+        return outcome(builder);
+    }
+
+    private static Outcome outcome(ProcessBuilder builder) throws IOException, InterruptedException {
+        Process process = builder.redirectErrorStream(true).start();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         return new Outcome(process.waitFor(), output);
     }
