@@ -21,6 +21,8 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -39,7 +41,7 @@ class KeyOptionsTest {
 
     @Test
     void readsStandardInputByItsName() {
-        assumeTrue(System.console() == null);
+        assumeTrue(System.console() == null || "true".equals(System.getenv("CI")), "a terminal is refused");
         InputStream before = System.in;
         System.setIn(new ByteArrayInputStream(keyFile));
         try {
@@ -50,8 +52,8 @@ class KeyOptionsTest {
     }
 
     @Test
+    @EnabledOnOs(OS.LINUX)
     void processSubstitutionLeadsToThePipedKey() throws IOException {
-        assumeTrue(Files.isDirectory(Path.of("/proc/self/fd")));
         Pipe pipe = Pipe.open();
         try {
             Path open = somePipe();

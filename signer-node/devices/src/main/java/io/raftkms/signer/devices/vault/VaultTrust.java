@@ -1,6 +1,7 @@
 package io.raftkms.signer.devices.vault;
 
 import io.raftkms.consensus.MemberFaultException;
+import io.raftkms.consensus.storage.SavedFile;
 import io.raftkms.consensus.tls.PemFiles;
 import io.raftkms.protocol.files.FileKind;
 import io.raftkms.signer.config.KeySettings.VaultSettings;
@@ -8,7 +9,6 @@ import io.raftkms.signer.io.ClientTls;
 import io.raftkms.signer.signing.keys.KeyUnusableException;
 import io.raftkms.signer.signing.keys.SecretFile;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -92,12 +92,8 @@ record VaultTrust(List<X509Certificate> authorities, List<X509Certificate> chain
         if (Files.exists(file) && !Files.isRegularFile(file)) {
             throw new KeyUnusableException(problem(setting, file) + "is not a regular file");
         }
-        try (InputStream in = Files.newInputStream(file)) {
-            byte[] pem = in.readNBytes(MAX_BYTES + 1);
-            if (pem.length > MAX_BYTES) {
-                throw new KeyUnusableException(problem(setting, file) + "is larger than " + MAX_BYTES + " bytes");
-            }
-            return pem;
+        try {
+            return SavedFile.bytes(file, MAX_BYTES);
         } catch (IOException e) {
             String why = e instanceof NoSuchFileException ? "does not exist" : "cannot be read: " + e.getMessage();
             throw new KeyUnusableException(problem(setting, file) + why, e);

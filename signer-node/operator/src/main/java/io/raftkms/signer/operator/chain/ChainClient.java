@@ -16,14 +16,12 @@ import io.raftkms.signer.admin.api.DefineChainsRequest.Change;
 import io.raftkms.signer.admin.api.DefinitionsReport;
 import io.raftkms.signer.admin.api.KeyHoldersReport;
 import io.raftkms.signer.admin.api.KeyHoldersRequest;
-import io.raftkms.signer.admin.api.UpgradeRequest;
 import io.raftkms.signer.admin.calls.AdminRoute;
 import io.raftkms.signer.admin.report.HeldShares;
 import io.raftkms.signer.config.ChainSettings;
 import io.raftkms.signer.home.definitions.ChainChanges;
 import io.raftkms.signer.operator.connection.MemberConnection;
 import io.raftkms.signer.operator.text.Text;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -32,8 +30,6 @@ import java.util.function.Consumer;
 
 /** Reads and changes the cluster's definitions through a running member. Every method fails with {@link CommandException}. */
 public final class ChainClient {
-    private static final Duration UPGRADE_WAIT = Duration.ofSeconds(10);
-    private static final Duration CHECK_INTERVAL = Duration.ofMillis(20);
     /** Half of the longest request that a member takes; enough for about 150 changes. */
     private static final int CALL_BYTES = 128 * 1024;
 
@@ -166,15 +162,10 @@ public final class ChainClient {
      * definition of a chain or a relay. It does nothing in a dry run, or where the operator has to decide.
      */
     public void upgradeIfDue() {
-        if (dryRun || !definitions().upgradeDue()) {
-            return;
+        if (!dryRun && definitions().upgradeDue()) {
+            connection.upgradeIfDue();
+            read = null;
         }
-        connection.onLeader(AdminRoute.FIRST_UPGRADE, new UpgradeRequest(), Remedy.run("cluster finalize-upgrade"));
-        // A follower applies the upgrade after the leader.
-        connection
-                .poller()
-                .start(UPGRADE_WAIT, CHECK_INTERVAL)
-                .until(() -> !readAgain().upgradeDue());
     }
 
     /** What the members have of this key. */

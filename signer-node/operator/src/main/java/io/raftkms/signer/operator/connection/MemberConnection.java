@@ -9,6 +9,7 @@ import io.raftkms.signer.admin.api.AdminRequest;
 import io.raftkms.signer.admin.api.ChainSelection;
 import io.raftkms.signer.admin.api.LedgerReport;
 import io.raftkms.signer.admin.api.ReloadReport;
+import io.raftkms.signer.admin.api.UpgradeRequest;
 import io.raftkms.signer.admin.calls.AdminClient;
 import io.raftkms.signer.admin.calls.AdminRoute;
 import io.raftkms.signer.admin.calls.Poller;
@@ -36,6 +37,7 @@ import java.util.stream.Collectors;
 /** A command's connection to the running member of a configuration. */
 public final class MemberConnection implements AutoCloseable {
     private static final Duration LEADER_WAIT = Duration.ofSeconds(10);
+    private static final Duration CHECK_INTERVAL = Duration.ofMillis(20);
     private static final Duration MARGIN = Duration.ofSeconds(5);
 
     /** Devices that hang and links that end take their time. */
@@ -121,6 +123,15 @@ public final class MemberConnection implements AutoCloseable {
             return bundle.isDue() ? bundle.line(ledger().keys(), configuration, now) : Optional.empty();
         } catch (CommandException noAnswer) {
             return Optional.empty();
+        }
+    }
+
+    /** Performs the cluster's first upgrade if it is due, and waits until this member has applied it after the leader. */
+    public void upgradeIfDue() {
+        if (get(AdminRoute.DEFINITIONS).upgradeDue()) {
+            onLeader(AdminRoute.FIRST_UPGRADE, new UpgradeRequest(), Remedy.run("cluster finalize-upgrade"));
+            poller.start(LEADER_WAIT, CHECK_INTERVAL)
+                    .until(() -> !get(AdminRoute.DEFINITIONS).upgradeDue());
         }
     }
 

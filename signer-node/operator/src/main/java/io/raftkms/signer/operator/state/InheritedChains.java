@@ -2,7 +2,6 @@ package io.raftkms.signer.operator.state;
 
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
-import io.raftkms.consensus.message.Remedy;
 import io.raftkms.signer.admin.api.AdmitRequest;
 import io.raftkms.signer.admin.api.ChainDefinition;
 import io.raftkms.signer.admin.api.DefineChainRequest;
@@ -12,7 +11,6 @@ import io.raftkms.signer.admin.api.RecoverReport;
 import io.raftkms.signer.admin.api.RecoverRequest;
 import io.raftkms.signer.admin.api.RecoveryRecord;
 import io.raftkms.signer.admin.api.RelayDefinition;
-import io.raftkms.signer.admin.api.UpgradeRequest;
 import io.raftkms.signer.admin.calls.AdminRoute;
 import io.raftkms.signer.admin.report.DefinedChain;
 import io.raftkms.signer.admin.report.MemberFacts;
@@ -59,7 +57,7 @@ final class InheritedChains {
             return;
         }
         handedOver.requireFresh(clock.instant());
-        upgradeIfDue(connection);
+        connection.upgradeIfDue();
         for (int from = 0; from < sealed.size(); from += AT_ONCE) {
             RecoverReport reply = connection.call(
                     AdminRoute.INHERIT_SEALS,
@@ -147,7 +145,7 @@ final class InheritedChains {
      * @return whether the cluster has a definition of each chain now
      */
     private static boolean define(MemberConnection connection, List<ChainDefinition> chains, Consumer<String> say) {
-        upgradeIfDue(connection);
+        connection.upgradeIfDue();
         boolean all = true;
         for (ChainDefinition chain : missing(connection, chains)) {
             try {
@@ -170,13 +168,6 @@ final class InheritedChains {
         return chains.stream()
                 .filter(chain -> present.chain(chain.id()).isEmpty())
                 .toList();
-    }
-
-    private static void upgradeIfDue(MemberConnection connection) {
-        if (connection.get(AdminRoute.DEFINITIONS).upgradeDue()) {
-            connection.onLeader(AdminRoute.FIRST_UPGRADE, new UpgradeRequest(), Remedy.run("cluster finalize-upgrade"));
-            await(connection, () -> !connection.get(AdminRoute.DEFINITIONS).upgradeDue());
-        }
     }
 
     /** Returns also when the time is over: the next call then says what is missing. */

@@ -10,7 +10,7 @@ import io.raftkms.consensus.storage.DurableFiles;
 import io.raftkms.protocol.Sha256;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.protocol.signbytes.Step;
-import io.raftkms.signer.signing.keys.ShareKeyFile;
+import io.raftkms.signer.signing.keys.VerifiedKey;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
@@ -136,8 +136,9 @@ final class GivenShares implements AutoCloseable {
      * Returns whether this member has neither a share of the key nor a record. Its record must stay empty until it has
      * copied those of the holders, because the log that it replays can contain marks that have been lowered since.
      */
-    synchronized boolean awaitsFirstShare(KeyId key, ShareKeyFile file) throws IOException {
-        return file.shares().isEmpty() && of(key).floor.equals(HeightRoundStep.ZERO);
+    synchronized boolean awaitsFirstShare(KeyId key, VerifiedKey own) throws IOException {
+        return own.share().filter(file -> file.shares().isEmpty()).isPresent()
+                && of(key).floor.equals(HeightRoundStep.ZERO);
     }
 
     private OfKey follow(KeyState state) throws IOException {

@@ -292,10 +292,7 @@ final class ShareRule {
             for (KeyState state : member.caughtUp() ? member.ledger().keys() : List.<KeyState>of()) {
                 VerifiedKey own =
                         state.key().publicKey().equals(key) ? keys.byId().get(state.key()) : null;
-                if (own != null
-                        && (own.share().isEmpty()
-                                || !given.awaitsFirstShare(
-                                        state.key(), own.share().get()))) {
+                if (own != null && !given.awaitsFirstShare(state.key(), own)) {
                     given.keepUp(state);
                 }
             }

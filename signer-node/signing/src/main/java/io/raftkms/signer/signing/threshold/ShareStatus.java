@@ -15,7 +15,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -230,10 +229,10 @@ public final class ShareStatus {
         List<KeyState> lowered = new ArrayList<>();
         for (KeyState state : member.caughtUp() ? member.ledger().keys() : List.<KeyState>of()) {
             try {
-                Optional<ShareKeyFile> file =
-                        Optional.ofNullable(keys.byId().get(state.key())).flatMap(VerifiedKey::share);
-                if (file.isPresent()
-                        && !given.awaitsFirstShare(state.key(), file.get())
+                VerifiedKey own = keys.byId().get(state.key());
+                if (own != null
+                        && own.share().isPresent()
+                        && !given.awaitsFirstShare(state.key(), own)
                         && given.standsAgainstLowering(state)) {
                     lowered.add(state);
                 }
