@@ -8,7 +8,6 @@ import io.raftkms.signer.config.ConfigurationReading.Problem;
 import io.raftkms.signer.config.ConfigurationReading.Spot;
 import io.raftkms.signer.config.Section.Reading;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
@@ -22,7 +21,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.tomlj.Toml;
-import org.tomlj.TomlParseError;
 import org.tomlj.TomlParseResult;
 import org.tomlj.TomlTable;
 
@@ -30,7 +28,6 @@ import org.tomlj.TomlTable;
 public final class ConfigurationFile {
     static final TomlTable EMPTY = Toml.parse("");
 
-    private static final int MAX_BYTES = SavedFile.MAX_BYTES;
     private static final Pattern QUOTED = Pattern.compile("^Unexpected '.{2,}',(?= expected )", Pattern.DOTALL);
 
     private ConfigurationFile() {}
@@ -59,21 +56,15 @@ public final class ConfigurationFile {
         if (Files.exists(file) && !Files.isRegularFile(file)) {
             return unreadable(file + " is not a regular file");
         }
-        try (InputStream in = Files.newInputStream(file)) {
-            byte[] bytes = in.readNBytes(MAX_BYTES + 1);
-            if (bytes.length > MAX_BYTES) {
-                return unreadable(file + " is larger than " + MAX_BYTES + " bytes, the limit for a configuration file");
-            }
-            String text = SavedText.text(bytes);
-            Optional<ConfigurationReading> excess = beyondLimits(text);
-            if (excess.isPresent()) {
-                return excess.get();
-            }
-            TomlParseResult toml = Toml.parse(text);
-            if (!toml.hasErrors() && toml.isEmpty()) {
-                return invalid(MessageCode.CONFIGURATION_MISSING_KEY, "the file is empty or contains only comments");
-            }
-            return reading(toml, text, file, tables);
+        try {
+            return parse(
+                    SavedText.text(SavedFile.bytes(file, SavedFile.MAX_BYTES)),
+                    file,
+                    (toml, reading) -> toml.isEmpty()
+                            ? invalid(
+                                    MessageCode.CONFIGURATION_MISSING_KEY,
+                                    "the file is empty or contains only comments")
+                            : tables.apply(toml, reading));
         } catch (NoSuchFileException e) {
             return invalid(MessageCode.CONFIGURATION_MISSING, file + " does not exist");
         } catch (CharacterCodingException e) {
@@ -106,7 +97,7 @@ public final class ConfigurationFile {
      * @param file absolute path of the file: relative paths in the text start at its directory
      */
     public static ConfigurationReading parse(String text, Path file) {
-        return beyondLimits(text).orElseGet(() -> reading(Toml.parse(text), text, file, ConfigurationFile::ofMember));
+        return parse(text, file, ConfigurationFile::ofMember);
     }
 
     private static Optional<ConfigurationReading> beyondLimits(String text) {
@@ -128,14 +119,23 @@ public final class ConfigurationFile {
         return new ConfigurationReading.Invalid(List.of(new Problem(spot, MessageCode.CONFIGURATION_SYNTAX, limit)));
     }
 
-    private static ConfigurationReading reading(
-            TomlParseResult toml, String text, Path file, BiFunction<TomlTable, Reading, ConfigurationReading> tables) {
+    private static ConfigurationReading parse(
+            String text, Path file, BiFunction<TomlTable, Reading, ConfigurationReading> tables) {
+        Optional<ConfigurationReading> excess = beyondLimits(text);
+        if (excess.isPresent()) {
+            return excess.get();
+        }
+        CompactToml source = CompactToml.of(text);
+        Reading reading = new Reading(file, source);
+        TomlParseResult toml = Toml.parse(source.text());
         if (toml.hasErrors()) {
             List<String> lines = text.lines().toList();
-            return new ConfigurationReading.Invalid(
-                    toml.errors().stream().map(error -> syntax(error, lines)).toList());
+            return new ConfigurationReading.Invalid(toml.errors().stream()
+                    .map(error -> syntax(
+                            source.inFile(error.getMessage()), reading.spot(error.position(), Spot.START), lines))
+                    .toList());
         }
-        return tables.apply(toml, new Reading(file));
+        return tables.apply(toml, reading);
     }
 
     private static ConfigurationReading ofRelay(TomlTable toml, Reading reading) {
@@ -166,9 +166,8 @@ public final class ConfigurationFile {
     }
 
     /** The parser quotes what follows the mistake, which may be a part of a password. */
-    private static Problem syntax(TomlParseError error, List<String> lines) {
-        String text = QUOTED.matcher(error.getMessage()).replaceFirst("Unexpected text,");
-        Spot spot = Section.spot(error.position(), Spot.START);
+    private static Problem syntax(String message, Spot spot, List<String> lines) {
+        String text = QUOTED.matcher(message).replaceFirst("Unexpected text,");
         String pasted = pasted(lines, spot)
                 .map(character -> "; this line contains " + character)
                 .orElse("");
@@ -268,13 +267,13 @@ public final class ConfigurationFile {
             return breaks;
         }
 
-        private static int endOfLine(String text, int from) {
+        static int endOfLine(String text, int from) {
             int end = text.indexOf('\n', from);
             return end < 0 ? text.length() : end;
         }
 
         /** The position after the string that begins here. A single-line string that is not closed ends with the line. */
-        private static int endOfString(String text, int from) {
+        static int endOfString(String text, int from) {
             char quote = text.charAt(from);
             String three = String.valueOf(quote).repeat(3);
             boolean lines = text.startsWith(three, from);

@@ -36,9 +36,11 @@ public final class ConfigurationListing {
             DiskSettings.TABLE);
 
     private final Configuration configuration;
+    private final CompactToml source;
     private final StringBuilder page = new StringBuilder();
 
-    private ConfigurationListing(Configuration configuration) {
+    private ConfigurationListing(Configuration configuration, CompactToml source) {
+        this.source = source;
         this.configuration = configuration;
     }
 
@@ -48,12 +50,13 @@ public final class ConfigurationListing {
      * @throws IOException if the file cannot be read any more
      */
     public static String text(Configuration configuration) throws IOException {
-
-        return text(Toml.parse(SavedFile.text(configuration.file())), configuration);
+        return text(SavedFile.text(configuration.file()), configuration);
     }
 
-    static String text(TomlTable file, Configuration configuration) {
-        ConfigurationListing listing = new ConfigurationListing(configuration);
+    static String text(String saved, Configuration configuration) {
+        CompactToml source = CompactToml.of(saved);
+        TomlTable file = Toml.parse(source.text());
+        ConfigurationListing listing = new ConfigurationListing(configuration, source);
         listing.page
                 .append("# Effective settings: ")
                 .append(configuration.file())
@@ -83,7 +86,7 @@ public final class ConfigurationListing {
     private void append(Table table, TomlTable toml) {
         page.append('\n').append(table.heading()).append('\n');
         // This file has been read without problems, so nobody looks at what is reported here again.
-        Section section = new Section(table, toml, Spot.START, new Reading(configuration.file()));
+        Section section = new Section(table, toml, Spot.START, new Reading(configuration.file(), source));
         for (Key<?> key : table.keys()) {
             if (key.equals(ClusterSettings.MEMBERS)) {
                 continue;

@@ -128,11 +128,7 @@ final class Section {
     }
 
     private Spot spot(String name) {
-        return spot(toml.inputPositionOf(List.of(name)), start);
-    }
-
-    static Spot spot(TomlPosition position, Spot otherwise) {
-        return position == null ? otherwise : new Spot(position.line(), position.column());
+        return reading.spot(toml.inputPositionOf(List.of(name)), start);
     }
 
     private void reportIfUnknown(String name) {
@@ -288,6 +284,7 @@ final class Section {
         private record Unused(Spot spot, String key) {}
 
         private final Path file;
+        private final CompactToml source;
         private final boolean lenient;
         private final Set<Key<?>> skipped;
         private final List<Problem> problems = new ArrayList<>();
@@ -296,19 +293,24 @@ final class Section {
         private final List<TmkmsState> tmkmsStates = new ArrayList<>();
         private final List<YubiHsmAccess> yubiHsms = new ArrayList<>();
 
-        Reading(Path file) {
-            this(file, false, Set.of());
+        Reading(Path file, CompactToml source) {
+            this(file, source, false, Set.of());
         }
 
-        private Reading(Path file, boolean lenient, Set<Key<?>> skipped) {
+        private Reading(Path file, CompactToml source, boolean lenient, Set<Key<?>> skipped) {
             this.file = file;
+            this.source = source;
             this.lenient = lenient;
             this.skipped = skipped;
         }
 
-        /** For another program's file: skips these keys, and those that are unknown, unused or unsupported. */
-        static Reading lenient(Path file, Set<Key<?>> skipped) {
-            return new Reading(file, true, skipped);
+        /** A new reading of another program's file. It skips these keys, and those that are unknown, unused or unsupported. */
+        Reading lenient(Set<Key<?>> keys) {
+            return new Reading(file, source, true, keys);
+        }
+
+        Spot spot(TomlPosition position, Spot otherwise) {
+            return position == null ? otherwise : new Spot(source.inFile(position.line()), position.column());
         }
 
         private boolean skips(Key<?> key) {

@@ -56,12 +56,14 @@ public final class TmkmsFile {
     /** A table that gives a consensus key to chains. */
     private record KeyTable(String provider, TomlTable toml) {}
 
+    private final Reading whole;
     private final Path file;
     private final TomlTable toml;
     private final List<KeyTable> keys = new ArrayList<>();
 
-    private TmkmsFile(Path file, TomlTable toml) {
-        this.file = file;
+    private TmkmsFile(Reading whole, TomlTable toml) {
+        this.whole = whole;
+        this.file = whole.file();
         this.toml = toml;
         tables(toml.get("providers"))
                 .forEach(providers -> providers.entrySet().forEach(one -> findKeys(one.getKey(), one.getValue())));
@@ -70,7 +72,7 @@ public final class TmkmsFile {
     /** @throws CommandException if the file cannot be read, or is not TOML */
     public static TmkmsFile read(Path file) {
         ConfigurationReading read = ConfigurationFile.read(
-                file, (toml, reading) -> new ConfigurationReading.OfTmkms(new TmkmsFile(reading.file(), toml)));
+                file, (toml, reading) -> new ConfigurationReading.OfTmkms(new TmkmsFile(reading, toml)));
         if (read instanceof ConfigurationReading.OfTmkms valid) {
             return valid.file();
         }
@@ -98,9 +100,10 @@ public final class TmkmsFile {
     public List<Path> keyFiles() {
         return keys.stream()
                 .filter(key -> key.provider().equals(SOFTSIGN))
-                .flatMap(key -> section(SoftsignSettings.TABLE, key.toml(), Reading.lenient(file, Set.of()))
-                        .read(SoftsignSettings.PATH)
-                        .stream())
+                .flatMap(
+                        key -> section(SoftsignSettings.TABLE, key.toml(), whole.lenient(Set.of()))
+                                .read(SoftsignSettings.PATH)
+                                .stream())
                 .toList();
     }
 
@@ -114,10 +117,10 @@ public final class TmkmsFile {
                 .findFirst()
                 .orElseThrow();
         // Forks have more formats, and the format only gives the chain an address prefix.
-        boolean knownFormat = section(ChainSettings.TABLE, own, Reading.lenient(file, Set.of()))
-                .isSound(ChainSettings.KEY_FORMAT);
-        Reading reading = Reading.lenient(
-                file, knownFormat ? Set.of(KeyUse.CHAIN_IDS) : Set.of(KeyUse.CHAIN_IDS, ChainSettings.KEY_FORMAT));
+        boolean knownFormat =
+                section(ChainSettings.TABLE, own, whole.lenient(Set.of())).isSound(ChainSettings.KEY_FORMAT);
+        Reading reading = whole.lenient(
+                knownFormat ? Set.of(KeyUse.CHAIN_IDS) : Set.of(KeyUse.CHAIN_IDS, ChainSettings.KEY_FORMAT));
         Optional<ChainSettings> settings = ChainSettings.read(section(ChainSettings.TABLE, own, reading));
         List<String> nodes = new ArrayList<>();
         Set<Long> maxHeights = new TreeSet<>();
@@ -170,7 +173,7 @@ public final class TmkmsFile {
 
     private static Section section(Table table, TomlTable toml, Reading reading) {
         Spot first = toml.keySet().stream()
-                .map(key -> Section.spot(toml.inputPositionOf(List.of(key)), Spot.START))
+                .map(key -> reading.spot(toml.inputPositionOf(List.of(key)), Spot.START))
                 .min(Comparator.naturalOrder())
                 .orElse(Spot.START);
         return new Section(table, toml, first, reading);

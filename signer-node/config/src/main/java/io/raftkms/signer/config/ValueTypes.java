@@ -219,7 +219,7 @@ final class ValueTypes {
                     }
                     List<T> values = new ArrayList<>();
                     for (int i = 0; i < array.size(); i++) {
-                        Spot spot = Section.spot(array.inputPositionOf(i), place.spot());
+                        Spot spot = place.reading().spot(array.inputPositionOf(i), place.spot());
                         element.reader()
                                 .read(array.get(i), place.at(spot, place.key() + "[" + i + "]"))
                                 .ifPresent(values::add);
@@ -271,7 +271,7 @@ final class ValueTypes {
             Table table, Function<Section, Optional<T>> read, TomlArray array, Place place) {
         List<Entry<T>> entries = new ArrayList<>();
         for (int i = 0; i < array.size(); i++) {
-            Spot spot = Section.spot(array.inputPositionOf(i), place.spot());
+            Spot spot = place.reading().spot(array.inputPositionOf(i), place.spot());
             Place element = place.at(spot, place.key());
             typed(TomlTable.class, "a table under " + table.heading(), array.get(i), element)
                     .ifPresent(toml -> {

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
-import org.tomlj.Toml;
 
 class ConfigurationListingTest {
     private static final Path FILE = Path.of("/home/kms/raftkms.toml");
@@ -69,7 +68,7 @@ class ConfigurationListingTest {
     }
 
     private static String listing(String toml) {
-        return ConfigurationListing.text(Toml.parse(toml), valid(toml));
+        return ConfigurationListing.text(toml, valid(toml));
     }
 
     private static Configuration valid(String toml) {

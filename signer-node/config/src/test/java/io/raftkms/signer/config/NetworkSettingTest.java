@@ -9,7 +9,6 @@ import java.util.Locale;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.tomlj.Toml;
 
 class NetworkSettingTest {
     private static final String OURS = "raftkms.toml";
@@ -70,7 +69,7 @@ class NetworkSettingTest {
         assertThat(read.notices())
                 .extracting(Notice::text)
                 .containsExactly("mocha-4 belongs to Celestia, so raftkms uses network = \"celestia\"");
-        assertThat(ConfigurationListing.text(Toml.parse(text("mocha-4", "")), read.configuration()))
+        assertThat(ConfigurationListing.text(text("mocha-4", ""), read.configuration()))
                 .contains("\nnetwork = \"celestia\" ")
                 .doesNotContain("\nraw_bytes");
         assertThat(chain(OF_TMKMS, "mocha-4", "raw_bytes = false").network()).isEqualTo(Network.stock());

@@ -11,7 +11,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import org.tomlj.Toml;
 
 class ProvidersTest {
     private static final Path FILE = Path.of("/home-of-member/raftkms.toml");
@@ -120,7 +119,7 @@ class ProvidersTest {
         Configuration configuration = read(CHAIN + YUBIHSM);
 
         assertThat(configuration.toString()).doesNotContain("hunter2");
-        assertThat(ConfigurationListing.text(Toml.parse(CHAIN + YUBIHSM), configuration))
+        assertThat(ConfigurationListing.text(CHAIN + YUBIHSM, configuration))
                 .contains("auth = { key = 1, password = \"...\" }")
                 .doesNotContain("hunter2");
     }
