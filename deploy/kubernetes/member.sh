@@ -74,7 +74,8 @@ stage() {
   [ "$(ls -A "$staged.partial/data")" = identity.json ] || fail "$POD.tar is a copy of a member that has started. Never restore a member: replace it."
   "$program" config check "$staged.partial/raftkms.toml" >/dev/null
   name=$(field member <"$staged.partial/data/identity.json")
-  host=$(sed -n "/^name = \"$name\"/,/^host = /s/^host = \"\(.*\)\".*/\1/p" "$staged.partial/raftkms.toml")
+  # The program prints the settings in one form, however an editor has saved the file.
+  host=$("$program" config show -c "$staged.partial/raftkms.toml" | sed -n "/^name = \"$name\"/,/^host = /s/^host = \"\([^\"]*\)\".*/\1/p")
   [ "${host%%.*}" = "$POD" ] || fail "$POD.tar is the home of member $name, whose host is $host"
   sync -f "$volume"
   mv -T "$staged.partial" "$staged"

@@ -7,6 +7,7 @@ import io.raftkms.protocol.files.PemBlocks;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -57,19 +58,22 @@ public final class PemFiles {
      * @throws IllegalArgumentException with words that can follow "holds", if any certificate is damaged
      */
     public static List<X509Certificate> certificatesIn(byte[] saved) {
-        List<byte[]> blocks = CERTIFICATES.in(saved);
         // No text begins like a long sequence, because the second byte is not valid UTF-8.
-        if (blocks.isEmpty() && saved.length > 1 && saved[0] == ASN1_SEQUENCE && saved[1] < 0) {
+        if (saved.length > 1 && saved[0] == ASN1_SEQUENCE && (saved[1] & 0xc0) == 0x80) {
             CERTIFICATES.requireShallow(saved);
-            blocks = List.of(saved);
+            return parsed(saved);
         }
-        return blocks.stream().flatMap(block -> parsed(block).stream()).toList();
+        return CERTIFICATES.in(saved).stream()
+                .flatMap(block -> parsed(block).stream())
+                .toList();
     }
 
     private static List<X509Certificate> parsed(byte[] asn1) {
         try {
-            // Java would search any other bytes for PEM text.
-            if (asn1.length == 0 || asn1[0] != ASN1_SEQUENCE) {
+            // Java would also read PEM text before or after the sequence, without our limits.
+            if (asn1.length == 0
+                    || asn1[0] != ASN1_SEQUENCE
+                    || new String(asn1, StandardCharsets.ISO_8859_1).contains("-----BEGIN")) {
                 throw new CertificateException("not an ASN.1 sequence");
             }
             List<X509Certificate> found =

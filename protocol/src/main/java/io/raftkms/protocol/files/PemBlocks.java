@@ -8,8 +8,10 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.IntPredicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -26,6 +28,8 @@ public final class PemBlocks {
     private static final String FIVE_DASHES = "-{5}|[\u2013\u2014]{2}-";
     /** Blanks, a mail's quotation marks, and line ends as JSON escapes them. */
     private static final Pattern FILLER = Pattern.compile(SavedText.BLANK + "|>|\\\\[rn]");
+
+    private static final byte[] HYPHENS = "-----".getBytes(StandardCharsets.US_ASCII);
 
     /** A certificate has about ten levels. */
     private static final int MAX_DEPTH = 32;
@@ -48,7 +52,7 @@ public final class PemBlocks {
         String space = SavedText.BLANK + "++";
         this.boundary = Pattern.compile(String.format(
                 Locale.ROOT,
-                "(?m)^\\h*+#.*+|(?<before>%1$s|%2$s)?(?:(?<begin>BEGIN)|END)%3$s(?:%4$s)(?!\\s?+REQUEST)"
+                "(?m)^[\\h\\uFEFF]*+#.*+|(?<before>%1$s|%2$s)?(?:(?<begin>BEGIN)|END)%3$s(?:%4$s)(?!\\s?+REQUEST)"
                         + "(?<after>%1$s|%2$s)?",
                 FIVE_DASHES,
                 DASH,
@@ -63,7 +67,7 @@ public final class PemBlocks {
      * @throws IllegalArgumentException with words that can follow "holds", if a block is damaged
      */
     public List<byte[]> in(byte[] saved) {
-        byte[] plain = SavedText.plain(saved);
+        byte[] plain = plain(saved);
         CharBuffer text = StandardCharsets.UTF_8.decode(ByteBuffer.wrap(plain));
         List<byte[]> blocks = new ArrayList<>();
         try {
@@ -76,6 +80,28 @@ public final class PemBlocks {
         } finally {
             Arrays.fill(plain, (byte) 0);
             Arrays.fill(text.array(), '\0');
+        }
+    }
+
+    /**
+     * Like {@link SavedText#plain}, but also for joined files of which only some are UTF-16, as {@code cat} and PowerShell's
+     * {@code >>} produce them. Either encoding alone would hide the blocks that have the other.
+     */
+    public static byte[] plain(byte[] saved) {
+        boolean hasUtf8Boundary = IntStream.rangeClosed(0, saved.length - HYPHENS.length)
+                .anyMatch(at -> Arrays.equals(saved, at, at + HYPHENS.length, HYPHENS, 0, HYPHENS.length));
+        if (!hasUtf8Boundary) {
+            return SavedText.plain(saved);
+        }
+        // UTF-8 never contains the bytes of UTF-16's byte order mark.
+        IntPredicate isUtf8 = at -> saved[at] != 0 && saved[at] != (byte) 0xfe && saved[at] != (byte) 0xff;
+        ByteBuffer utf8 = ByteBuffer.allocate(
+                (int) IntStream.range(0, saved.length).filter(isUtf8).count());
+        IntStream.range(0, saved.length).filter(isUtf8).forEach(at -> utf8.put(saved[at]));
+        try {
+            return SavedText.plain(utf8.array());
+        } finally {
+            Arrays.fill(utf8.array(), (byte) 0);
         }
     }
 
@@ -116,7 +142,8 @@ public final class PemBlocks {
         Matcher filler = FILLER.matcher(text);
         int at = from;
         while (at < to) {
-            if (filler.region(at, to).lookingAt()) {
+            if (!Character.isLetterOrDigit(text.charAt(at))
+                    && filler.region(at, to).lookingAt()) {
                 at = filler.end();
             } else {
                 digits.put((byte) Math.min(text.charAt(at++), Byte.MAX_VALUE));

@@ -51,7 +51,7 @@ final class Readers {
             entry("signer.operator.state.StateImport", "hands the bytes to StateFile"),
             entry("signer.cli.options.ExitOptions", "hands the bytes to StateFile"),
             entry("signer.operator.growth.GrowthHomes", "copies the member's own key files"),
-            entry("signer.cli.state.StateExportCommand", "hands the bytes to Bundle"),
+            entry("signer.marks.export.SignedBundle", "hands the bytes to SignedStatement and Bundle"),
             entry("signer.operator.state.ExportFile", "hands the bytes to StateFile"),
             entry(
                     "signer.operator.homes.CarriedSettings",

@@ -1,16 +1,34 @@
 package io.raftkms.signer.admin.api;
 
+import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.SerializationFeature;
+import io.raftkms.protocol.Sha256;
 import io.raftkms.signer.io.Json;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
+import java.security.DigestOutputStream;
+import java.security.MessageDigest;
+import java.util.HexFormat;
 
 /** The one JSON form of reports and admin calls: snake_case, absent values as null, unknown fields ignored. */
 public final class AdminJson {
     private static final ObjectMapper MAPPER =
             Json.LENIENT.rebuild().enable(SerializationFeature.INDENT_OUTPUT).build();
+
+    /** A chain takes about a hundred, and a cluster has at most 1,024 chains. Each token can take 100 bytes of the heap. */
+    private static final int MAX_SAVED_TOKENS = 300_000;
+
+    private static final ObjectReader SAVED = MAPPER.reader()
+            .with(JsonFactory.builder()
+                    .streamReadConstraints(StreamReadConstraints.builder()
+                            .maxTokenCount(MAX_SAVED_TOKENS)
+                            .build())
+                    .build());
 
     private AdminJson() {}
 
@@ -30,8 +48,28 @@ public final class AdminJson {
 
     /** @throws IllegalArgumentException if the bytes do not hold a value of this type */
     public static <T> T read(byte[] bytes, Class<T> type) {
+        return read(MAPPER.reader(), bytes, type);
+    }
+
+    /** Like {@link #read}, for a file that a person supplies. Also refuses more values than the heap can hold. */
+    public static <T> T readSaved(byte[] bytes, Class<T> type) {
+        return read(SAVED, bytes, type);
+    }
+
+    /** The SHA-256 of {@link #bytes} in lower-case hex. The JSON itself is not kept in memory. */
+    static String sha256(Object value) {
+        MessageDigest digest = Sha256.digest();
         try {
-            return MAPPER.readValue(bytes, type);
+            MAPPER.writeValue(new DigestOutputStream(OutputStream.nullOutputStream(), digest), value);
+        } catch (IOException e) {
+            throw new IllegalStateException("cannot write " + value.getClass() + " as JSON", e);
+        }
+        return HexFormat.of().formatHex(digest.digest());
+    }
+
+    private static <T> T read(ObjectReader reader, byte[] bytes, Class<T> type) {
+        try {
+            return reader.forType(type).readValue(bytes);
         } catch (IOException e) {
             // The message of Jackson names Java classes.
             throw new IllegalArgumentException("it is not the expected JSON", e);

@@ -2,7 +2,6 @@ package io.raftkms.signer.admin.api;
 
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
-import io.raftkms.protocol.Sha256;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -23,7 +22,7 @@ public record RecoveryFile(int raftkmsRecovery, String sha256, RecoveryRecord re
     private static final int MAX_BYTES = 4 << 20;
 
     public static byte[] encode(RecoveryRecord record) {
-        return AdminJson.bytes(new RecoveryFile(FORM, hash(record), record));
+        return AdminJson.bytes(new RecoveryFile(FORM, AdminJson.sha256(record), record));
     }
 
     /**
@@ -37,14 +36,14 @@ public record RecoveryFile(int raftkmsRecovery, String sha256, RecoveryRecord re
         }
         RecoveryFile file;
         try {
-            file = AdminJson.read(bytes, RecoveryFile.class);
+            file = AdminJson.readSaved(bytes, RecoveryFile.class);
         } catch (IllegalArgumentException | NullPointerException e) {
             throw new IllegalArgumentException("it is not a recovery file", e);
         }
         if (file == null || file.raftkmsRecovery() != FORM || file.recovery() == null) {
             throw new IllegalArgumentException("it is not a recovery file of format " + FORM);
         }
-        if (!hash(file.recovery()).equals(file.sha256())) {
+        if (!AdminJson.sha256(file.recovery()).equals(file.sha256())) {
             throw new IllegalArgumentException("its content does not match its hash, so it was modified");
         }
         return file.recovery();
@@ -75,9 +74,5 @@ public record RecoveryFile(int raftkmsRecovery, String sha256, RecoveryRecord re
         try (InputStream in = Files.newInputStream(file)) {
             return in.readNBytes(MAX_BYTES + 1);
         }
-    }
-
-    private static String hash(RecoveryRecord record) {
-        return Sha256.hex(AdminJson.bytes(record));
     }
 }

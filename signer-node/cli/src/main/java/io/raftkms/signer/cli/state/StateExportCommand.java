@@ -27,9 +27,7 @@ import io.raftkms.signer.operator.state.StateExport.Written;
 import io.raftkms.signer.operator.text.Text;
 import java.io.Console;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.PrintWriter;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
@@ -256,8 +254,8 @@ final class StateExportCommand extends BaseCommand {
         }
 
         private static byte[] read(Path file) {
-            try (InputStream in = Files.newInputStream(file)) {
-                return in.readNBytes(SignedBundle.MAX_BYTES + 1);
+            try {
+                return SignedBundle.content(file);
             } catch (NoSuchFileException e) {
                 throw new CommandException(MessageCode.FILE_MISSING, file + " does not exist", e);
             } catch (IOException e) {

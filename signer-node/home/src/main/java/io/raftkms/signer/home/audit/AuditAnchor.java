@@ -1,5 +1,6 @@
 package io.raftkms.signer.home.audit;
 
+import io.raftkms.protocol.files.SavedText;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -31,7 +32,7 @@ public final class AuditAnchor {
      */
     public static Optional<AuditHead> read(Path file) throws IOException {
         try (var in = Files.newInputStream(file)) {
-            String text = new String(in.readNBytes(MAX_BYTES), StandardCharsets.US_ASCII);
+            String text = SavedText.lenientText(in.readNBytes(MAX_BYTES));
             // After a power failure the file can be there without its content.
             return text.isBlank() ? Optional.empty() : Optional.of(AuditHead.parse(text));
         } catch (NoSuchFileException e) {

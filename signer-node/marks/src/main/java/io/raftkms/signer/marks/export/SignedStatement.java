@@ -37,6 +37,9 @@ public final class SignedStatement {
      */
     public record Seal(String algorithm, byte[] certificate, byte[] signature) {}
 
+    /** A certificate and a signature have a few kilobytes. */
+    private static final int MAX_SEAL_BYTES = 64 * 1024;
+
     private final byte[] statement;
     private final X509Certificate signer;
 
@@ -114,7 +117,7 @@ public final class SignedStatement {
                 statementEnd = length;
             }
         }
-        if (statementEnd == 0 || statementEnd == length || text[0] != '{') {
+        if (statementEnd == 0 || statementEnd == length || length - statementEnd > MAX_SEAL_BYTES || text[0] != '{') {
             throw new IllegalArgumentException("it is not " + kind + ": expected two lines of JSON, and nothing else");
         }
         byte[] statement = Arrays.copyOf(text, statementEnd);

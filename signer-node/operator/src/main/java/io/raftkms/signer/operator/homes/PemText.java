@@ -53,7 +53,7 @@ public record PemText(String source, String text) {
             if (bytes.length > MAX_BYTES) {
                 throw new UnusableMaterialException(source + " is larger than " + MAX_BYTES + " bytes");
             }
-            return new PemText(source, SavedText.lenientText(bytes));
+            return new PemText(source, SavedText.lenientText(PemBlocks.plain(bytes)));
         } catch (IOException e) {
             throw unreadable(source, e);
         }

@@ -184,8 +184,8 @@ public record RecoverySource(
      *     changed
      */
     static RecoverySource ofBundle(Path file, X509Certificate ca) {
-        try (InputStream in = Files.newInputStream(file)) {
-            byte[] content = in.readNBytes(SignedBundle.MAX_BYTES + 1);
+        try {
+            byte[] content = SignedBundle.content(file);
             Bundle bundle = SignedBundle.verify(content, ca);
             LedgerWalk walk =
                     new LedgerWalk(Optional.of(new Snapshot(bundle.state(), 0, bundle.index())), false, bundle.index());

@@ -6,6 +6,7 @@ import io.raftkms.signer.Project;
 import io.raftkms.signer.admin.report.SampleShares;
 import io.raftkms.signer.program.CommandRun;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -18,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The readiness probe of {@code member.sh}, with its paths in a temporary directory. A script plays the program. */
+/** The readiness probe and the staging of {@code member.sh}, with its paths in a temporary directory. A script plays the program. */
 @EnabledOnOs(OS.LINUX)
 @Tag("slow")
 class PodScriptTest {
@@ -60,6 +61,23 @@ class PodScriptTest {
         assertThat(status("a b w:witness").text()).contains("\n  needed always: a, b\n");
     }
 
+    @ParameterizedTest
+    @CsvSource({"kms-1, 0", "kms-2, 1"})
+    void stagesOnlyThePodsOwnHomeHoweverItsConfigurationWasSaved(String pod, int exitCode) throws Exception {
+        CommandRun.line(directory, "cluster init --out out --member a=kms-0.x --member b=kms-1.x --member c=kms-2.x");
+        Path file = directory.resolve("out/b/raftkms.toml");
+        Files.writeString(file, Files.readString(file).replace("\n", "\r\n  "), StandardCharsets.UTF_16);
+        Files.writeString(
+                directory.resolve("status.txt"),
+                CommandRun.line(directory, "config show -c " + file).out());
+        install(directory);
+        ProcessBuilder stage = new ProcessBuilder("sh", "-c", "tar -C out/b -cf home.tar . && sh member.sh stage");
+        stage.environment().put("POD", pod);
+
+        assertThat(run(stage, directory)).isEqualTo(exitCode);
+        assertThat(Files.exists(directory.resolve("staged"))).isEqualTo(exitCode == 0);
+    }
+
     private StatusOutput status(String members) throws IOException {
         Path place = Files.createTempDirectory(directory, "");
         CommandRun.line(
@@ -75,13 +93,20 @@ class PodScriptTest {
         Files.writeString(
                 Files.createDirectories(pod.resolve("home/data")).resolve("identity.json"),
                 "  \"member\" : \"" + name + "\",\n");
+        install(pod);
+        return run(new ProcessBuilder("sh", "member.sh", "ready"), pod);
+    }
+
+    private static void install(Path pod) throws IOException {
         Files.setPosixFilePermissions(
                 Files.writeString(pod.resolve("raftkms"), PROGRAM), PosixFilePermissions.fromString("rwx------"));
         String script = Files.readString(Project.root().resolve("deploy/kubernetes/member.sh"))
-                .replaceAll("=(/tmp|/var/lib/raftkms|/opt/raftkms/bin)", "=.");
+                .replaceAll("=(/tmp|/original|/var/lib/raftkms|/opt/raftkms/bin)", "=.");
         Files.writeString(pod.resolve("member.sh"), script);
-        return new ProcessBuilder("sh", "member.sh", "ready")
-                .directory(pod.toFile())
+    }
+
+    private static int run(ProcessBuilder script, Path pod) throws IOException, InterruptedException {
+        return script.directory(pod.toFile())
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start()
                 .waitFor();

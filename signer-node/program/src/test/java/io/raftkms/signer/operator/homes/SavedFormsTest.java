@@ -1,5 +1,6 @@
 package io.raftkms.signer.operator.homes;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_16BE;
 import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -10,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.tls.MemberCertificates.CertificateFacts;
 import io.raftkms.consensus.tls.PemFiles;
 import io.raftkms.consensus.tls.TlsDoor;
 import io.raftkms.protocol.files.EncryptedKeyFile;
@@ -27,6 +29,8 @@ import io.raftkms.signer.admin.api.RecoveryFile;
 import io.raftkms.signer.config.ChainsFile;
 import io.raftkms.signer.config.ConfigurationFile;
 import io.raftkms.signer.config.ConfigurationReading;
+import io.raftkms.signer.config.TmkmsFile;
+import io.raftkms.signer.home.audit.AuditAnchor;
 import io.raftkms.signer.io.ExtraAuthorities;
 import io.raftkms.signer.marks.export.Bundle;
 import io.raftkms.signer.marks.export.SignedBundle;
@@ -41,6 +45,7 @@ import java.io.InputStream;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.security.cert.CertificateFactory;
@@ -238,6 +243,26 @@ class SavedFormsTest {
                                 .map(chain -> chain.id() + chain.validators())
                                 .toList()),
                 new Kind(
+                        "tmkms.toml",
+                        "tmkms.toml",
+                        """
+                        [[chain]]
+                        id = "c-1"
+                        key_format = { type = "hex" }
+                        state_file = "state.json"
+                        [[validator]]
+                        chain_id = "c-1"
+                        addr = "tcp://10.0.0.9:26658"
+                        """,
+                        SPACED,
+                        file -> TmkmsFile.read(file).chain("c-1").nodes()),
+                new Kind(
+                        "audit anchor",
+                        "anchor",
+                        "7:" + "0".repeat(64) + "\n",
+                        SPACED,
+                        file -> AuditAnchor.read(file).orElseThrow()),
+                new Kind(
                         "Horcrux",
                         "config.yaml",
                         "signMode: threshold\nthresholdMode:\n  threshold: 2\n",
@@ -290,6 +315,56 @@ class SavedFormsTest {
         assertThat(PemFiles.certificates(directory.resolve("out/b/tls/ca.pem")))
                 .hasSize(2)
                 .isEqualTo(PemFiles.certificates(directory.resolve("ca2/ca.pem")));
+    }
+
+    @Test
+    void joinedFilesOfDifferentEncodingsKeepEveryCertificate(@TempDir Path place) throws Exception {
+        String old = text("out/ca/ca.pem");
+        List<X509Certificate> all = PemFiles.certificatesIn((twoAuthorities + old).getBytes(UTF_8));
+        for (Form form : ENCODED) {
+            for (List<byte[]> parts : List.of(
+                    List.of(form.of(twoAuthorities), old.getBytes(UTF_8)),
+                    List.of(twoAuthorities.getBytes(UTF_8), form.of(old)))) {
+                Path file = Files.write(place.resolve("ca.pem"), parts.get(0));
+                Files.write(file, parts.get(1), StandardOpenOption.APPEND);
+
+                assertThat(PemFiles.certificates(file)).as(form.name()).isEqualTo(all);
+                assertThat(PemText.of(file).certificates()).as(form.name()).isEqualTo(all);
+            }
+        }
+    }
+
+    @Test
+    void textDoesNotHideABinaryCertificateBeforeIt() throws Exception {
+        byte[] binary =
+                PemFiles.certificatesIn(twoAuthorities.getBytes(UTF_8)).get(0).getEncoded();
+        byte[] joined = (new String(binary, ISO_8859_1) + "\n" + text("out/ca/ca.pem")).getBytes(ISO_8859_1);
+
+        assertThatIllegalArgumentException().isThrownBy(() -> PemFiles.certificatesIn(joined));
+        assertDamaged(pem("CERTIFICATE", joined));
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void hostScriptFindsTheAuthorityInEveryForm(@TempDir Path home) throws Exception {
+        String fingerprint = CertificateFacts.of(
+                        PemFiles.certificatesIn(twoAuthorities.getBytes(UTF_8)).get(0))
+                .fingerprint();
+        for (Form form : SPACED) {
+            Files.write(Files.createDirectories(home.resolve("tls")).resolve("ca.pem"), form.of(twoAuthorities));
+            Process check = new ProcessBuilder(
+                            "bash",
+                            "-c",
+                            "export LC_ALL=C && . out/on-host.sh && require_authority \"$0\" \"$1\"",
+                            home.toString(),
+                            fingerprint)
+                    .directory(directory.toFile())
+                    .redirectErrorStream(true)
+                    .start();
+            String output = new String(check.getInputStream().readAllBytes(), UTF_8);
+
+            assertThat(check.waitFor()).as("%s: %s", form.name(), output).isZero();
+        }
     }
 
     @Test

@@ -108,7 +108,9 @@ others() {
 
 require_authority() { # DIRECTORY FINGERPRINT
   local found
-  found=$(sed -n '/-----END/q; /-----BEGIN/!p' "$1/tls/ca.pem" | base64 -d | sha256sum | cut -c1-64 | tr a-f A-F | sed 's/../&:/g; s/:$//')
+  # An editor may have saved the file as UTF-16, or with other line ends.
+  found=$(tr -d '\000' <"$1/tls/ca.pem" | tr '\r' '\n' | sed -n '/-----END/,$d; /-----BEGIN/,${/-----BEGIN/!p}' | base64 -di |
+    sha256sum | cut -c1-64 | tr a-f A-F | sed 's/../&:/g; s/:$//')
   [ "$found" = "$2" ] || fail "the CA's fingerprint in the home is $found, but hosts.txt has $2"
 }
 
