@@ -7,6 +7,9 @@ root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 # shellcheck source=.ci/setup
 . "$root/.ci/setup"
 
+# The members that a suite starts with ./raftkms live for minutes, so they do without the C2 compiler. Benchmarks keep it.
+[[ $0 != *suites/* ]] || export RAFTKMS_QUICK_START=yes
+
 # ---- checks ----
 passed=0
 failed=0

@@ -18,6 +18,8 @@ import io.raftkms.signer.signing.keys.SoftsignConsensusKey;
 import io.raftkms.signer.signing.keys.SoftsignKeyFile;
 import io.raftkms.signer.signing.keys.ThresholdKey;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.ServiceLoader;
 
@@ -27,6 +29,9 @@ public final class KeyStores {
     private final SecretFile secrets;
     private final DeviceNotes notes;
     private final ShareUnlocker unlocker;
+
+    /** Found once: the search opens the jars again, and a package upgrade may replace them while a member runs. */
+    private final List<DeviceProvider> providers = new ArrayList<>();
 
     /** Opens encrypted shares only with passphrases that are in files. */
     public KeyStores(SoftsignKeyFile files, SecretFile secrets, DeviceNotes notes) {
@@ -38,6 +43,8 @@ public final class KeyStores {
         this.files = files;
         this.secrets = secrets;
         this.notes = notes;
+        ServiceLoader.load(DeviceProvider.class, KeyStores.class.getClassLoader())
+                .forEach(providers::add);
     }
 
     /** For commands, which ask for no passphrase. */
@@ -97,7 +104,7 @@ public final class KeyStores {
     }
 
     private KeyDevice device(DeviceSettings settings) throws KeyFaultException {
-        for (DeviceProvider provider : ServiceLoader.load(DeviceProvider.class, KeyStores.class.getClassLoader())) {
+        for (DeviceProvider provider : providers) {
             Optional<KeyDevice> device = provider.device(settings, secrets, notes);
             if (device.isPresent()) {
                 return device.get();

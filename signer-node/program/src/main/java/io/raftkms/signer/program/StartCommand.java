@@ -82,6 +82,9 @@ public final class StartCommand extends BaseCommand {
     /** Waits for SIGTERM or SIGINT, then closes and ends the process. */
     public static int runUntilStopped(Runnable close) throws InterruptedException {
         Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(close), "stop"));
+        if (!OwnProgram.isNative()) {
+            OpenJars.hold(StartCommand.class.getClassLoader());
+        }
         new CountDownLatch(1).await();
         return ExitCode.OK.code();
     }

@@ -2,6 +2,7 @@ package io.raftkms.signer.program;
 
 import io.raftkms.consensus.DaemonThreads;
 import io.raftkms.consensus.cluster.FreePorts;
+import io.raftkms.signer.admin.calls.Poller;
 import io.raftkms.signer.operator.homes.HomeLayout;
 import io.raftkms.signer.operator.host.Environment;
 import io.raftkms.signer.simulator.BenchReport;
@@ -27,8 +28,9 @@ import java.util.List;
  */
 public final class TrainingRun {
     private static final String CHAIN = "cosmoshub-4";
-    private static final long HEIGHTS = 20;
-    private static final Duration LIMIT = Duration.ofSeconds(60);
+    private static final long HEIGHTS = 3;
+    private static final Duration LIMIT = Duration.ofSeconds(120);
+    private static final Duration RETRY = Duration.ofSeconds(1);
 
     private final Environment environment = Environment.ofProcess();
     private final Path home;
@@ -68,6 +70,9 @@ public final class TrainingRun {
             validator.refreshPublicKey();
             new OneNodeLoad(validator, first, new BenchReport.Asked(CHAIN, 1, HEIGHTS, 0, 0), environment.clock())
                     .run(height -> {});
+            // With the steps that a command takes under sudo. The verdict does not matter.
+            String[] status = {"status", "-c", configuration.toString()};
+            ProcessCommandLine.of(status).execute(status);
         }
     }
 
@@ -84,15 +89,14 @@ public final class TrainingRun {
 
     /** Repeats the enrolment until the member has started and leads. */
     private void enrol(Path configuration) throws IOException {
-        long began = System.nanoTime();
-        String said = "";
-        while (System.nanoTime() - began < LIMIT.toNanos()) {
-            StringWriter text = new StringWriter();
-            if (execute(text, "state", "init", "-c", configuration.toString(), "--chain-id", CHAIN, "--new-chain")
-                    == 0) {
+        Poller.Wait wait = Poller.SYSTEM.start(LIMIT, RETRY);
+        String[] enrolment = {"state", "init", "-c", configuration.toString(), "--chain-id", CHAIN, "--new-chain"};
+        StringWriter said = new StringWriter();
+        while (wait.again()) {
+            said = new StringWriter();
+            if (execute(said, enrolment) == 0) {
                 return;
             }
-            said = text.toString();
         }
         throw new IOException("the member did not become the leader within " + LIMIT.toSeconds() + " s: " + said);
     }
