@@ -27,7 +27,7 @@ final class Remedies {
                 case "start_node", "restart_node" -> validator.ifPresent(one -> one.chain.restartNodes(false));
                 case "unjail" -> validator.ifPresent(one -> one.chain.unjail());
                 // All faults have healed, and the other signer was stopped before the takeover.
-                case "start_relay", "start_member", "stop_other_signer" -> {}
+                case "start_relay", "start_member", "restart_member", "stop_other_signer" -> {}
                 case "run" -> {
                     if (!run(operator, validator, remedy)) {
                         return;

@@ -78,6 +78,10 @@ public record Remedy(
         return of(RemedyAction.START_MEMBER, RemedyPlace.MEMBER, member);
     }
 
+    public static Remedy restartMember(String member) {
+        return of(RemedyAction.RESTART_MEMBER, RemedyPlace.MEMBER, member);
+    }
+
     public static Remedy stopOtherSigner(String chainId) {
         return of(RemedyAction.STOP_OTHER_SIGNER, RemedyPlace.OTHER, chainId);
     }

@@ -8,6 +8,7 @@ public enum RemedyAction {
     UNJAIL("unjail the validator"),
     START_RELAY("start the relay"),
     START_MEMBER("start the member"),
+    RESTART_MEMBER("restart the member"),
     STOP_OTHER_SIGNER("stop the other signer");
 
     private final String words;

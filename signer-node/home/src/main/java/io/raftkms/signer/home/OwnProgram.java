@@ -1,11 +1,13 @@
 package io.raftkms.signer.home;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Properties;
 
 /**
  * The runtime of this program, either a Java virtual machine or a native program, and the command line to start it
@@ -42,6 +44,19 @@ public final class OwnProgram {
      */
     public static boolean isNative() {
         return System.getProperty(COMPILED) != null;
+    }
+
+    /** The version of the Java that is installed in this directory now; empty if its file {@code release} names none. */
+    public static Optional<String> javaVersionIn(Path home) {
+        Properties release = new Properties();
+        try (InputStream in = Files.newInputStream(home.resolve("release"))) {
+            release.load(in);
+        } catch (IOException | IllegalArgumentException unreadable) {
+            return Optional.empty();
+        }
+        // Only the runtime version names a distribution's own revision, and older releases of Java lack it.
+        return Optional.ofNullable(release.getProperty("JAVA_RUNTIME_VERSION", release.getProperty("JAVA_VERSION")))
+                .map(version -> version.replace("\"", ""));
     }
 
     /**

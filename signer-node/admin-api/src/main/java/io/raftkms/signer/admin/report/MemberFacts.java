@@ -34,6 +34,8 @@ import java.util.stream.Collectors;
  * @param arrival present while the member's addition is the last change of membership; else null, and absent from the
  *     JSON
  * @param reach null if the member does not report it
+ * @param outdatedJava a sentence, if the Java that it runs has been updated or removed since its start; else null, and
+ *     absent from the JSON
  */
 public record MemberFacts(
         String version,
@@ -52,7 +54,8 @@ public record MemberFacts(
         List<StoredKeyFacts> stored,
         String httpListen,
         @JsonInclude(JsonInclude.Include.NON_NULL) Arrival arrival,
-        ReachFacts reach) {
+        ReachFacts reach,
+        @JsonInclude(JsonInclude.Include.NON_NULL) String outdatedJava) {
     public MemberFacts {
         links = links == null ? List.of() : links;
         chains = chains == null ? ChainFacts.NONE : chains;
@@ -81,7 +84,8 @@ public record MemberFacts(
                 stored,
                 httpListen,
                 arrived.orElse(null),
-                reached);
+                reached,
+                outdatedJava);
     }
 
     public boolean leads(String name) {

@@ -55,7 +55,8 @@ public record MembersReport(String self, String leader, List<ClusterReport.Membe
                 null,
                 all.httpListen(),
                 null,
-                null);
+                null,
+                all.outdatedJava());
     }
 
     /** The members that have answered. */

@@ -176,6 +176,14 @@ final class Problems {
                     .drift()
                     .forEach(drift -> add(member, drift, Advice.of("correct its raftkms.toml before its next start")));
         }
+        if (facts.outdatedJava() != null) {
+            add(
+                    member,
+                    facts.outdatedJava(),
+                    Advice.of("while all other members are available, run systemctl restart raftkms on its host."
+                                    + " Restart only one member at a time")
+                            .then(Remedy.restartMember(member.name())));
+        }
         warn(member, facts.warnings());
     }
 

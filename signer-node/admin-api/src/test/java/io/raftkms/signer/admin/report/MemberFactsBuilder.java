@@ -118,6 +118,7 @@ public final class MemberFactsBuilder {
                 stored,
                 httpListen,
                 null,
-                reach);
+                reach,
+                null);
     }
 }

@@ -157,6 +157,7 @@ final class ReportSketch {
                 null,
                 null,
                 arrivals.get(name),
+                null,
                 null);
         boolean answers = !silent.contains(name);
         return new ClusterReport.Member(

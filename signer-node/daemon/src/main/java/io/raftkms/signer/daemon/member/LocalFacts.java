@@ -11,6 +11,7 @@ import io.raftkms.signer.admin.report.LinkFacts;
 import io.raftkms.signer.admin.report.MemberFacts;
 import io.raftkms.signer.admin.report.MemberPlace;
 import io.raftkms.signer.admin.report.ProcedureFacts;
+import io.raftkms.signer.daemon.JavaWatch;
 import io.raftkms.signer.daemon.PeriodicCheck;
 import io.raftkms.signer.daemon.admin.SiteDrills;
 import io.raftkms.signer.daemon.admin.UpgradeCommands;
@@ -29,6 +30,7 @@ final class LocalFacts {
     private final Startup startup;
     private final MemberParts parts;
     private final String file;
+    private final JavaWatch javaWatch;
     private final List<ChainKey> recovered;
     private final List<ChainKey> awaited;
     private final List<ChainKey> grown;
@@ -44,6 +46,7 @@ final class LocalFacts {
         this.recovered = home.recovered();
         this.awaited = home.awaited();
         this.grown = home.grown();
+        this.javaWatch = JavaWatch.start(parts.cluster().checks(), parts.links().blocking());
     }
 
     /** Reads the inventory of keys, and looks for stray key files, now and regularly. */
@@ -104,7 +107,8 @@ final class LocalFacts {
                 parts.keys().inventory().facts(),
                 httpListen,
                 null,
-                null);
+                null,
+                javaWatch.outdated().orElse(null));
     }
 
     /** The command that enrols a key, ready to be pasted. */

@@ -28,6 +28,7 @@ import io.raftkms.signer.config.ConfigurationReading;
 import io.raftkms.signer.config.ConfigurationReading.Problem;
 import io.raftkms.signer.config.RelayConfiguration;
 import io.raftkms.signer.config.ValidatorSettings;
+import io.raftkms.signer.daemon.JavaWatch;
 import io.raftkms.signer.daemon.admin.AdminServer;
 import io.raftkms.signer.daemon.admin.RelayRoutes;
 import io.raftkms.signer.daemon.authority.RelaySuccession;
@@ -93,6 +94,7 @@ public final class RelayProcess implements AutoCloseable {
     private final ScheduledExecutorService timer = DaemonThreads.timer("relay");
 
     private final ExecutorService files = DaemonThreads.pool("relay-files", 1);
+    private final JavaWatch javaWatch = JavaWatch.start(timer, files);
     private final ScheduledExecutorService handshakes = DaemonThreads.timer("relay-ca");
     private final MetricRegistry metrics = new MetricRegistry();
     private final LinkMetrics linkMetrics = LinkMetrics.ofRelay(metrics);
@@ -246,6 +248,7 @@ public final class RelayProcess implements AutoCloseable {
     /** What only the relay can know, one sentence each. */
     private List<String> warnings(List<String> aboutMembers) {
         List<String> all = new ArrayList<>(nodes.plan().problems());
+        javaWatch.outdated().ifPresent(seen -> all.add(seen + "; restart the relay: systemctl restart raftkms-relay"));
         all.addAll(aboutMembers);
         links.status().stream()
                 .filter(link ->
