@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 public record RpcQuestion(RpcMethod method, long height, int page) {
     static final int MOST_PAGES = 100;
 
-    static final RpcQuestion STATUS = new RpcQuestion(RpcMethod.STATUS, 0, 0);
+    public static final RpcQuestion STATUS = new RpcQuestion(RpcMethod.STATUS, 0, 0);
     static final RpcQuestion CONSENSUS_STATE = new RpcQuestion(RpcMethod.CONSENSUS_STATE, 0, 0);
 
     public RpcQuestion {

@@ -14,8 +14,10 @@ import io.raftkms.signer.admin.calls.RelayRoute;
 import io.raftkms.signer.config.ConfigurationReading.Problem;
 import io.raftkms.signer.config.RelayConfiguration;
 import io.raftkms.signer.home.relay.RelayStart;
+import io.raftkms.signer.home.relay.SavedChains;
 import io.raftkms.signer.operator.config.RelayFiles;
 import io.raftkms.signer.operator.text.Text;
+import io.raftkms.signer.signing.link.ValidatorAddress;
 import java.net.InetAddress;
 import java.time.Clock;
 import java.time.Duration;
@@ -53,6 +55,10 @@ final class RelayChecks {
         files.faults().forEach(fault -> findings.add(Finding.fail("files", fault)));
         files.warnings().forEach(warning -> findings.add(Finding.warn("nodes", warning, null)));
         findings.addAll(NodeNameCheck.ofRelay(files.nodes(), InetAddress::getAllByName));
+        findings.addAll(NodeChainCheck.findings(
+                SavedChains.of(relay).read(),
+                port -> relay.validators().stream()
+                        .anyMatch(node -> node.address() instanceof ValidatorAddress.Tcp tcp && tcp.port() == port)));
         files.tls()
                 .map(RelayTls::identity)
                 .ifPresent(own -> findings.add(

@@ -95,6 +95,9 @@ class NodeAdviceTest {
         String added = scene.works(onA("chain add " + CHAIN + " --public-key " + key()));
 
         assertThat(firstCommand(added)).isEqualTo(firstCommand(line.next()));
+        soon().untilAsserted(() -> assertThat(scene.run("doctor -c " + directory.resolve("m/relay/relay.toml"))
+                        .out())
+                .contains("chain set " + CHAIN + " --relay-rpc PORT", "chain rename " + CHAIN + " osmosis-1"));
         scene.works(firstCommand(added)
                 .replace("PORT", Integer.toString(secondRpc.uri().getPort())));
         assertTakeOverCanBegin(CHAIN);
