@@ -120,6 +120,25 @@ public final class ConnectionProbe {
         }
     }
 
+    /** For a caller that trusts no CA yet, and whose handshake has failed before it saw a certificate. Blocks. */
+    public static ConnectionDiagnosis afterFailedHandshake(
+            String from, MemberPort to, IOException failure, Duration limit) {
+        ConnectionStage stage;
+        try {
+            ConnectionStage tiny = withTinyPacket(to.address(), limit);
+            stage = PlainCause.hasCause(failure, SocketTimeoutException.class) ? tiny : withoutCertificate(failure);
+        } catch (IOException notConnected) {
+            stage = stageOfConnect(notConnected);
+        }
+        return new ConnectionDiagnosis(from, to, stage, "");
+    }
+
+    private static ConnectionStage withoutCertificate(IOException failure) {
+        boolean closed =
+                PlainCause.hasCause(failure, EOFException.class) || PlainCause.hasCause(failure, SocketException.class);
+        return closed ? ConnectionStage.CLOSED : ConnectionStage.OTHER_PROGRAM;
+    }
+
     private static ConnectionStage stageOfConnect(IOException failure) {
         if (failure instanceof UnknownHostException) {
             return ConnectionStage.UNRESOLVED;
@@ -173,9 +192,7 @@ public final class ConnectionProbe {
 
     private Seen failedHandshake(MemberPort to, List<X509Certificate> chain, IOException failure) {
         if (chain.isEmpty()) {
-            boolean closed = PlainCause.hasCause(failure, EOFException.class)
-                    || PlainCause.hasCause(failure, SocketException.class);
-            return new Seen(closed ? ConnectionStage.CLOSED : ConnectionStage.OTHER_PROGRAM);
+            return new Seen(withoutCertificate(failure));
         }
         return stranger(chain)
                 .or(() -> otherMember(to, chain))

@@ -10,6 +10,7 @@ import io.raftkms.consensus.names.SocketAddressText;
 import io.raftkms.consensus.peer.WelcomeOutcome;
 import io.raftkms.consensus.reach.ConnectionDiagnosis;
 import io.raftkms.consensus.reach.ConnectionStage;
+import io.raftkms.consensus.reach.Diagnoses;
 import io.raftkms.consensus.reach.MemberPort;
 import io.raftkms.signer.admin.api.AdminJson;
 import io.raftkms.signer.admin.api.Welcome;
@@ -21,7 +22,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -273,13 +273,7 @@ final class ClusterSurvey {
                 + Stream.concat(problems.stream(), failures.stream().map(ConnectionDiagnosis::sentence))
                         .map(line -> "\n" + line)
                         .collect(Collectors.joining());
-        String causes = failures.stream()
-                .collect(Collectors.toMap(
-                        ConnectionDiagnosis::stage, seen -> seen, (first, same) -> first, TreeMap::new))
-                .values()
-                .stream()
-                .map(seen -> "For " + seen.to() + ": " + seen.advice(false) + ". ")
-                .collect(Collectors.joining());
+        String causes = failures.isEmpty() ? "" : new Diagnoses(failures, any -> false).advice() + ". ";
         return someTooOld
                 ? new CommandException(MessageCode.MEMBER_TOO_OLD, detail)
                 : new CommandException(

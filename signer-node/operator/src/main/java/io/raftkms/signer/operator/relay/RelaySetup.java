@@ -2,12 +2,17 @@ package io.raftkms.signer.operator.relay;
 
 import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.PlainCause;
+import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.names.HostPort;
 import io.raftkms.consensus.names.SocketAddressText;
+import io.raftkms.consensus.reach.ConnectionDiagnosis;
+import io.raftkms.consensus.reach.Diagnoses;
+import io.raftkms.consensus.reach.MemberPort;
 import io.raftkms.consensus.tls.CertificateSubject;
+import io.raftkms.consensus.tls.ConnectionProbe;
 import io.raftkms.consensus.tls.PemFiles;
 import io.raftkms.consensus.tls.PinnedAuthorities;
 import io.raftkms.consensus.tls.RelayIdentity;
@@ -76,15 +81,21 @@ public record RelaySetup(
      * @throws CommandException {@code RELAY_CA_NOT_FOUND}
      */
     public static PinnedAuthorities fetch(List<SocketAddressText> peers, Set<String> pins) {
-        List<String> reasons = new ArrayList<>();
+        List<ConnectionDiagnosis> unreached = new ArrayList<>();
+        List<String> seen = new ArrayList<>();
         for (SocketAddressText peer : peers) {
+            MemberPort port = MemberPort.peerAt(new HostPort(peer.host(), peer.port()));
             try {
-                return PinnedAuthorities.fetch(new HostPort(peer.host(), peer.port()), pins, HANDSHAKE);
-            } catch (IOException | CertificateException e) {
-                reasons.add(peer + ": " + PlainCause.of(e));
+                return PinnedAuthorities.fetch(port.address(), pins, HANDSHAKE);
+            } catch (IOException e) {
+                unreached.add(ConnectionProbe.afterFailedHandshake("this host", port, e, HANDSHAKE));
+            } catch (CertificateException e) {
+                seen.add("this host reaches " + port + ", but " + PlainCause.of(e));
             }
         }
-        throw new CommandException(MessageCode.RELAY_CA_NOT_FOUND, String.join("; ", reasons));
+        Advice advice = seen.isEmpty() ? Advice.of(new Diagnoses(unreached, any -> false).advice(), ".") : Advice.NONE;
+        unreached.forEach(diagnosis -> seen.add(diagnosis.sentence()));
+        throw new CommandException(MessageCode.RELAY_CA_NOT_FOUND, String.join("\n", seen), advice);
     }
 
     /** @throws FileAlreadyExistsException if the directory exists and is not empty */

@@ -89,7 +89,7 @@ class AdmittedRelayTest {
         assertThat(scene.works(admit + on("b") + " --dry-run")).contains("would be admitted");
         Run doctor = scene.run("doctor -c " + configuration.file());
         assertThat(doctor.exitCode()).as(doctor.out()).isEqualTo(25);
-        assertThat(doctor.out()).contains("has not accepted this relay", admit);
+        assertThat(doctor.out()).contains("refuses the caller's certificate", admit);
 
         scene.works(admit + on("b"));
         awaitAdmission();
