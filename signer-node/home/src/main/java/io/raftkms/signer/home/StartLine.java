@@ -40,7 +40,7 @@ public final class StartLine {
 
     /** As {@link #of}, for a relay.toml. */
     public static String ofRelay(Path configuration) {
-        return ofThisHost().line("relay", configuration);
+        return ofThisHost().line(Remedy.local("relay").at(configuration), configuration);
     }
 
     /** The unit that runs the member or relay of this configuration; empty if there is none, or systemd does not run this host. */
@@ -59,13 +59,13 @@ public final class StartLine {
     }
 
     String forMember(Path configuration) {
-        return line("start", configuration);
+        return line(Remedy.run("start").at(configuration), configuration);
     }
 
-    private String line(String command, Path configuration) {
+    private String line(Remedy command, Path configuration) {
         return unit(configuration)
                 .map(unit -> "systemctl start " + unit)
-                .orElseGet(() -> asItsOwner(configuration) + Remedy.run(command).at(configuration));
+                .orElseGet(() -> asItsOwner(configuration) + command);
     }
 
     /** The name of the unit that runs {@code raftkms start} or {@code raftkms relay} with this file. */
