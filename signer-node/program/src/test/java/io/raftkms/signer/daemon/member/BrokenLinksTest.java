@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkms.consensus.MemberSettings;
 import io.raftkms.consensus.cluster.RatisClusterMember;
+import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.reach.ConnectionStage;
 import io.raftkms.consensus.reach.MemberPort;
 import io.raftkms.signer.admin.calls.AdminClient;
@@ -135,12 +136,14 @@ class BrokenLinksTest {
                 .allMatch(port -> stage.name().equalsIgnoreCase(port.stage()) || port.raft());
     }
 
-    /** The chain has no node, and is not enrolled. */
+    /** The chain is not enrolled, and the certificates of {@link TestMembers} last only a day. */
     private static void awaitCure(TestMembers members) {
         soon().untilAsserted(() -> {
             ClusterReport report = report(members);
             assertThat(report.health().healthy()).isTrue();
-            assertThat(report.overview().problems()).allMatch(problem -> problem.chainId() != null);
+            assertThat(report.overview().problems())
+                    .allMatch(problem -> problem.chainId() != null
+                            || problem.cause().startsWith(MessageCode.CERTIFICATE_ENDS_SOON.code()));
         });
     }
 
