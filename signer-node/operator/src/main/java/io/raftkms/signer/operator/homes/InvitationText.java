@@ -109,7 +109,7 @@ public final class InvitationText {
                 throw unusable("the invitation in " + source + " needs a newer version of raftkms on this host");
             }
             json = Arrays.copyOfRange(content, 1, content.length);
-            Invitation invitation = AdminJson.read(json, Invitation.class);
+            Invitation invitation = AdminJson.readSaved(json, Invitation.class);
             if (invitation == null) {
                 throw damaged(source);
             }

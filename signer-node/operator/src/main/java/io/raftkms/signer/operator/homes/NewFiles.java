@@ -40,6 +40,11 @@ public final class NewFiles {
 
     /** Creates a directory that only its owner may access, and its parents; an existing directory keeps its mode. */
     public static void createDirectory(Path directory) throws IOException {
+        // Under root, each new directory takes the owner of its parent, so the missing parents come first.
+        Path parent = directory.getParent();
+        if (parent != null && Files.notExists(parent)) {
+            createDirectory(parent);
+        }
         Files.createDirectories(directory, PosixFilePermissions.asFileAttribute(PRIVATE_DIRECTORY));
         FileOwner.copyFromDirectory(directory);
     }

@@ -109,6 +109,20 @@ class SudoTest {
         }
     }
 
+    @Test
+    void newHomesInTheCallersDirectoryBelongToTheCaller() throws Exception {
+        Files.setAttribute(ofCaller, "unix:uid", CALLER);
+
+        Outcome made =
+                run("cluster init --member a=a.example --member b=b.example --member c=c.example --out new".split(" "));
+
+        assertThat(made.exitCode()).as(made.output()).isZero();
+        try (Stream<Path> files = Files.walk(ofCaller)) {
+            assertThat(files)
+                    .allSatisfy(file -> assertThat(Inode.of(file).uid()).isEqualTo(CALLER));
+        }
+    }
+
     /** On a full disk, or with a noexec /tmp, the program can use only the libraries that the build has unpacked. */
     @Test
     void becomesTheOwnerWithoutUnpackingALibrary() throws Exception {
