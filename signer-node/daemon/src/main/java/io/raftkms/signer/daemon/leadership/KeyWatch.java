@@ -205,13 +205,14 @@ public final class KeyWatch {
         Map<KeyId, VerifiedKey> keys = configured.get();
         Set<KeyId> failing = enrolled(key ->
                 keys.containsKey(key) && keys.get(key).trouble(Duration.ZERO).isPresent());
+        boolean signsOthers = !failing.containsAll(enrolled(keys::containsKey));
         Runnable move = () -> {
             if (!failing.isEmpty()) {
                 handovers.begin();
             }
             moreKeys.accept(better);
         };
-        if (failing.stream().noneMatch(key -> handovers.waitsFor(keys.get(key), other -> true))) {
+        if (failing.stream().noneMatch(key -> handovers.waitsFor(keys.get(key), other -> true, signsOthers))) {
             move.run();
             return;
         }
@@ -222,7 +223,8 @@ public final class KeyWatch {
                     .anyMatch(one -> !keys.containsKey(one.getKey())
                             || !handovers.waitsFor(
                                     keys.get(one.getKey()),
-                                    other -> one.getValue().contains(other.name())));
+                                    other -> one.getValue().contains(other.name()),
+                                    signsOthers));
             if (helps && member.leadership().term() == term) {
                 move.run();
             }

@@ -108,6 +108,44 @@ class KeyHandoversTest {
         assertThat(millisToLeaveHungDevice()).isBetween(2500L, 3100L);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void deviceThatHasWorkedForItsLeaderIsLeftAtItsFirstTimeout(boolean withHealthyChain) {
+        start(false, withHealthyChain);
+
+        for (int fault = 0; fault < 6; fault++) {
+            Site hung = leader;
+            assertThat(millisToLeaveHungDevice()).isLessThanOrEqualTo(1100);
+            hung.hangs = false;
+            pass(5000);
+        }
+    }
+
+    @Test
+    void devicesThatKeepFailingInTurnHoldUpAHealthyChainLessOften() {
+        start(false, true);
+        for (int fault = 0; fault < 6; fault++) {
+            Site hung = leader;
+            millisToLeaveHungDevice();
+            hung.hangs = false;
+            pass(5000);
+        }
+
+        assertThat(millisToLeaveHungDevice()).isBetween(7000L, 7600L);
+    }
+
+    @Test
+    void newLeaderWhosePartnersAreSilentHandsOverSoon() {
+        start(true, true);
+        lead(sites.get(1));
+        pass(1000);
+        leader.hangs = true;
+        leader.cutOff = true;
+        pass(7000);
+
+        assertThat(moves).hasSize(1);
+    }
+
     @Test
     void longestPauseKeepsADeadDeviceOnlyForSecondsAndLiftsItself() {
         start(false, true);
@@ -251,6 +289,7 @@ class KeyHandoversTest {
         final Map<KeyId, VerifiedKey> keys = new HashMap<>();
         boolean hangs;
         boolean refuses;
+        boolean cutOff;
 
         private final ManualScheduler scheduler = new ManualScheduler();
         private CompletableFuture<?> request = CompletableFuture.completedFuture(null);
@@ -343,7 +382,7 @@ class KeyHandoversTest {
 
         @Override
         public CompletableFuture<Void> checkPartners(ShareKeyFile own, Duration deadline) {
-            return CompletableFuture.completedFuture(null);
+            return cutOff ? answer(REQUEST, deadline).thenRun(() -> {}) : CompletableFuture.completedFuture(null);
         }
 
         @Override

@@ -82,7 +82,8 @@ public final class VerifiedKey implements AutoCloseable {
      * An uninterrupted series of failures.
      *
      * @param known the time since the first failure was noticed
-     * @param late whether the first failure came after a wait, rather than as a prompt error
+     * @param late whether the first failure came after a wait, rather than as a prompt error. A threshold key whose
+     *     partners do not answer at all is not late
      */
     public record Outage(Duration known, boolean late) {}
 
@@ -424,7 +425,7 @@ public final class VerifiedKey implements AutoCloseable {
         return condition == KeyCondition.UNUSABLE
                 ? Optional.of(new Outage(
                         Duration.ofNanos(nanoTime.getAsLong() - noticedNanos),
-                        noticedNanos - sinceNanos >= FAIR_DEADLINE.toNanos()))
+                        (hasPartners || !isShared()) && noticedNanos - sinceNanos >= FAIR_DEADLINE.toNanos()))
                 : Optional.empty();
     }
 
