@@ -96,6 +96,10 @@ public final class ConnectionProbe {
         Seen seen;
         try {
             seen = attempt(to, limit);
+            if (seen.stage() == ConnectionStage.CERTIFICATE_REFUSED) {
+                // A member that is stopping ends a handshake in the same way, but only once.
+                seen = attempt(to, limit);
+            }
             if (seen.stage() == ConnectionStage.STALLED) {
                 seen = new Seen(withTinyPacket(to.address(), limit));
             }
