@@ -42,8 +42,8 @@
     <netty.version>4.2.22.Final</netty.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <jblst.version>0.3.17</jblst.version>
-    <protobuf.version>4.36.2</protobuf.version>
-    <jackson.version>2.22.4</jackson.version>
+    <protobuf.version>4.37.1</protobuf.version>
+    <jackson.version>2.23.1</jackson.version>
     <tomlj.version>2.2.0</tomlj.version>
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
     <metrics.version>4.2.40</metrics.version>
@@ -53,20 +53,20 @@
     <uplot.version>1.6.30</uplot.version>
     <jna.version>5.19.1</jna.version>
     <awssdk.version>2.59.7</awssdk.version>
-    <google-auth.version>1.58.0</google-auth.version>
+    <google-auth.version>1.61.0</google-auth.version>
     <vertx.version>5.2.3</vertx.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.10</logback.version>
     <jspecify.version>1.0.1</jspecify.version>
-    <errorprone-annotations.version>2.42.0</errorprone-annotations.version>
+    <errorprone-annotations.version>2.54.0</errorprone-annotations.version>
 
     <junit.version>5.14.4</junit.version>
     <jqwik.version>1.9.3</jqwik.version>
     <assertj.version>3.27.7</assertj.version>
-    <awaitility.version>4.3.0</awaitility.version>
-    <archunit.version>1.5.0</archunit.version>
+    <awaitility.version>4.4.1</awaitility.version>
+    <archunit.version>1.5.1</archunit.version>
     <jazzer.version>0.30.0</jazzer.version>
-    <jacoco.version>0.8.15</jacoco.version>
+    <jacoco.version>0.8.16</jacoco.version>
 
     <!-- The newest Error Prone that runs on 17; the jdk25 profile takes a newer one. -->
     <errorprone.version>2.42.0</errorprone.version>
@@ -526,18 +526,18 @@
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>exec-maven-plugin</artifactId>
-          <version>3.5.1</version>
+          <version>3.6.4</version>
         </plugin>
         <plugin>
           <groupId>com.diffplug.spotless</groupId>
           <artifactId>spotless-maven-plugin</artifactId>
-          <version>3.11.0</version>
+          <version>3.12.0</version>
         </plugin>
         <plugin>
           <!-- Lists the libraries and their licences for the bill of materials; only .ci/release calls it. -->
           <groupId>org.cyclonedx</groupId>
           <artifactId>cyclonedx-maven-plugin</artifactId>
-          <version>2.9.1</version>
+          <version>2.9.3</version>
           <configuration>
             <outputFormat>json</outputFormat>
             <includeProvidedScope>false</includeProvidedScope>

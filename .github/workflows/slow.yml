@@ -19,7 +19,7 @@ jobs:
     outputs:
       shards: ${{ steps.list.outputs.shards }}
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
       - uses: ./.github/actions/java
@@ -28,7 +28,7 @@ jobs:
       - run: .ci/slow build
       # A tar file keeps the program executable.
       - run: tar -C "$HOME" -cf "$RUNNER_TEMP/program.tar" .cache/raftkms/native-programs
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: program
           path: ${{ runner.temp }}/program.tar
@@ -45,13 +45,13 @@ jobs:
       matrix:
         shard: ${{ fromJSON(needs.build.outputs.shards) }}
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
           # Some suites use earlier releases.
           fetch-depth: 0
       - uses: ./.github/actions/java
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v8
         with:
           name: program
           path: ${{ runner.temp }}
@@ -79,7 +79,7 @@ jobs:
           sudo tar --ignore-failed-read --exclude=target/release -czf "$RUNNER_TEMP/findings.tar.gz" target \
             chaos-tests/target/{lifecycle,chaos,chaos-bundles} consensus/target/mutation \
             signer-node/program/target/fuzz-*.log signer-node/program/src/test/resources/io/raftkms/signer/fuzz
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         if: failure()
         with:
           name: findings-${{ matrix.shard }}

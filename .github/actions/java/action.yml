@@ -9,7 +9,7 @@ runs:
         distribution: graalvm-community
         java-version: "25"
         set-java-home: "false"
-    - uses: actions/setup-java@v4
+    - uses: actions/setup-java@v5
       with:
         distribution: temurin
         java-version: "17"
