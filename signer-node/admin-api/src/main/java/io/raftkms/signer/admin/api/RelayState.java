@@ -1,6 +1,7 @@
 package io.raftkms.signer.admin.api;
 
 import java.util.List;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * What a running relay says about itself on its own socket.
@@ -12,6 +13,7 @@ import java.util.List;
  * @param nodes the links with their details
  * @param obstacles all reasons why votes would not be signed
  */
+@NullMarked
 public record RelayState(
         String notReady,
         List<String> links,

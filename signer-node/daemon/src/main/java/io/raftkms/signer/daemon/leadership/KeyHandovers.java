@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * Keeps leadership from moving in a circle because of keys. Only the leader's keys are under load, so under too much load
@@ -29,6 +30,7 @@ import java.util.function.Predicate;
  * <p>The pause is 15 s, and doubles with each recent handover of this member, up to 60 s. So the last row adds 1.5 to 6 s
  * to the time that it takes to notice a failure. A missing key never waits here.
  */
+@NullMarked
 final class KeyHandovers {
     static final Duration FIRST_PAUSE = Duration.ofSeconds(15);
 
