@@ -40,6 +40,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -185,9 +186,16 @@ class RecoveryFromABundleTest {
             CommandRun run = recover(FENCED, "--rpc", node.uri().toString(), "--watch-blocks", "2");
 
             assertThat(run.exitCode()).as(run.err()).isZero();
-            assertThat(run.err())
-                    .contains("watching 2 blocks of chain chain-1", "block 113: none", "block 114: none")
-                    .doesNotContain("chain-2", "chain-3");
+            assertThat(run.err()).contains("watching 2 blocks of chain chain-1").doesNotContain("chain-2", "chain-3");
+            // Each request for the status moves this node on, and a slow request is repeated.
+            List<Long> watched = Pattern.compile("block (\\d+): none")
+                    .matcher(run.err())
+                    .results()
+                    .map(found -> Long.parseLong(found.group(1)))
+                    .toList();
+            assertThat(watched).hasSize(2);
+            assertThat(watched.get(0)).isGreaterThanOrEqualTo(113);
+            assertThat(watched.get(1)).isEqualTo(watched.get(0) + 1);
             assertThat(record().keys()).hasSize(3);
         }
     }
