@@ -187,7 +187,7 @@ class RecoveryFromABundleTest {
 
             assertThat(run.exitCode()).as(run.err()).isZero();
             assertThat(run.err()).contains("watching 2 blocks of chain chain-1").doesNotContain("chain-2", "chain-3");
-            // Each request for the status moves this node on, and a slow request is repeated.
+            // Each request for the status moves this node on, so the heights depend on the number of requests.
             List<Long> watched = Pattern.compile("block (\\d+): none")
                     .matcher(run.err())
                     .results()
