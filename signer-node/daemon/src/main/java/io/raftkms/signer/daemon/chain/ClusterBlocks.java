@@ -21,7 +21,7 @@ import org.jspecify.annotations.NullMarked;
  *
  * <p>The last answer of each member is kept, so that the strips stay on the screen when the leader fails. If no more
  * commits are read while the cluster goes on signing, a strip moves on with blocks that were not seen. The strip of a
- * halted chain stands still.
+ * halted chain does not advance.
  */
 @NullMarked
 public final class ClusterBlocks {

@@ -50,6 +50,7 @@ import io.raftkms.signer.signing.leader.RelaySignatureService;
 import io.raftkms.signer.signing.link.DecisionLog;
 import io.raftkms.signer.signing.link.LeaderWatch;
 import io.raftkms.signer.signing.link.LinkState;
+import io.raftkms.signer.signing.link.LinkStatus;
 import io.raftkms.signer.signing.link.LinkTimings;
 import io.raftkms.signer.signing.link.OwnContradictions;
 import io.raftkms.signer.signing.link.ValidatorLinks;
@@ -263,14 +264,15 @@ public final class RelayProcess implements AutoCloseable {
     }
 
     private RelayState state() {
+        List<LinkStatus> nodeLinks = links.status();
         return new RelayState(
                 readiness.whyNotReady().map(Reason::toString).orElse(null),
-                links.status().stream()
+                nodeLinks.stream()
                         .map(link -> link.id() + ": " + link.state().name().toLowerCase(Locale.ROOT))
                         .toList(),
                 warnings(members.warnings()),
                 members.states(),
-                links.status().stream()
+                nodeLinks.stream()
                         .map(link -> new RelayState.Node(
                                 link.id().chainId(),
                                 link.id().validator(),
