@@ -2,6 +2,7 @@ package io.raftkms.signer.admin.api;
 
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a running relay says about itself on its own socket.
@@ -34,7 +35,11 @@ public record RelayState(
      * @param state as in {@code LinkFacts}
      * @param lastError why the last connection ended; null if nothing is wrong
      */
-    public record Node(String chainId, String address, String state, String lastError) {}
+    public record Node(
+            String chainId,
+            String address,
+            String state,
+            @Nullable String lastError) {}
 
     /**
      * @param chainId null if it concerns the cluster
