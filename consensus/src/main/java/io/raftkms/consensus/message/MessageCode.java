@@ -430,8 +430,8 @@ public enum MessageCode {
     RELAY_CA_NOT_FOUND(
             1651,
             ExitCode.TLS,
-            "Cluster CA not found",
-            "None of the listed members presented a CA certificate with the fingerprint that you"
+            "Cannot reach or verify a member",
+            "Each listed member was unreachable, or did not present a CA certificate with the fingerprint that you"
                     + " specified. Nothing was written.",
             "If the members are unreachable, make sure that the firewall lets this host reach their peer ports. If"
                     + " the fingerprint does not match, run `raftkms cluster relay invite` on a member. Then use the"

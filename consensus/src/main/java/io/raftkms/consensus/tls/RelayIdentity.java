@@ -1,6 +1,8 @@
 package io.raftkms.consensus.tls;
 
 import io.raftkms.consensus.message.Remedy;
+import io.raftkms.consensus.reach.ConnectionDiagnosis;
+import io.raftkms.consensus.reach.ConnectionStage;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.security.cert.CertificateParsingException;
@@ -73,6 +75,18 @@ public record RelayIdentity(String name, List<String> chains, Instant until, Str
         return Remedy.local("cluster relay admit")
                 .with(name, "--fingerprint", fingerprint)
                 .toString();
+    }
+
+    /**
+     * What to do about a failed connection of this relay to a member. While no member accepts a relay with its own key,
+     * the missing admission is by far the likeliest cause of a refusal.
+     *
+     * @param accepted whether another member accepts the relay
+     */
+    public String advice(ConnectionDiagnosis seen, boolean accepted) {
+        return seen.stage() == ConnectionStage.CERTIFICATE_REFUSED && selfSigned && !accepted
+                ? "if you have not revoked the relay, admit it on a member: " + admittingCommand()
+                : seen.advice(false).sentence();
     }
 
     private static List<String> chains(X509Certificate certificate) {

@@ -165,6 +165,11 @@ public record ValidatorSettings(
                 + " noise:// or unix:// (priv_validator_laddr), and give that address as " + ValidatorAddress.FORM;
     }
 
+    /** Whether one of the nodes waits for its signer on this TCP port. It would take any caller for its signer. */
+    public static boolean isSignerPort(List<ValidatorSettings> nodes, int port) {
+        return nodes.stream().anyMatch(node -> node.address instanceof ValidatorAddress.Tcp tcp && tcp.port() == port);
+    }
+
     /** The same, with the key's own name for the key. */
     ValidatorSettings choosing(String name) {
         return new ValidatorSettings(address, chainId, secretKey, Optional.of(name), maxHeight);

@@ -34,12 +34,14 @@ public record RelayState(
     /**
      * @param state as in {@code LinkFacts}
      * @param lastError why the last connection ended; null if nothing is wrong
+     * @param reason the word of the {@code ReasonCode} of that error; null without one
      */
     public record Node(
             String chainId,
             String address,
             String state,
-            @Nullable String lastError) {}
+            @Nullable String lastError,
+            @Nullable String reason) {}
 
     /**
      * @param chainId null if it concerns the cluster

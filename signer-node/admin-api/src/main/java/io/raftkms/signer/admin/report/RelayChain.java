@@ -11,7 +11,8 @@ import java.util.stream.Stream;
  * but loopback.
  *
  * @param publicKey the consensus key in lower-case hex
- * @param ports where its nodes listen on the relay's host; empty if the definition does not name the relay
+ * @param ports where its nodes listen on the relay's host; empty if the definition does not name the relay, or if
+ *     the chain was removed or renamed
  * @param maxHeight the last height that is signed; null for no limit
  * @param active false while the chain is prepared or removed: the relay then dials none of its nodes
  * @param nextKey the key of a pending rotation in lower-case hex; null if there is none
@@ -35,7 +36,7 @@ public record RelayChain(
 
     public static RelayChain of(ChainDefinition chain, String relay, boolean active) {
         List<Integer> ports = chain.relays().stream()
-                .filter(node -> node.relay().equals(relay))
+                .filter(node -> node.relay().equals(relay) && !chain.removed())
                 .map(ChainDefinition.RelayNode::port)
                 .toList();
         List<Integer> rpcPorts = chain.rpcPorts().stream()

@@ -25,7 +25,8 @@ import picocli.CommandLine.Mixin;
                     + " for the `profile` setting. The command never connects to a validator node, because that"
                     + " would interrupt signing for several seconds.",
             "If you pass a relay.toml, the command checks the relay's files and links. It also checks"
-                    + " that each member accepts the relay."
+                    + " that each member accepts the relay. It fails if a chain has no connected node, or if the relay has run"
+                    + " before and is now stopped."
         },
         exitCodeList = {
             ExitHelp.OK + "no check failed",

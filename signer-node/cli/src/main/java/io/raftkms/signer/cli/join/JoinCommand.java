@@ -43,7 +43,7 @@ import picocli.CommandLine.Parameters;
                     + " invite`, and start the service.",
             "The command never overwrites a home, and never restarts a running service. If it fails or is interrupted,"
                     + " run it again. If no systemd service uses the home, the command prints the start command.",
-            "For a relay, the command also prints the `cluster relay admit` command, which you run on a member."
+            "For a relay that is not admitted yet, the command also prints the `cluster relay admit` command, which you run on a member."
         },
         exitCodeList = {
             ExitHelp.OK + "the home was created, or the invited relay already has it",
@@ -52,7 +52,7 @@ import picocli.CommandLine.Parameters;
             ExitHelp.FILE + "the directory is not empty or cannot be written, or a file cannot be read",
             ExitHelp.KEY + "--keys names the key files of another member",
             ExitHelp.TLS
-                    + "the invitation is incomplete, damaged or expired, a member refuses its certificate, or no member presented its CA",
+                    + "the invitation is incomplete, damaged or expired, a member refuses its certificate, or no member can be reached and verified",
             ExitHelp.ENVIRONMENT + "this host does not have the member's address, or a port is in use",
             ExitHelp.WRONG_PLACE + "the service did not start, or the members run an older release",
             ExitHelp.STATE + "the invitation was already used",
@@ -104,6 +104,8 @@ public final class JoinCommand extends BaseCommand {
                 require(keys == null, "omit --keys: a relay has no consensus key");
                 becomeOwner(home, ofService && !RelayJoin.isHome(home));
                 RelayJoin.Report report = new RelayJoin(relay.get(), home, environment).run(service, start);
+                report.warnings().forEach(warning -> err().println("warning: " + warning));
+                err().flush();
                 result.print(report, report::print);
             } else {
                 try (Invitation invitation = input.forMember()) {

@@ -44,10 +44,14 @@ final class RelayStatusText {
                 .filter(member -> member.name() != null)
                 .map(member -> member.name() + " at " + member.address())
                 .toList();
+        long refusing = status.members().stream().filter(RelayStatus::refuses).count();
         Boolean admitted = status.admitted();
         return (admitted == null ? "" : admitted ? "admitted, " : "not admitted, ")
-                + answering.size() + " of " + status.members().size() + " members answer"
-                + (answering.isEmpty() ? "" : ": " + String.join(", ", answering));
+                + (answering.size() + refusing) + " of " + status.members().size() + " members answer"
+                + (refusing == 0 ? "" : ", but " + refusing + (refusing == 1 ? " refuses" : " refuse") + " the relay")
+                + (answering.isEmpty()
+                        ? ""
+                        : (refusing == 0 ? ": " : "; connected to ") + String.join(", ", answering));
     }
 
     private static String node(Chain chain) {

@@ -2,13 +2,11 @@ package io.raftkms.signer.daemon.relay;
 
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.message.Remedy;
-import io.raftkms.consensus.names.HostPort;
 import io.raftkms.consensus.names.SocketAddressText;
 import io.raftkms.consensus.peer.MemberReply;
 import io.raftkms.consensus.peer.RelayChannel;
 import io.raftkms.consensus.reach.ConnectionDiagnosis;
 import io.raftkms.consensus.reach.ConnectionStage;
-import io.raftkms.consensus.reach.MemberPort;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.tls.RelayIdentity;
 import io.raftkms.protocol.ConsensusPublicKey;
@@ -77,9 +75,6 @@ public final class KnownMembers implements RelayTargets, AutoCloseable {
     /** After its first answer from any member, the relay has this long to reach the others before it reports them. */
     static final Duration SETTLE = Duration.ofSeconds(5);
 
-    /** A member whose calls fail is probed at most this often. */
-    static final Duration PROBE_PAUSE = Duration.ofSeconds(5);
-
     private static final Duration ANSWER = Duration.ofSeconds(1);
     /** As for the links of members: half the round trip, and at least this much less. */
     private static final Duration NEARER_BY = Duration.ofMillis(5);
@@ -100,7 +95,7 @@ public final class KnownMembers implements RelayTargets, AutoCloseable {
     private final RelayIdentity identity;
     private final SavedMembers saved;
     private final Function<SocketAddressText, RelayChannel> dial;
-    private final Probe probe;
+    private final MemberTrouble.Probe probe;
     private final ScheduledExecutorService timer;
     private final LongSupplier nanoTime;
     private final Map<SocketAddressText, Contact> contacts = new LinkedHashMap<>();
@@ -123,11 +118,6 @@ public final class KnownMembers implements RelayTargets, AutoCloseable {
     private OptionalLong firstAnswerNanos = OptionalLong.empty();
     private boolean closed;
 
-    /** Finds out how far a connection gets. It returns at once, and its result never fails. */
-    interface Probe {
-        CompletableFuture<ConnectionDiagnosis> start(String from, MemberPort to);
-    }
-
     /**
      * @param dial opens the connection to a peer port
      * @param timer has one thread; not shut down here
@@ -138,7 +128,7 @@ public final class KnownMembers implements RelayTargets, AutoCloseable {
             RelayIdentity identity,
             SavedMembers saved,
             Function<SocketAddressText, RelayChannel> dial,
-            Probe probe,
+            MemberTrouble.Probe probe,
             ScheduledExecutorService timer,
             LongSupplier nanoTime) {
         this.configuration = configuration;
@@ -218,7 +208,7 @@ public final class KnownMembers implements RelayTargets, AutoCloseable {
         }
         for (SocketAddressText address : wanted) {
             if (!contacts.containsKey(address)) {
-                Contact contact = new Contact(address, dial.apply(address));
+                Contact contact = new Contact(address, dial.apply(address), troubleOf(address));
                 contact.heardNanos = nanoTime.getAsLong();
                 contacts.put(address, contact);
                 askAfter(contact, Duration.ZERO);
@@ -262,18 +252,13 @@ public final class KnownMembers implements RelayTargets, AutoCloseable {
         if (trouble.isEmpty() && contact.said.isEmpty()) {
             LOG.info("member {} at {} answers", said.member(), contact.address);
         }
-        contact.trouble = trouble;
-        if (failure != null) {
-            diagnose(contact);
-        } else if (trouble.isPresent()) {
-            note(
-                    contact,
-                    new ConnectionDiagnosis(
-                            caller(), contact.port(), ConnectionStage.CERTIFICATE_REFUSED, trouble.get()));
-        } else {
-            contact.diagnosis = Optional.empty();
-        }
         contact.said = trouble.isEmpty() ? Optional.of(said) : Optional.empty();
+        if (failure != null) {
+            // Former members in relay.toml are not worth a probe.
+            contact.trouble.failed(trouble.orElseThrow(), voters.contains(contact.address));
+        } else {
+            trouble.ifPresentOrElse(contact.trouble::refused, contact.trouble::clear);
+        }
         contact.keys = contact.said.stream()
                 .flatMap(usable -> usable.keys().stream())
                 .collect(Collectors.groupingBy(RelayKey::chainId));
@@ -297,43 +282,22 @@ public final class KnownMembers implements RelayTargets, AutoCloseable {
         askAfter(contact, failure == null && (said.hearsLeader() || trouble.isPresent()) ? PAUSE : SHORT_PAUSE);
     }
 
-    /** A failed call does not show how far its connection got. Former members in relay.toml are not worth a probe. */
-    private void diagnose(Contact contact) {
-        long now = nanoTime.getAsLong();
-        boolean recent = contact.probedNanos.stream().anyMatch(last -> now - last < PROBE_PAUSE.toNanos());
-        if (!contact.probing && !recent && voters.contains(contact.address)) {
-            contact.probing = true;
-            contact.probedNanos = OptionalLong.of(now);
-            probe.start(caller(), contact.port()).thenAccept(seen -> probed(contact, seen));
-        }
+    private MemberTrouble troubleOf(SocketAddressText address) {
+        return new MemberTrouble("relay " + identity.name(), address, probe, nanoTime, this::whileOpen, seen -> {
+            if (voters.contains(address)) {
+                LOG.warn("{}. To do: {}", seen.sentence(), advice(seen));
+            }
+        });
     }
 
-    private synchronized void probed(Contact contact, ConnectionDiagnosis seen) {
-        contact.probing = false;
+    private synchronized void whileOpen(Runnable task) {
         if (!closed) {
-            contact.trouble.ifPresent(why -> note(contact, seen.afterFailedCall(why)));
+            task.run();
         }
     }
 
-    private void note(Contact contact, ConnectionDiagnosis diagnosis) {
-        if (!contact.diagnosis.equals(Optional.of(diagnosis)) && voters.contains(contact.address)) {
-            LOG.warn("{}. To do: {}", diagnosis.sentence(), advice(diagnosis));
-        }
-        contact.diagnosis = Optional.of(diagnosis);
-    }
-
-    private String caller() {
-        return "relay " + identity.name();
-    }
-
-    /** While no member accepts a relay with its own key, the missing admission is by far the likeliest cause. */
-    private String advice(ConnectionDiagnosis diagnosis) {
-        return diagnosis.stage() == ConnectionStage.CERTIFICATE_REFUSED
-                        && identity.selfSigned()
-                        && contacts.values().stream()
-                                .noneMatch(contact -> contact.trouble.isEmpty() && contact.answers())
-                ? "if you have not revoked the relay, admit it on a member: " + identity.admittingCommand()
-                : diagnosis.advice(false).sentence();
+    private String advice(ConnectionDiagnosis seen) {
+        return identity.advice(seen, contacts.values().stream().anyMatch(Contact::answers));
     }
 
     private void learnWhoAsks() {
@@ -527,7 +491,7 @@ public final class KnownMembers implements RelayTargets, AutoCloseable {
     synchronized Optional<Reason> whyNoCluster() {
         if (answering().findAny().isEmpty()) {
             return Optional.of(ReasonCode.MEMBERS_UNREACHABLE.because(
-                    ": " + failing().map(Contact::brief).collect(Collectors.joining("; "))));
+                    ": " + failing().map(contact -> contact.trouble.brief()).collect(Collectors.joining("; "))));
         }
         return answering().anyMatch(contact -> contact.said.orElseThrow().hearsLeader())
                 ? Optional.empty()
@@ -556,7 +520,7 @@ public final class KnownMembers implements RelayTargets, AutoCloseable {
     /** The diagnoses behind {@link #warningsForMembers}. */
     synchronized List<ProbedPort> unreachableForMembers() {
         return failingForMembers()
-                .flatMap(contact -> contact.diagnosis.stream())
+                .flatMap(contact -> contact.trouble.diagnosis().stream())
                 .map(ProbedPort::of)
                 .toList();
     }
@@ -568,7 +532,7 @@ public final class KnownMembers implements RelayTargets, AutoCloseable {
 
     private List<String> warnings(Stream<Contact> failing) {
         return Stream.concat(
-                        failing.map(Contact::problem),
+                        failing.map(contact -> contact.trouble.sentence()),
                         validators.stream()
                                 .flatMap(one -> whyNoKey(one).map(why -> why.sentence() + advice(one, why)).stream()))
                 .distinct()
@@ -584,7 +548,7 @@ public final class KnownMembers implements RelayTargets, AutoCloseable {
     }
 
     private Stream<Contact> failing() {
-        return voters.stream().map(contacts::get).filter(contact -> contact != null && contact.trouble.isPresent());
+        return voters.stream().map(contacts::get).filter(contact -> contact != null && contact.trouble.exists());
     }
 
     /** The voters, as this relay sees them. */
@@ -597,11 +561,12 @@ public final class KnownMembers implements RelayTargets, AutoCloseable {
                         contact.answers() ? contact.member.name() : null,
                         contact.answers()
                                 ? ConnectionStage.CONNECTED.name()
-                                : contact.diagnosis
+                                : contact.trouble
+                                        .diagnosis()
                                         .map(seen -> seen.stage().name())
                                         .orElse(null),
-                        contact.trouble.isPresent() ? contact.problem() : null,
-                        contact.diagnosis.map(this::advice).orElse(null)))
+                        contact.trouble.exists() ? contact.trouble.sentence() : null,
+                        contact.trouble.diagnosis().map(this::advice).orElse(null)))
                 .toList();
     }
 
@@ -628,14 +593,9 @@ public final class KnownMembers implements RelayTargets, AutoCloseable {
     private static final class Contact implements RelayTarget {
         private final SocketAddressText address;
         private final RelayChannel channel;
+        private final MemberTrouble trouble;
         private final Deque<Long> roundTrips = new ArrayDeque<>();
         private volatile Optional<ToRelay> said = Optional.empty();
-        private Optional<String> trouble = Optional.empty();
-        /** Explains the trouble; empty until the first probe has ended. */
-        private Optional<ConnectionDiagnosis> diagnosis = Optional.empty();
-
-        private OptionalLong probedNanos = OptionalLong.empty();
-        private boolean probing;
         private Map<String, List<RelayKey>> keys = Map.of();
         /** From the certificate of the last answer. Another member may take over the address. */
         private MemberId member;
@@ -645,9 +605,10 @@ public final class KnownMembers implements RelayTargets, AutoCloseable {
         private boolean asksRpc;
         private Future<?> next;
 
-        Contact(SocketAddressText address, RelayChannel channel) {
+        Contact(SocketAddressText address, RelayChannel channel, MemberTrouble trouble) {
             this.address = address;
             this.channel = channel;
+            this.trouble = trouble;
         }
 
         @Override
@@ -658,26 +619,6 @@ public final class KnownMembers implements RelayTargets, AutoCloseable {
         @Override
         public CompletableFuture<byte[]> sign(byte[] request, Duration deadline) {
             return channel.sign(request, deadline);
-        }
-
-        MemberPort port() {
-            return MemberPort.peerAt(new HostPort(address.host(), address.port()));
-        }
-
-        String brief() {
-            String said = trouble.orElseThrow();
-            return address + " ("
-                    + diagnosis
-                            .filter(seen -> !seen.detail().equals(said))
-                            .map(ConnectionDiagnosis::seen)
-                            .orElse(said)
-                    + ")";
-        }
-
-        String problem() {
-            return diagnosis
-                    .map(ConnectionDiagnosis::sentence)
-                    .orElseGet(() -> "no answer from the member at " + brief());
         }
 
         boolean leads() {

@@ -200,6 +200,7 @@ public final class RelayProcess implements AutoCloseable {
 
     private void connect(String version, int process) {
         requireSomethingToServe(nodes.start());
+        SavedChains.of(configuration).createIfMissing();
         reads.follow(chainsAtStart);
         trust.start();
         new RelaySuccession(tls, configuration.tls(), () -> RelayStart.membersAtStart(configuration), clock)
@@ -277,7 +278,8 @@ public final class RelayProcess implements AutoCloseable {
                                 link.id().chainId(),
                                 link.id().validator(),
                                 link.state().text(),
-                                link.lastError().orElse(null)))
+                                link.lastError().orElse(null),
+                                link.error().map(why -> why.code().word()).orElse(null)))
                         .toList(),
                 readiness.obstacles());
     }

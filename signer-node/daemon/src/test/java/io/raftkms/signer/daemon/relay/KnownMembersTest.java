@@ -176,12 +176,12 @@ class KnownMembersTest {
         assertThat(members.states().get(0).stage()).isEqualTo("SILENT");
         assertThat(members.warnings()).containsExactly(members.states().get(0).problem());
 
-        now.addAndGet(KnownMembers.PROBE_PAUSE.toNanos());
+        now.addAndGet(MemberTrouble.PROBE_PAUSE.toNanos());
         fail("a");
         probes.get(1).complete(ConnectionStage.CONNECTED);
         assertThat(members.states().get(0).stage()).isEqualTo("NOT_READY");
 
-        now.addAndGet(KnownMembers.PROBE_PAUSE.toNanos());
+        now.addAndGet(MemberTrouble.PROBE_PAUSE.toNanos());
         fail("a");
         answer("a", 1, said(true, 1, List.of("a:1"), KEY));
         probes.get(2).complete(ConnectionStage.REFUSED);

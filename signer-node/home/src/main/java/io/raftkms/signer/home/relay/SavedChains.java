@@ -43,6 +43,22 @@ public record SavedChains(Path file) {
         }
     }
 
+    /** Whether a relay has run in this home. A read-only home does not show it. */
+    public boolean exists() {
+        return Files.exists(file);
+    }
+
+    /** Leaves the sign for {@link #exists}. Blocks. */
+    public void createIfMissing() {
+        try {
+            if (!exists()) {
+                DurableFiles.replace(file, AdminJson.bytes(new Content(List.of())));
+            }
+        } catch (IOException readOnly) {
+            LOG.debug("cannot create {}: {}", file, PlainCause.of(readOnly));
+        }
+    }
+
     /** Blocks. */
     public void write(List<RelayChain> chains) {
         try {

@@ -15,7 +15,7 @@ import io.raftkms.signer.config.ChainSettings;
 import io.raftkms.signer.config.ClusterSettings;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.config.KeySettings.ThresholdSettings;
-import io.raftkms.signer.signing.link.ValidatorAddress;
+import io.raftkms.signer.config.ValidatorSettings;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -113,7 +113,7 @@ final class PeerChecks {
     private Finding check(MemberSettings.Member member, Optional<MemberTls> tls) {
         String check = "member " + member.id().name();
         Optional<Integer> forbidden = Stream.of(member.raftPort(), member.peerPort())
-                .filter(this::isPrivvalPort)
+                .filter(port -> ValidatorSettings.isSignerPort(configuration.validators(), port))
                 .findFirst();
         if (forbidden.isPresent()) {
             return Finding.warn(
@@ -185,11 +185,6 @@ final class PeerChecks {
         } catch (IOException justStopped) {
             return "";
         }
-    }
-
-    private boolean isPrivvalPort(int port) {
-        return configuration.validators().stream()
-                .anyMatch(node -> node.address() instanceof ValidatorAddress.Tcp tcp && tcp.port() == port);
     }
 
     /** Empty if this member's own files cannot be used, which is a finding of {@link FileChecks}. */

@@ -1,35 +1,38 @@
 package io.raftkms.signer.operator.doctor;
 
 import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.CommandException.Failure;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.names.HostPort;
+import io.raftkms.consensus.names.SocketAddressText;
 import io.raftkms.consensus.reach.ConnectionDiagnosis;
-import io.raftkms.consensus.reach.ConnectionStage;
-import io.raftkms.consensus.reach.MemberPort;
-import io.raftkms.consensus.tls.RelayIdentity;
 import io.raftkms.consensus.tls.RelayTls;
 import io.raftkms.signer.admin.api.RelayState;
 import io.raftkms.signer.admin.calls.AdminClient;
 import io.raftkms.signer.admin.calls.RelayRoute;
-import io.raftkms.signer.config.ConfigurationReading.Problem;
+import io.raftkms.signer.admin.report.Verdict;
+import io.raftkms.signer.config.ConfigurationReading;
 import io.raftkms.signer.config.RelayConfiguration;
-import io.raftkms.signer.home.relay.RelayStart;
+import io.raftkms.signer.config.ValidatorSettings;
+import io.raftkms.signer.home.StartLine;
 import io.raftkms.signer.home.relay.SavedChains;
 import io.raftkms.signer.operator.config.RelayFiles;
+import io.raftkms.signer.operator.relay.RelayHandshakes;
+import io.raftkms.signer.operator.relay.RelayStatus.Problem;
+import io.raftkms.signer.operator.relay.RelayTroubles;
 import io.raftkms.signer.operator.text.Text;
-import io.raftkms.signer.signing.link.ValidatorAddress;
 import java.net.InetAddress;
 import java.time.Clock;
-import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** Checks a relay: its files, a handshake with each member, and what the running process says about itself. */
 final class RelayChecks {
-    private static final Duration HANDSHAKE = Duration.ofSeconds(3);
-
     private final RelayConfiguration relay;
     private final List<Finding> findings = new ArrayList<>();
 
@@ -41,79 +44,121 @@ final class RelayChecks {
         RelayChecks checks = new RelayChecks(relay);
         RelayFiles files = RelayFiles.check(relay, clock);
         checks.files(files);
-        files.tls().ifPresent(checks::members);
-        checks.process();
+        // After the handshakes, which can take seconds, so that the relay's view is not the older one.
+        Optional<RelayHandshakes> handshakes = files.tls().map(tls -> RelayHandshakes.of(relay, tls));
+        Optional<RelayState> state = checks.ask();
+        handshakes.ifPresent(seen -> checks.connections(seen, state));
         return checks.findings;
+    }
+
+    private void connections(RelayHandshakes handshakes, Optional<RelayState> state) {
+        Optional<RelayTroubles> running = state.map(said ->
+                new RelayTroubles(relay, handshakes.own(), SavedChains.of(relay).read(), said));
+        List<Finding> members =
+                members(handshakes, running.map(RelayTroubles::members).orElse(List.of()));
+        findings.addAll(members);
+        boolean explained = members.stream().anyMatch(member -> member.level() == FindingLevel.FAIL);
+        running.ifPresent(troubles -> findings.addAll(process(troubles, explained)));
     }
 
     private void files(RelayFiles files) {
         if (relay.mistakes().isEmpty()) {
             findings.add(Finding.pass("configuration", relay.file().toString()));
         }
-        Problem.failures(relay.file(), relay.mistakes())
+        ConfigurationReading.Problem.failures(relay.file(), relay.mistakes())
                 .forEach(mistake -> findings.add(Finding.fail("configuration", mistake)));
         files.faults().forEach(fault -> findings.add(Finding.fail("files", fault)));
         files.warnings().forEach(warning -> findings.add(Finding.warn("nodes", warning, null)));
         findings.addAll(NodeNameCheck.ofRelay(files.nodes(), InetAddress::getAllByName));
         findings.addAll(NodeChainCheck.findings(
-                SavedChains.of(relay).read(),
-                port -> relay.validators().stream()
-                        .anyMatch(node -> node.address() instanceof ValidatorAddress.Tcp tcp && tcp.port() == port)));
+                SavedChains.of(relay).read(), port -> ValidatorSettings.isSignerPort(relay.validators(), port)));
         files.tls()
                 .map(RelayTls::identity)
                 .ifPresent(own -> findings.add(
                         Finding.pass("certificate", "relay " + own.name() + " with key " + own.fingerprint())));
     }
 
-    /** One member is enough for a relay to sign, so the others only warn. */
-    private void members(RelayTls tls) {
-        List<CompletableFuture<ConnectionDiagnosis>> probes = RelayStart.membersAtStart(relay).stream()
-                .map(member -> MemberPort.peerAt(new HostPort(member.host(), member.port())))
-                .map(port -> tls.probe().start("relay " + tls.identity().name(), port, HANDSHAKE))
-                .toList();
-        List<Finding> members = probes.stream()
-                .map(probe -> member(probe.join(), tls.identity()))
-                .toList();
-        boolean any = members.stream().anyMatch(one -> one.level() == FindingLevel.PASS);
-        members.forEach(one -> findings.add(any ? one : Finding.fail(one.check(), one.text(), one.fix())));
-    }
-
-    private static Finding member(ConnectionDiagnosis seen, RelayIdentity own) {
-        if (seen.connected()) {
-            return Finding.pass("member", seen.sentence() + ", which accepts this relay's certificate");
-        }
-        return Finding.warn(
-                "member",
-                seen.sentence(),
-                seen.stage() == ConnectionStage.CERTIFICATE_REFUSED && own.selfSigned()
-                        ? "if you have not revoked the relay, admit it by running this command on a member: "
-                                + own.admittingCommand()
-                        : seen.advice(false).sentence());
-    }
-
-    private void process() {
-        RelayState state;
+    private Optional<RelayState> ask() {
         try (AdminClient client = new AdminClient(relay.socket())) {
-            state = client.get(RelayRoute.STATE);
+            return Optional.of(client.get(RelayRoute.STATE));
         } catch (CommandException silent) {
+            Failure failure = silent.failures().get(0);
             findings.add(
-                    silent.failures().get(0).code() == MessageCode.MEMBER_NOT_RUNNING
-                            ? Finding.warn(
-                                    "relay",
-                                    "links not checked, because no relay is listening on " + relay.socket(),
-                                    "start the relay, then run this command again as the relay's user")
-                            : Finding.fail("relay", silent.failures().get(0)));
-            return;
+                    failure.code() == MessageCode.MEMBER_NOT_RUNNING
+                            ? stopped(failure)
+                            : Finding.fail("relay", failure));
+            return Optional.empty();
         }
-        findings.add(
-                state.notReady() == null
-                        ? Finding.pass(
-                                "relay",
-                                "ready, with " + Text.counted(state.links().size(), "link")
-                                        + state.links().stream()
-                                                .map(link -> "\n" + link)
-                                                .collect(Collectors.joining()))
-                        : Finding.fail("relay", "not ready: " + state.notReady(), null));
-        state.warnings().forEach(warning -> findings.add(Finding.warn("relay", warning, null)));
+    }
+
+    /** The command may come before the first start, when nothing depends on the relay yet. */
+    private Finding stopped(Failure silent) {
+        String text = "not running, so no node can sign through it: " + silent.detail();
+        String start = "start the relay: " + StartLine.ofRelay(relay.file());
+        return SavedChains.of(relay).exists() ? Finding.fail("relay", text, start) : Finding.warn("relay", text, start);
+    }
+
+    /**
+     * One line for each member. One member is enough for a relay to sign, so the others only warn.
+     *
+     * @param ofProcess what the running relay sees. It can fail where a handshake of this command works
+     */
+    static List<Finding> members(RelayHandshakes handshakes, List<RelayState.Member> ofProcess) {
+        Map<String, Finding> byAddress = new LinkedHashMap<>();
+        for (ConnectionDiagnosis seen : handshakes.seen()) {
+            HostPort address = seen.to().address();
+            byAddress.put(
+                    new SocketAddressText(address.host(), address.port()).toString(),
+                    seen.connected()
+                            ? Finding.pass("member", seen.sentence() + ", which accepts this relay's certificate")
+                            : Finding.warn("member", seen.sentence(), handshakes.advice(seen)));
+        }
+        for (RelayState.Member member : ofProcess) {
+            if (member.problem() != null) {
+                String next = Objects.requireNonNullElse(member.next(), "wait a few seconds, and check again");
+                byAddress.merge(
+                        member.address(),
+                        Finding.warn("member", printable(member.problem()), next),
+                        (own, reported) -> own.level() == FindingLevel.PASS ? reported : own);
+            }
+        }
+        boolean any = byAddress.values().stream().anyMatch(one -> one.level() == FindingLevel.PASS);
+        return byAddress.values().stream()
+                .map(one -> any ? one : Finding.fail(one.check(), one.text(), one.fix()))
+                .toList();
+    }
+
+    /** @param explained whether other findings say why no member answers */
+    static List<Finding> process(RelayTroubles troubles, boolean explained) {
+        RelayState state = troubles.state();
+        List<Finding> found = new ArrayList<>();
+        troubles.obstacles(explained).forEach(one -> found.add(Finding.fail("relay", text(one), one.next())));
+        if (state.notReady() != null && found.isEmpty() && !explained) {
+            found.add(Finding.fail("relay", "not ready: " + state.notReady(), RelayTroubles.READ_LOG));
+        }
+        for (Problem node : troubles.unconnected()) {
+            found.add(
+                    Verdict.valueOf(node.verdict()) == Verdict.DOWN
+                            ? Finding.fail("node", text(node), node.next())
+                            : Finding.warn("node", text(node), node.next()));
+        }
+        if (state.notReady() == null && found.isEmpty()) {
+            found.add(Finding.pass(
+                    "relay",
+                    "ready, with " + Text.counted(state.links().size(), "link")
+                            + state.links().stream().map(link -> "\n" + link).collect(Collectors.joining())));
+        }
+        troubles.warnings()
+                .forEach(warning -> found.add(Finding.warn("relay", printable(warning), RelayTroubles.READ_LOG)));
+        return found;
+    }
+
+    private static String text(Problem problem) {
+        return printable((problem.chainId() == null ? "" : problem.chainId() + ": ") + problem.cause());
+    }
+
+    /** Members and nodes have supplied parts of the text. */
+    private static String printable(String text) {
+        return text.replaceAll("\\p{C}", "?");
     }
 }

@@ -139,6 +139,26 @@ final class ClusterSurvey {
                 .toList();
     }
 
+    /**
+     * Says that {@link #requireUnused} had nothing to judge by, and what was seen instead. Empty if a member has answered,
+     * or if there is no other member.
+     */
+    Optional<String> whyUnchecked(List<Member> others) {
+        if (!answers.isEmpty() || others.isEmpty()) {
+            return Optional.empty();
+        }
+        Stream<String> failed = failuresOf(others).stream()
+                .map(seen -> HostPort.of(
+                                seen.to().address().host(), seen.to().address().port()) + ": " + seen.seen());
+        return Optional.of(
+                "could not check whether the invitation is still valid, because no member answered the question"
+                        + Stream.concat(problems.stream(), failed)
+                                .map(line -> "\n  " + line)
+                                .collect(Collectors.joining())
+                        + "\nThat is normal if no other member has started yet. Otherwise, check the result on this host with `"
+                        + Remedy.named("status") + "`.");
+    }
+
     private List<ConnectionDiagnosis> failuresOf(List<Member> members) {
         return failures.stream()
                 .filter(seen -> members.stream()

@@ -54,6 +54,7 @@ public final class HostJoin {
     private final PrintWriter err;
     private final List<String> warnings = new ArrayList<>();
     private Optional<Member> predecessor = Optional.empty();
+    private Optional<String> unchecked = Optional.empty();
 
     public HostJoin(Invitation invitation, Path home, Environment environment, PrintWriter err) {
         this.invitation = invitation;
@@ -78,6 +79,7 @@ public final class HostJoin {
                     predecessor,
                     warnings);
             warnings.forEach(warning -> err.println("warning: " + warning));
+            unchecked.ifPresent(why -> err.println("note: " + why));
             err.flush();
             service.ifPresent(unit -> unit.start(start, environment.poller(), "member", () -> answers(configuration)));
             joined.accept(report, configuration.cluster().orElseThrow().self());
@@ -128,9 +130,11 @@ public final class HostJoin {
         }
         ClusterSettings cluster = configuration(draft).cluster().orElseThrow();
         checkPorts(cluster, starts, answered);
-        warnings.addAll(survey.warningsAbout(cluster.members().stream()
+        List<Member> others = cluster.members().stream()
                 .filter(other -> !other.equals(cluster.self()))
-                .toList()));
+                .toList();
+        warnings.addAll(survey.warningsAbout(others));
+        unchecked = survey.whyUnchecked(others);
         hostFingerprint(draft);
     }
 

@@ -12,15 +12,19 @@ import io.raftkms.signer.admin.calls.AdminClient;
 import io.raftkms.signer.admin.calls.RelayRoute;
 import io.raftkms.signer.config.RelayConfiguration;
 import io.raftkms.signer.home.StartLine;
+import io.raftkms.signer.operator.config.RelayFiles;
 import io.raftkms.signer.operator.homes.RelayInvitation;
 import io.raftkms.signer.operator.host.Environment;
 import io.raftkms.signer.operator.host.RootCommand;
+import io.raftkms.signer.operator.relay.RelayHandshakes;
 import io.raftkms.signer.operator.relay.RelayMove;
 import io.raftkms.signer.operator.relay.RelaySetup;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
@@ -38,7 +42,8 @@ public record RelayJoin(RelayInvitation invitation, Path home, Environment envir
      * @param fingerprint of the relay's key
      * @param created false if the home existed
      * @param start the command that starts the relay; null if it runs
-     * @param next the command that admits the relay, to run on a member
+     * @param next the command that admits the relay, to run on a member; null if a member has shown that the relay is
+     *     admitted
      */
     public record Report(
             String home,
@@ -46,13 +51,18 @@ public record RelayJoin(RelayInvitation invitation, Path home, Environment envir
             String fingerprint,
             boolean created,
             @Nullable String start,
-            String next) {
+            @Nullable String next,
+            List<String> warnings) {
         public void print(PrintWriter out) {
             out.println(
                     created
                             ? "Created the home of relay " + relay + " in " + home + "."
                             : "Relay " + relay + " keeps its home and its key in " + home + ".");
             out.println(start == null ? "The relay is running." : "Start the relay: " + start);
+            if (next == null) {
+                out.println("The relay is already admitted.");
+                return;
+            }
             out.println("To admit the relay, run on a member:");
             // Beside a relay that runs as a service, the members usually do too.
             out.println("  " + (start == null ? "sudo " : "") + next);
@@ -77,13 +87,22 @@ public record RelayJoin(RelayInvitation invitation, Path home, Environment envir
             service.get().start(start, environment.poller(), "relay", this::answers);
             runs = true;
         }
+        Path file = home.resolve(RelayConfiguration.FILE_NAME);
+        RelayConfiguration configuration =
+                RelayFiles.meantBy(Optional.of(file), environment).orElseThrow(() -> HostJoin.occupied(home));
+        RelayFiles files = RelayFiles.check(configuration, environment.clock());
+        Optional<RelayHandshakes> handshakes = files.tls().map(tls -> RelayHandshakes.of(configuration, tls));
+        List<String> warnings = new ArrayList<>();
+        files.faults().forEach(fault -> warnings.add(fault.code() + " " + fault.detail()));
+        handshakes.ifPresent(seen -> warnings.addAll(seen.warnings()));
         return new Report(
                 home.toString(),
                 own.name(),
                 own.fingerprint(),
                 created,
-                runs ? null : StartLine.ofRelay(home.resolve(RelayConfiguration.FILE_NAME)),
-                own.admittingCommand());
+                runs ? null : StartLine.ofRelay(file),
+                handshakes.filter(RelayHandshakes::proveAdmission).isPresent() ? null : own.admittingCommand(),
+                warnings);
     }
 
     private void create() throws IOException {

@@ -9,7 +9,6 @@ import io.raftkms.consensus.reach.ConnectionStage;
 import io.raftkms.consensus.tls.RelayIdentity;
 import io.raftkms.signer.admin.api.RelayState;
 import io.raftkms.signer.admin.api.RelayState.Member;
-import io.raftkms.signer.admin.api.RelayState.Node;
 import io.raftkms.signer.admin.calls.AdminClient;
 import io.raftkms.signer.admin.calls.RelayRoute;
 import io.raftkms.signer.admin.report.RelayChain;
@@ -20,12 +19,10 @@ import io.raftkms.signer.home.relay.RelayNodes;
 import io.raftkms.signer.home.relay.SavedChains;
 import io.raftkms.signer.operator.text.Text;
 import io.raftkms.signer.signing.link.LinkState;
-import io.raftkms.signer.signing.reason.ReasonCode;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -50,11 +47,10 @@ public record RelayStatus(
         List<Member> members,
         List<Chain> chains,
         List<Problem> problems) {
-    /** The state of a chain that is prepared, removed or moved out, whose node the relay therefore does not dial. */
+    /** The state of a chain that is prepared or moved out, whose node the relay therefore does not dial. */
     public static final String INACTIVE = "inactive";
 
     private static final String UNKNOWN = "unknown";
-    private static final String ASK_A_MEMBER = "run `" + Remedy.named("status") + "` on a member for the next step";
 
     /**
      * One node of a chain.
@@ -117,13 +113,9 @@ public record RelayStatus(
 
     static RelayStatus running(
             RelayConfiguration configuration, RelayIdentity own, List<RelayChain> defined, RelayState state) {
-        List<Member> members = Objects.requireNonNullElse(state.members(), List.of());
-        List<Node> nodes = state.nodes() != null
-                ? state.nodes()
-                : state.links().stream().map(RelayStatus::ofOlderRelay).toList();
-        List<Chain> dialed = nodes.stream()
-                .map(node -> Chain.of(node.chainId(), node.address(), node.state()))
-                .toList();
+        RelayTroubles troubles = new RelayTroubles(configuration, own, defined, state);
+        List<Member> members = troubles.members();
+        List<Chain> dialed = troubles.dialed();
         boolean answered = members.stream().anyMatch(member -> member.name() != null);
         List<Problem> problems = new ArrayList<>();
         for (Member member : members) {
@@ -135,10 +127,9 @@ public record RelayStatus(
                         Objects.requireNonNullElse(member.next(), examine(configuration))));
             }
         }
-        problems.addAll(obstacles(configuration, state, !problems.isEmpty()));
-        nodes.forEach(node -> unconnected(node, dialed).ifPresent(problems::add));
-        state.warnings().stream()
-                .filter(warning -> members.stream().noneMatch(member -> warning.equals(member.problem())))
+        problems.addAll(troubles.obstacles(!problems.isEmpty()));
+        problems.addAll(troubles.unconnected());
+        troubles.warnings()
                 .forEach(warning -> problems.add(new Problem(Verdict.DEGRADED, null, warning, examine(configuration))));
         problems.sort(Comparator.comparing((Problem problem) -> Verdict.valueOf(problem.verdict()))
                 .reversed());
@@ -156,57 +147,13 @@ public record RelayStatus(
                 problems);
     }
 
-    /** See {@link RelayState#links}. */
-    private static Node ofOlderRelay(String link) {
-        int at = link.indexOf('@');
-        int state = link.lastIndexOf(": ");
-        return new Node(
-                link.substring(0, at),
-                link.substring(at + 1, state),
-                link.substring(state + 2).replace('_', '-'),
-                null);
-    }
-
     private static @Nullable Boolean admitted(List<Member> members, boolean answered) {
-        boolean refused = members.stream()
-                .anyMatch(member -> ConnectionStage.CERTIFICATE_REFUSED.name().equals(member.stage()));
-        return answered || refused ? answered : null;
+        return answered || members.stream().anyMatch(RelayStatus::refuses) ? answered : null;
     }
 
-    /** @param explained whether there are problems that say why members do not answer */
-    private static List<Problem> obstacles(RelayConfiguration configuration, RelayState state, boolean explained) {
-        if (state.obstacles() == null) {
-            return Stream.ofNullable(state.notReady())
-                    .map(why -> new Problem(Verdict.DOWN, null, why, examine(configuration)))
-                    .toList();
-        }
-        List<Problem> problems = new ArrayList<>();
-        for (RelayState.Obstacle obstacle : state.obstacles()) {
-            ReasonCode reason = ReasonCode.ofWord(obstacle.reason());
-            if (reason != ReasonCode.MEMBERS_UNREACHABLE) {
-                Verdict verdict = reason == ReasonCode.PAUSED ? Verdict.DEGRADED : Verdict.DOWN;
-                problems.add(new Problem(verdict, obstacle.chainId(), obstacle.cause(), ASK_A_MEMBER));
-            } else if (!explained) {
-                problems.add(new Problem(
-                        Verdict.DOWN, null, "no member has answered yet", "wait a few seconds, and check again"));
-            }
-        }
-        return problems;
-    }
-
-    /** A link that waits for its key does not dial, so it has seen nothing of its node. */
-    private static Optional<Problem> unconnected(Node node, List<Chain> dialed) {
-        if (!node.state().equals(LinkState.DIALING.text()) && !node.state().equals(LinkState.HANDSHAKE.text())) {
-            return Optional.empty();
-        }
-        boolean hasOther = dialed.stream()
-                .anyMatch(other -> other.connected() && other.chainId().equals(node.chainId()));
-        return Optional.of(new Problem(
-                hasOther ? Verdict.DEGRADED : Verdict.DOWN,
-                node.chainId(),
-                "no node is connected at " + node.address()
-                        + (node.lastError() == null ? "" : " (" + node.lastError() + ")"),
-                "start the node if it is stopped. Otherwise, " + ASK_A_MEMBER));
+    /** Whether the member has answered, but only to refuse the relay. */
+    public static boolean refuses(Member member) {
+        return ConnectionStage.CERTIFICATE_REFUSED.name().equals(member.stage());
     }
 
     private static String examine(RelayConfiguration configuration) {

@@ -172,6 +172,20 @@ class ClusterSurveyTest {
                 .startsWith(earlier.diagnosis().sentence());
     }
 
+    @Test
+    void invitationIsUncheckedUntilOneMemberAnswers() {
+        WelcomeOutcome.Failed silent = failed(port(B), ConnectionStage.SILENT);
+        hosts.put(port(B), silent);
+        hosts.put(port(C), new WelcomeOutcome.TooOld());
+
+        assertThat(survey(B, C).whyUnchecked(List.of(B, C)).orElseThrow())
+                .contains(B.host(), C.host(), silent.diagnosis().seen());
+        assertThat(survey().whyUnchecked(List.of())).isEmpty();
+
+        answer(List.of(), C);
+        assertThat(survey(B, C).whyUnchecked(List.of(B, C))).isEmpty();
+    }
+
     private static WelcomeOutcome.Failed failed(HostPort port, ConnectionStage stage) {
         return new WelcomeOutcome.Failed(new ConnectionDiagnosis("this host", MemberPort.peerAt(port), stage, ""));
     }

@@ -24,8 +24,9 @@ class RelayStatusTest {
     private static final Member ANSWERS = new Member("a:1", "a", "CONNECTED", null, null);
     private static final Member SILENT = new Member("b:1", null, "SILENT", "b is silent", "open the port");
     private static final Member REFUSES = new Member("c:1", null, "CERTIFICATE_REFUSED", "c refuses", "admit it");
-    private static final Node CONNECTED = new Node("one", NODE, "admitted", null);
-    private static final Node AWAY = new Node("one", "tcp://127.0.0.1:27102", "dialing", "connection refused");
+    private static final Node CONNECTED = new Node("one", NODE, "admitted", null, null);
+    private static final Node AWAY = new Node(
+            "one", "tcp://127.0.0.1:27102", "dialing", "connection refused", ReasonCode.NODE_NOT_LISTENING.word());
     private static final Obstacle NO_MEMBER = new Obstacle(null, ReasonCode.MEMBERS_UNREACHABLE.word(), "none");
 
     @Test
@@ -73,6 +74,25 @@ class RelayStatusTest {
         assertThat(of(members, List.of(CONNECTED), new Obstacle("one", ReasonCode.PAUSED.word(), ""))
                         .exitCode())
                 .isEqualTo(ExitCode.DEGRADED);
+    }
+
+    @Test
+    void givesTheAdviceItselfUnlessOnlyTheMembersKnowTheCure() {
+        Node wrongPort = new Node("two", NODE, "dialing", "an HTTP server", ReasonCode.WRONG_PORT.word());
+
+        assertThat(next(List.of(AWAY)))
+                .doesNotContain(RelayTroubles.ASK_A_MEMBER)
+                .contains("priv_validator_laddr");
+        assertThat(next(List.of(wrongPort))).endsWith("raftkms chain set two --relay r:PORT");
+        assertThat(next(List.of(), new Obstacle(null, ReasonCode.NO_LEADER.word(), "")))
+                .endsWith("raftkms doctor");
+        for (ReasonCode reason : List.of(ReasonCode.PAUSED, ReasonCode.UNCONFIRMED, ReasonCode.WRONG_CHAIN)) {
+            assertThat(next(List.of(), new Obstacle("two", reason.word(), ""))).isEqualTo(RelayTroubles.ASK_A_MEMBER);
+        }
+    }
+
+    private static String next(List<Node> nodes, Obstacle... obstacles) {
+        return of(List.of(ANSWERS), nodes, obstacles).problems().get(0).next();
     }
 
     @Test

@@ -66,6 +66,14 @@ class JoinCommandTest {
     }
 
     @Test
+    void firstMemberNamesTheMembersThatCouldNotCheckItsInvitation() {
+        CommandRun run = CommandRun.line(directory, "join invitation --home a");
+
+        assertThat(run.exitCode()).isZero();
+        assertThat(run.err()).startsWith("note:").contains(":" + ports.get(3), ":" + ports.get(5));
+    }
+
+    @Test
     void twoUsesOfOneInvitationHaveDifferentFingerprints() throws Exception {
         ObjectMapper json = new ObjectMapper();
 

@@ -35,7 +35,9 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.security.SecureRandom;
 import java.time.Clock;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -138,6 +140,7 @@ class AdmittedRelayTest {
 
         String admit = printed(scene.works("join invitation --home r"), "cluster relay admit");
         assertThat(relayStatus(15).path("running").asBoolean()).isFalse();
+        assertThat(doctorLevels("relay")).as("before the first start").containsExactly("WARN");
         refused("chain list -c r/relay.toml", 10, "relay");
         CommandRun forMembers = CommandRun.in(directory.resolve("r"), "chain", "list");
         assertThat(forMembers.exitCode()).isEqualTo(11);
@@ -165,11 +168,32 @@ class AdmittedRelayTest {
         defineFor("host");
         soon().untilAsserted(() ->
                 assertThat(relayStatus(0).findValuesAsText("state")).containsExactly("inactive"));
+        JsonNode admitted = new ObjectMapper().readTree(scene.works("join invitation --home r --json"));
+        assertThat(admitted.path("next").isTextual()).isFalse();
+        assertThat(admitted.path("warnings")).isEmpty();
         enrol(DEFINED);
         nodes.start();
         assertSigns();
         soon().untilAsserted(() ->
                 assertThat(relayStatus(0).findValuesAsText("connected")).containsExactly("true"));
+
+        scene.define(definition("host").withRemoved(true));
+        soon().untilAsserted(() -> assertThat(relayStatus(0).path("chains")).isEmpty());
+        relay.close();
+        relay = null;
+        assertThat(doctorLevels("relay")).containsExactly("FAIL");
+    }
+
+    private List<String> doctorLevels(String check) throws IOException {
+        List<String> levels = new ArrayList<>();
+        for (JsonNode finding : new ObjectMapper()
+                .readTree(scene.run("doctor -c r --json").out())
+                .path("findings")) {
+            if (finding.path("check").asText().equals(check)) {
+                levels.add(finding.path("level").asText().toUpperCase(Locale.ROOT));
+            }
+        }
+        return levels;
     }
 
     private JsonNode relayStatus(int exitCode) throws IOException {
