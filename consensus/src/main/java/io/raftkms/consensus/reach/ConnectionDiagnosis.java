@@ -35,6 +35,9 @@ public record ConnectionDiagnosis(String from, MemberPort to, ConnectionStage st
 
     /** Who cannot reach whom, on which port, and what was seen. It has no final period. */
     public String sentence() {
+        if (stage == ConnectionStage.CERTIFICATE_REFUSED) {
+            return from + " reaches " + to + ", but " + seen();
+        }
         return connected() ? from + " reaches " + to : new Diagnoses(List.of(this), port -> false).sentence();
     }
 

@@ -63,6 +63,8 @@ class RelayChecksTest {
 
         assertThat(levels(RelayChecks.members(unadmitted, List.of()))).containsOnly(FindingLevel.FAIL);
         assertThat(RelayChecks.members(unadmitted, List.of()).get(0).fix()).endsWith(OWN.admittingCommand());
+        assertThat(unadmitted.seen().get(0).sentence())
+                .startsWith(seen("a", ConnectionStage.CONNECTED).sentence());
         assertThat(unadmitted.proveAdmission()).isFalse();
         assertThat(unadmitted.warnings()).singleElement().asString().contains("b:1");
         assertThat(admitted.proveAdmission()).isTrue();
