@@ -5,6 +5,7 @@ import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.names.HostPort;
 import io.raftkms.consensus.peer.PeerClients.PeerChannel;
 import io.raftkms.consensus.ratis.CallFailure;
+import io.raftkms.consensus.ratis.CallerInterceptor;
 import io.raftkms.consensus.ratis.PeerMethods;
 import io.raftkms.consensus.reach.ConnectionDiagnosis;
 import io.raftkms.consensus.reach.ConnectionStage;
@@ -21,6 +22,7 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
 /** Lets an invited host ask members about their cluster, over a new connection for each call. */
 public final class WelcomeCalls implements AutoCloseable {
     private static final String CALLER = "this host";
+    private static final String NO_MEMBER = "the invited member no longer belongs to the cluster";
     private static final Duration PROBE_STEP = Duration.ofSeconds(2);
 
     private final InvitedTls tls;
@@ -59,8 +61,11 @@ public final class WelcomeCalls implements AutoCloseable {
             case UNIMPLEMENTED -> CompletableFuture.completedFuture(new WelcomeOutcome.TooOld());
             // A removed member completes the handshake, so a probe would not see this refusal.
             case PERMISSION_DENIED ->
-                CompletableFuture.completedFuture(new WelcomeOutcome.Failed(
-                        new ConnectionDiagnosis(CALLER, port, ConnectionStage.CERTIFICATE_REFUSED, why)));
+                CompletableFuture.completedFuture(new WelcomeOutcome.Failed(new ConnectionDiagnosis(
+                        CALLER,
+                        port,
+                        ConnectionStage.CERTIFICATE_REFUSED,
+                        CallerInterceptor.groupWithout(failure).isPresent() ? NO_MEMBER : why)));
             default ->
                 tls.probe()
                         .start(CALLER, port, PROBE_STEP)

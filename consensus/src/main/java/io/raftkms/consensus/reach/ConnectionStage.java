@@ -39,6 +39,11 @@ public enum ConnectionStage {
         return seen;
     }
 
+    /** Whether a port that nobody has opened looks like this, either directly or behind a proxy. */
+    public boolean looksClosed() {
+        return this == REFUSED || this == CLOSED;
+    }
+
     /** Whether a stopped member looks like this. In the other stages, starting the member cannot be the cure. */
     boolean fitsStoppedMember() {
         return this == NO_ROUTE || this == SILENT || this == REFUSED || this == CLOSED;

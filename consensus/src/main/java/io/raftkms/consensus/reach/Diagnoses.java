@@ -108,7 +108,9 @@ public final class Diagnoses {
         String is = member + (several ? " are " : " is ");
         String port = (grouped(alike, one -> one.to().address().port()).size() > 1 ? "ports " : "port ")
                 + listed(alike, one -> String.valueOf(one.to().address().port()));
-        String address = "check that the address of " + member + " is right";
+        String address = several
+                ? "check that the addresses of " + member + " are right"
+                : "check that the address of " + member + " is right";
         String open = "allow TCP from " + from + " to " + port + " on " + host + " in every firewall, and " + address;
         String start = "if " + is + "stopped, run systemctl start raftkms on " + host + ". Otherwise, ";
         List<Remedy> starts = alike.stream()

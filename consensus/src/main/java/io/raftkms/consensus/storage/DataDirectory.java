@@ -67,6 +67,11 @@ public record DataDirectory(Path root) {
         return root.resolve("restored");
     }
 
+    /** Exists after the member has exited because the cluster had removed it; see {@link RemovalMark}. */
+    public Path removed() {
+        return root.resolve("removed");
+    }
+
     /** The last guesses from which this member has signed. */
     public Path guesses() {
         return root.resolve("guesses");

@@ -39,7 +39,7 @@ public record StrayKeyFile(Path file, String what) {
     /** A sentence without its full stop. */
     public String warning() {
         return file + " holds " + what + ". This file must not be kept in the home directory of a member with a key"
-                + " share";
+                + " share: check your offline backup, and shred the file";
     }
 
     /**

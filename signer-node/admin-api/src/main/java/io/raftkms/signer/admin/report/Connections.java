@@ -3,7 +3,6 @@ package io.raftkms.signer.admin.report;
 import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.reach.ConnectionDiagnosis;
-import io.raftkms.consensus.reach.ConnectionStage;
 import io.raftkms.consensus.reach.Diagnoses;
 import io.raftkms.signer.admin.report.ClusterReport.Member;
 import io.raftkms.signer.admin.report.ReachFacts.Trouble;
@@ -73,6 +72,28 @@ public final class Connections {
     /** Whether the member has opened its Raft port; empty if it does not answer, or runs an older release. */
     public Optional<Boolean> hasStartedRaft(String name) {
         return named(name).flatMap(Connections::reach).map(facts -> facts.raftOpenMs() != null);
+    }
+
+    /**
+     * Present while a member has not yet seen the Raft port of another member working, although both answer. After a
+     * start, this lasts until the first probe has succeeded, or until a second failure has become a diagnosis.
+     */
+    Optional<NotReady> unproven() {
+        List<String> links = members.stream()
+                .flatMap(caller -> reach(caller).stream()
+                        .flatMap(facts -> facts.unreached().stream())
+                        .flatMap(name -> named(name).stream())
+                        .filter(target -> target.facts() != null)
+                        .map(target -> caller.name() + " to " + target.name() + " (" + target.address() + ")"))
+                .toList();
+        return links.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new NotReady(
+                        "no test of the Raft port has succeeded yet from " + String.join(", from ", links),
+                        Advice.of(
+                                "try again in a few seconds. If this persists, test the connections on each member"
+                                        + " with: ",
+                                Remedy.run("doctor").asOptional())));
     }
 
     /** The faults of the connections to one member. */
@@ -149,7 +170,7 @@ public final class Connections {
                         .flatMap(own -> Optional.ofNullable(
                                 seen.to().raft() ? own.raftOpenMs() : Long.valueOf(own.peerOpenMs())))
                         .map(openMs -> trouble.probedMs() + SKEW_MS < openMs)
-                        .orElse(seen.stage() != ConnectionStage.REFUSED && seen.stage() != ConnectionStage.CLOSED);
+                        .orElse(!seen.stage().looksClosed());
     }
 
     private static Stream<Trouble> troubles(Member caller, String target) {

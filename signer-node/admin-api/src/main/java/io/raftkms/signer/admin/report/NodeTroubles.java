@@ -55,10 +55,8 @@ final class NodeTroubles {
                         .filter(link -> link.link().reasons().error().isPresent())
                         .findFirst())
                 .map(this::failed)
-                .or(() -> Optional.of(waiting(new NotReady(
-                        nobody,
-                        ReasonCode.NODE_NOT_LISTENING.advice(
-                                requests.situation(current.get(0).holder()))))));
+                .or(() -> Optional.of(
+                        waiting(new NotReady(nobody, advice(ReasonCode.NODE_NOT_LISTENING, current.get(0))))));
     }
 
     private NotReady noLink() {
@@ -108,10 +106,18 @@ final class NodeTroubles {
     private ChainTrouble failed(HeldLink link) {
         ReasonCode code = link.link().reasons().error().orElseThrow();
         NotReady why = new NotReady(
-                nobody + ": " + code.summary(),
-                nobody + " (" + link.link().lastError() + ")",
-                code.advice(requests.situation(link.holder())));
+                nobody + ": " + code.summary(), nobody + " (" + link.link().lastError() + ")", advice(code, link));
         return new ChainTrouble(ChainState.WAITING_FOR_NODE, true, Optional.of(code), why);
+    }
+
+    /** Adds the address on which the node is expected, if nothing listens there. */
+    private Advice advice(ReasonCode code, HeldLink link) {
+        Advice advice = code.advice(requests.situation(link.holder()));
+        return code == ReasonCode.NODE_NOT_LISTENING || code == ReasonCode.NODE_UNREACHABLE
+                ? Advice.of(
+                        advice,
+                        ". The node is expected at " + link.link().validator() + ", as seen from " + link.holder())
+                : advice;
     }
 
     /** A node serves one signer at a time, and leaves the others in its queue. A proxy or another service may be silent too. */

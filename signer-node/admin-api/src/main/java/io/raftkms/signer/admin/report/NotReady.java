@@ -80,12 +80,14 @@ public record NotReady(String headline, String cause, Advice advice) {
 
     /** @param joiner this member, which no membership in its log names */
     public static NotReady toBeAdded(MemberSettings.Member joiner) {
+        // Only the form without the id also sends the keys. It needs a member that was invited.
+        String name = joiner.id().isInvited() ? joiner.id().name() : joiner.id().toString();
         return new NotReady(
                 "waiting to be added to the cluster",
                 Advice.of(
                         Remedy.local("cluster add")
-                                .with(joiner.id() + "=" + SocketAddressText.bracketed(joiner.host()) + ":"
-                                        + joiner.raftPort() + "," + joiner.peerPort())
+                                .with(name + "=" + SocketAddressText.bracketed(joiner.host()) + ":" + joiner.raftPort()
+                                        + "," + joiner.peerPort())
                                 .withIf(joiner.listener(), "--listener")
                                 .with("-c", Placeholder.FILE),
                         " on an existing member. To replace a member, write \"replace OLD\" instead of \"add\""));
@@ -130,17 +132,25 @@ public record NotReady(String headline, String cause, Advice advice) {
                 .map(ClusterReport.Member::name)
                 .findFirst();
         Connections connections = new Connections(self, members);
+        Diagnoses seen = connections.around(self);
+        if (!seen.isEmpty()) {
+            // A leader that has just failed is still followed for a moment, but shows no sign of life.
+            leader = leader.or(() -> members.stream()
+                    .filter(one -> one.facts() != null)
+                    .map(one -> one.facts().follows())
+                    .filter(followed -> followed != null && !followed.equals(self) && connections.runs(followed))
+                    .findFirst());
+        }
         if (leader.isPresent()) {
             String cutOff =
                     NO_LEADER + " is reachable from this member, although " + leader.get() + " leads the others";
-            Diagnoses seen = connections.around(self);
             return seen.isEmpty()
                     ? new NotReady(
                             cutOff,
                             Advice.of(
                                     "open the Raft ports between this member and the others. To test the ports, run: ",
                                     DOCTOR))
-                    : new NotReady(cutOff, cutOff + "; " + seen.sentence(), seen.advice());
+                    : new NotReady(cutOff, seen.sentence() + "; " + cutOff, seen.advice());
         }
         String cause = members.stream()
                 .map(one -> one.name() + " (" + one.address() + ")")

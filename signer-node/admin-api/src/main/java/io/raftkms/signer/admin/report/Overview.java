@@ -25,20 +25,30 @@ public record Overview(
         ChainSummary count = ChainSummary.of(report, chains);
         return new Overview(
                 verdict.name(),
-                verdict + ": " + signing(count, chains) + leftOut(chains),
+                verdict + ": " + signing(report, count, chains) + leftOut(chains),
                 cluster(report),
                 count.signing(),
                 count.total(),
                 problems);
     }
 
+    /** Whether the verdict would be {@code OK}, except that the members are still testing a connection. */
+    public static boolean awaitsFirstProbes(ClusterReport report) {
+        return Problems.unproven(report)
+                .filter(problem -> of(report).problems().contains(problem))
+                .isPresent();
+    }
+
     public Verdict severity() {
         return Verdict.valueOf(verdict);
     }
 
-    private static String signing(ChainSummary count, List<ChainStatus> chains) {
+    private static String signing(ClusterReport report, ChainSummary count, List<ChainStatus> chains) {
         if (count.total() == 0) {
-            return "no chain is set up to sign";
+            // Without a leader, a member may not have the log that defines the chains.
+            return report.leader() == null
+                    ? "member " + report.self() + " does not know yet which chains should sign"
+                    : "no chain is set up to sign";
         }
         if (count.total() > 1) {
             return count.signing() + " of " + count.total() + " chains sign";

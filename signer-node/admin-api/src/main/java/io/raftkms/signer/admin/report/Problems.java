@@ -71,9 +71,19 @@ final class Problems {
         if (found.isEmpty()) {
             ofTolerance();
         }
+        if (found.isEmpty()) {
+            unproven(report).ifPresent(found::add);
+        }
         return found.stream()
                 .sorted(Comparator.comparing(Problem::severity).reversed())
                 .toList();
+    }
+
+    /** Listed only in place of {@code OK}, because it ends by itself within seconds. */
+    static Optional<Problem> unproven(ClusterReport report) {
+        return new Connections(report.self(), report.members())
+                .unproven()
+                .map(why -> Problem.of(Verdict.DEGRADED, null, why.in(report)));
     }
 
     private void ofChain(ChainStatus chain) {

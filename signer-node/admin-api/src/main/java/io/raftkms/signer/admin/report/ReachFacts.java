@@ -1,5 +1,6 @@
 package io.raftkms.signer.admin.report;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -14,13 +15,19 @@ import org.jspecify.annotations.Nullable;
  * @param raftOpenMs the same for its Raft port; null while it waits for the hello
  * @param heardMs by name, the time since another member last answered or called it
  * @param troubles empty while all connections work
+ * @param unreached the members whose Raft port it has not yet seen working; absent from the JSON if there is none
  */
 @NullMarked
 public record ReachFacts(
-        long peerOpenMs, @Nullable Long raftOpenMs, Map<String, Long> heardMs, List<Trouble> troubles) {
+        long peerOpenMs,
+        @Nullable Long raftOpenMs,
+        Map<String, Long> heardMs,
+        List<Trouble> troubles,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> unreached) {
     public ReachFacts {
         heardMs = Objects.requireNonNullElse(heardMs, Map.of());
         troubles = Objects.requireNonNullElse(troubles, List.of());
+        unreached = Objects.requireNonNullElse(unreached, List.of());
     }
 
     /**

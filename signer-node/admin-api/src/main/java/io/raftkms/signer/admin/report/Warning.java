@@ -20,12 +20,14 @@ public record Warning(String cause, Advice advice, Advice line) {
         return new Warning(cause, advice, Advice.of(cause, joint, advice));
     }
 
-    /** For a sentence of a member, which may run any release. Most such sentences end with their own advice. */
+    /** For a sentence of a member, which may run any release. It must end with its own advice, or have a message code. */
     static Advice adviceFor(String sentence, String member) {
         Matcher code = CODE.matcher(sentence);
         return Advice.of(
-                "follow this message",
-                code.find() ? "; docs/reference/messages.md explains " + code.group() : "",
+                code.find()
+                        ? "unless this message says what to do, follow the steps for " + code.group()
+                                + " in docs/reference/messages.md"
+                        : "follow this message",
                 ". For details, read the log of " + member + " (journalctl -u raftkms), and run there: ",
                 Remedy.run("doctor").onMember(member).asOptional());
     }

@@ -2,12 +2,16 @@ package io.raftkms.signer.admin.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkms.consensus.reach.ConnectionDiagnosis;
 import io.raftkms.consensus.reach.ConnectionStage;
+import io.raftkms.consensus.reach.Diagnoses;
 import io.raftkms.signer.admin.api.AdminJson;
 import io.raftkms.signer.admin.report.ReachFacts.Trouble;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.LongFunction;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -30,11 +34,15 @@ class ConnectionsTest {
     /** A member that cannot reach c, and has last heard from it so long ago. */
     private static ReachFacts failing(long heardMs, ProbedPort... ports) {
         return new ReachFacts(
-                LONG, LONG, Map.of("c", heardMs), List.of(new Trouble("c", 20_000, 1000, true, List.of(ports))));
+                LONG,
+                LONG,
+                Map.of("c", heardMs),
+                List.of(new Trouble("c", 20_000, 1000, true, List.of(ports))),
+                List.of());
     }
 
     private static ReachFacts fine(long openMs, Long raftOpenMs) {
-        return new ReachFacts(openMs, raftOpenMs, Map.of("c", 500L), List.of());
+        return new ReachFacts(openMs, raftOpenMs, Map.of("c", 500L), List.of(), List.of());
     }
 
     private List<Problem> problems() {
@@ -127,10 +135,67 @@ class ConnectionsTest {
     @Test
     void singleFailureAndOneThatTheAnswerDisprovesAreNoProblem() {
         Trouble once = new Trouble("c", 1000, 1000, false, List.of(peer(ConnectionStage.NOT_READY)));
-        cluster.reach("b", new ReachFacts(LONG, LONG, Map.of(), List.of(once)));
+        cluster.reach("b", new ReachFacts(LONG, LONG, Map.of(), List.of(once), List.of()));
         cluster.reach("a", failing(LONG, peer(ConnectionStage.SILENT))).reach("c", fine(LONG, LONG));
 
         assertThat(problems()).isEmpty();
+    }
+
+    @Test
+    void linkThatHasNeverWorkedIsNotOk() {
+        cluster.reach("b", new ReachFacts(LONG, LONG, Map.of(), List.of(), List.of("c")));
+
+        assertThat(problems()).singleElement().satisfies(problem -> {
+            assertThat(problem.severity()).isEqualTo(Verdict.DEGRADED);
+            assertThat(problem.cause()).contains("c:26670");
+            assertNoStart(problem);
+        });
+        assertThat(Overview.awaitsFirstProbes(cluster.report())).isTrue();
+
+        cluster.drain();
+        assertThat(problems()).extracting(Problem::member).containsExactly("c");
+        assertThat(Overview.awaitsFirstProbes(cluster.report())).isFalse();
+    }
+
+    @Test
+    void memberThatIsCutOffFromTheLeaderBeginsWithWhatItSaw() {
+        ProbedPort silent = new ProbedPort("10.0.0.12", 26671, false, "silent", "");
+        LongFunction<ReachFacts> silentFor = ms -> new ReachFacts(
+                LONG, LONG, Map.of(), List.of(new Trouble("b", ms, 100, true, List.of(silent))), List.of());
+        String seen = silent.diagnosis("a", Optional.of("b")).orElseThrow().sentence();
+        cluster.cutOff().lose("b").reach("a", silentFor.apply(500));
+        assertThat(problems().get(0).cause())
+                .as("b may just have stopped")
+                .startsWith("no leader")
+                .contains(seen);
+
+        cluster.reach("a", silentFor.apply(20_000));
+
+        assertThat(problems().get(0).cause()).startsWith(seen);
+        assertNoStart(problems().get(0));
+    }
+
+    @Test
+    void nodeThatIsNotConnectedIsAdvisedItsAddress() {
+        cluster.stopNode("chain-1");
+
+        assertThat(problems().get(0).next()).contains("tcp://10.0.0.5:26658");
+    }
+
+    @Test
+    void memberWithoutALeaderDoesNotClaimThatThereIsNoChain() {
+        assertThat(new SampleCluster(0).report().overview().headline()).contains("no chain");
+        assertThat(new SampleCluster(0).loseLeader().report().overview().headline())
+                .doesNotContain("no chain");
+    }
+
+    @Test
+    void adviceForSeveralMembersIsInThePlural() {
+        List<ConnectionDiagnosis> seen = Stream.of("b", "c")
+                .flatMap(name -> peer(ConnectionStage.SILENT).diagnosis("a", Optional.of(name)).stream())
+                .toList();
+
+        assertThat(new Diagnoses(seen, port -> true).advice().sentence()).contains("addresses of b and c are");
     }
 
     @Test

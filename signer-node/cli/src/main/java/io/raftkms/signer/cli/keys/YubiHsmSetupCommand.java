@@ -78,9 +78,9 @@ final class YubiHsmSetupCommand extends BaseCommand {
         YubiHsmSetup setup = new YubiHsmSetup(
                 settings,
                 adminKey,
-                environment.path(directory.resolve("yubihsm-admin.password")),
+                environment.path(directory.resolve(YubiHsmSetup.ADMIN_FILE)),
                 signer,
-                environment.path(directory.resolve("yubihsm-wrap.key")));
+                environment.path(directory.resolve(YubiHsmSetup.WRAP_FILE)));
         setup.run(restore, environment.random(), info -> confirm(info, settings, setup));
         PrintWriter text = out();
         text.println("Setup is complete. Next, import the validator key:");

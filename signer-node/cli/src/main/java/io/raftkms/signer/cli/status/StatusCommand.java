@@ -2,6 +2,7 @@ package io.raftkms.signer.cli.status;
 
 import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.message.ExitCode;
+import io.raftkms.signer.admin.calls.Poller;
 import io.raftkms.signer.admin.report.ClusterReport;
 import io.raftkms.signer.admin.report.ConfigurationPaths;
 import io.raftkms.signer.admin.report.Overview;
@@ -15,6 +16,7 @@ import io.raftkms.signer.operator.config.RelayFiles;
 import io.raftkms.signer.operator.connection.MemberConnection;
 import io.raftkms.signer.operator.host.Environment;
 import io.raftkms.signer.operator.relay.RelayStatus;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -43,6 +45,8 @@ import picocli.CommandLine.Mixin;
 public final class StatusCommand extends BaseCommand {
     /** A terminal of 24 rows, without the command and the next prompt. */
     private static final int ROWS = 22;
+    /** Enough for a member that has just started to reach a Raft port, or to be refused there twice. */
+    private static final Duration FIRST_PROBES = Duration.ofSeconds(8);
 
     @Mixin
     private ConfigurationOption config;
@@ -63,10 +67,7 @@ public final class StatusCommand extends BaseCommand {
             return status.exitCode().code();
         }
         Configuration configuration = config.configuration();
-        ClusterReport report;
-        try (MemberConnection connection = new MemberConnection(configuration, environment.poller(), err())) {
-            report = connection.status();
-        }
+        ClusterReport report = report(configuration);
         Overview overview = report.overview();
         String file = configuration.file().toString();
         result.print(
@@ -78,6 +79,17 @@ public final class StatusCommand extends BaseCommand {
             case DOWN -> ExitCode.FOUND;
         };
         return exit.code();
+    }
+
+    private ClusterReport report(Configuration configuration) {
+        try (MemberConnection connection = new MemberConnection(configuration, environment.poller(), err())) {
+            Poller.Wait wait = environment.poller().start(FIRST_PROBES);
+            ClusterReport report;
+            do {
+                report = connection.status();
+            } while (Overview.awaitsFirstProbes(report) && wait.again());
+            return report;
+        }
     }
 
     static List<String> lines(ClusterReport report, Overview overview) {

@@ -7,6 +7,7 @@ import static io.raftkms.signer.cli.sudo.PathRole.INPUT;
 import static io.raftkms.signer.cli.sudo.PathRole.KEY_OUTPUT;
 import static io.raftkms.signer.cli.sudo.PathRole.OUTPUT;
 
+import io.raftkms.signer.operator.keys.YubiHsmSetup;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -27,7 +28,7 @@ final class PathRoles {
 
     /** These commands write keys with fixed names into the directory of {@code --out}, which is the current one by default. */
     static final Map<String, List<String>> KEYS_IN_DIRECTORY =
-            Map.of("yubihsm setup", List.of("yubihsm-admin.password", "yubihsm-wrap.key"));
+            Map.of("yubihsm setup", List.of(YubiHsmSetup.ADMIN_FILE, YubiHsmSetup.WRAP_FILE));
 
     /** By the option's longest name or the operand's label. An entry that begins with a command comes first. */
     private static final Map<String, PathRole> ROLES = new HashMap<>();

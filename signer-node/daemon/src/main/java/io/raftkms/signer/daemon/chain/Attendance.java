@@ -1,5 +1,6 @@
 package io.raftkms.signer.daemon.chain;
 
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.signer.admin.api.ChainObservation.KeyObservation;
 import io.raftkms.signer.daemon.chain.WatchedKey.CommitResult;
 import io.raftkms.signer.marks.rpc.Commit;
@@ -117,6 +118,13 @@ final class Attendance {
         return Optional.of("chain " + chainId + ": " + (late + missing) + " commits in a row, up to block " + upTo
                 + ", lack the vote of " + address + " (signed here, but too late: " + late + "; not signed here: "
                 + missing + ")");
+    }
+
+    /** What to do about the {@link #warning}. */
+    String advice() {
+        return missing > 0
+                ? "Check that the node runs, is in sync and is connected to the signer"
+                : "Check the node's peers, and the signing latency in `" + Remedy.named("top") + "`";
     }
 
     /** @param set the present validators, if they are known */

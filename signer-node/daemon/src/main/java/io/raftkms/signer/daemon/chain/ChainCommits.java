@@ -1,7 +1,6 @@
 package io.raftkms.signer.daemon.chain;
 
 import io.raftkms.consensus.message.Advice;
-import io.raftkms.consensus.message.Placeholder;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
@@ -521,17 +520,15 @@ final class ChainCommits {
     }
 
     private Advice repair() {
-        String blind = "Missed blocks and a second signer go unnoticed until RPC works. ";
-        if (!settings.usesRelays()) {
-            return Advice.of(blind + "Check the RPC node, or give the chain another rpc address");
-        }
-        return Advice.of(
-                blind
-                        + "Check that the node runs and serves RPC on localhost; a container must publish that port on 127.0.0.1. If the node uses another port, run `",
-                Remedy.run("chain set").with(chainId, "--relay-rpc", Placeholder.PORT),
-                "`. To sign without RPC, run `",
-                Remedy.run("chain set").with(chainId, "--no-relay-rpc"),
-                "`");
+        Advice repair =
+                Advice.of("Missed blocks and a second signer go unnoticed until RPC works. ", RpcRepair.of(settings));
+        return settings.usesRelays()
+                ? Advice.of(
+                        repair,
+                        ". To sign without RPC, run `",
+                        Remedy.run("chain set").with(chainId, "--no-relay-rpc"),
+                        "`")
+                : repair;
     }
 
     private String behind(long newest) {
@@ -575,8 +572,8 @@ final class ChainCommits {
                 && retry.failures() == 0
                 && nanoTime.getAsLong() - allAnsweredNanos > SPARE_PATIENCE_NANOS) {
             node.failures()
-                    .forEach(
-                            why -> lines.add("WARNING: chain " + chainId + ": one rpc address cannot be read: " + why));
+                    .forEach(why -> lines.add("WARNING: chain " + chainId + ": one rpc address cannot be read: " + why
+                            + ". Check that node, or remove its address from the chain"));
         }
         return List.copyOf(lines);
     }

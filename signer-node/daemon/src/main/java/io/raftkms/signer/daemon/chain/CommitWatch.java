@@ -74,7 +74,8 @@ public final class CommitWatch {
         return Stream.concat(
                         chains.values().stream().flatMap(chain -> chain.warnings().stream()),
                         unwatched.stream()
-                                .map(id -> "WARNING: chain " + id + ": " + UNUSABLE + ", so the chain is not read"))
+                                .map(id -> "WARNING: chain " + id + ": " + UNUSABLE
+                                        + ", so the chain is not read. Correct the chain's rpc setting"))
                 .toList();
     }
 

@@ -80,7 +80,11 @@ final class MarkConfirmation {
      *
      * @param sentence what it waits for
      */
-    record Progress(Kind kind, String sentence) {
+    record Progress(Kind kind, String sentence, boolean readFailed) {
+        Progress(Kind kind, String sentence) {
+            this(kind, sentence, false);
+        }
+
         enum Kind {
             /** Needs nothing but new blocks. */
             WAITING,
@@ -127,6 +131,10 @@ final class MarkConfirmation {
         /** Something that is ordinary for a moment. */
         Progress delayed(String sentence) {
             return isLate() ? Progress.blocked(sentence) : Progress.waiting(sentence);
+        }
+
+        Progress failed(IOException why) {
+            return new Progress(delayed(why.getMessage()).kind(), why.getMessage(), true);
         }
     }
 
@@ -198,7 +206,7 @@ final class MarkConfirmation {
             }
             return isNew;
         } catch (RuntimeException defect) {
-            Progress failed = Progress.blocked("internal error; the leader's log has the details");
+            Progress failed = Progress.blocked("internal error; read the details in the leader's log");
             if (!failed.equals(progress)) {
                 LOG.error("chain {}: the confirmation of the mark failed; it will run again", key.chainId(), defect);
             }
@@ -223,7 +231,7 @@ final class MarkConfirmation {
             run.judged = OptionalLong.of(block.height());
             return true;
         } catch (IOException e) {
-            progress = run.delayed(e.getMessage());
+            progress = run.failed(e);
             run.judged = OptionalLong.empty();
             run.suspect &= !run.isLate();
             return false;
@@ -237,7 +245,7 @@ final class MarkConfirmation {
             boolean due = run.lookedNanos.stream().allMatch(last -> now - last >= BETWEEN_LOOKS_NANOS);
             hearWitnesses(due, 0).ifPresent(found -> progress = found);
         } catch (IOException e) {
-            progress = run.delayed(e.getMessage());
+            progress = run.failed(e);
         }
     }
 
@@ -384,7 +392,9 @@ final class MarkConfirmation {
             case OLD_BLOCK ->
                 run.delayed("block " + block.height() + " has timestamp " + block.time() + ", but a block after "
                         + run.began + " is needed. Check this host's clock, and check that the RPC node is in sync");
-            case PAUSED -> Progress.blocked("the key is paused at the chain's height, " + block.height());
+            case PAUSED ->
+                Progress.blocked("the key is paused at the chain's height, " + block.height()
+                        + ". Resume the chain when it should sign");
         };
     }
 

@@ -129,7 +129,10 @@ public final class MarkConfirmations {
                 .flatMap(entry -> Stream.of(entry.getValue().confirmation().progress())
                         .filter(progress -> progress.kind() == Progress.Kind.BLOCKED)
                         .map(progress -> "WARNING: chain " + entry.getKey().chainId()
-                                + ": RPC cannot confirm the high-water mark: " + progress.sentence()));
+                                + ": RPC cannot confirm the high-water mark: " + progress.sentence()
+                                + (progress.readFailed()
+                                        ? ". " + RpcRepair.of(entry.getValue().sources())
+                                        : "")));
         Stream<String> copied = alarms.entrySet().stream()
                 .map(alarm -> "ALARM: " + alarm.getValue() + ". "
                         + CopiedKeyAlarm.advice(alarm.getKey().chainId(), true));

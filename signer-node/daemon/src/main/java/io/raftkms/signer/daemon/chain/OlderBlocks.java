@@ -56,7 +56,7 @@ final class OlderBlocks {
         searched = trouble.isEmpty();
         warning = trouble.map(why -> "chain " + chainId + ": older blocks have not been searched for signatures of "
                 + key.address() + ", so the key's mark may be too low. The search will be retried. It failed"
-                + " with: " + why);
+                + " with: " + why + ". " + RpcRepair.CHECK_NODE);
         if (!searched) {
             retry.failed();
             if (retry.failures() == 1) {

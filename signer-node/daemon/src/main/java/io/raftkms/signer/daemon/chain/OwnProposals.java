@@ -94,7 +94,9 @@ final class OwnProposals {
     Optional<String> warning() {
         return lost < Attendance.IN_A_ROW
                 ? Optional.empty()
-                : Optional.of("chain " + chainId + ": " + lost + " proposals of " + address + " in a row, up to height "
-                        + lastLost + ", were signed but did not become blocks");
+                : Optional.of(
+                        "chain " + chainId + ": " + lost + " proposals of " + address + " in a row, up to height "
+                                + lastLost
+                                + ", were signed but did not become blocks. Check the node's peers, and read its log at that height");
     }
 }

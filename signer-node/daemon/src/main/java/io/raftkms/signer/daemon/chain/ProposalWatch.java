@@ -124,7 +124,9 @@ public final class ProposalWatch {
 
     /** Lines for the status; none if nothing is wrong. */
     public List<String> warnings() {
-        return List.copyOf(troubles.values());
+        return troubles.values().stream()
+                .map(trouble -> trouble + ". " + RpcRepair.CHECK_NODE)
+                .toList();
     }
 
     private void tell(String chain, String reason) {

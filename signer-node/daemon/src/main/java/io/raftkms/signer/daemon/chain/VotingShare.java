@@ -135,7 +135,7 @@ public final class VotingShare implements VotingPower {
     /** Lines for the status; none if nothing is wrong. */
     public List<String> warnings() {
         return Stream.concat(
-                        troubles.values().stream(),
+                        troubles.values().stream().map(trouble -> trouble + ". " + RpcRepair.CHECK_NODE),
                         shares.entrySet().stream()
                                 .filter(entry -> entry.getValue().isThird())
                                 .map(entry -> warning(entry.getKey(), entry.getValue())))
@@ -145,6 +145,6 @@ public final class VotingShare implements VotingPower {
     private static String warning(String chain, Share share) {
         return "chain " + chain + ": guess_votes has no effect, because this validator has "
                 + Math.round(share.part * 100)
-                + " % of the voting power, and the chain cannot continue without its votes";
+                + " % of the voting power, and the chain cannot continue without its votes. Turn guess_votes off for this chain";
     }
 }

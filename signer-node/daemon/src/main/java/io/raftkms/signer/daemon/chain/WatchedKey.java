@@ -148,7 +148,10 @@ final class WatchedKey {
 
     /** A sentence for each thing that is wrong. */
     Stream<String> warnings() {
-        return Stream.of(attendance.warning(), proposals.warning(), claimedAt.map(this::claimWarning))
+        return Stream.of(
+                        attendance.warning().map(seen -> seen + ". " + attendance.advice()),
+                        proposals.warning(),
+                        claimedAt.map(this::claimWarning))
                 .flatMap(Optional::stream);
     }
 
@@ -165,7 +168,7 @@ final class WatchedKey {
         return "chain " + key.chainId() + ": the RPC node lists a vote of " + address() + " in the commit of block "
                 + height + ", but this cluster did not sign that vote. The commit's aggregate signature does not"
                 + " prove that the vote exists, so the key is not paused. If a block explorer shows the vote too,"
-                + " another signer has the key";
+                + " another signer has the key: pause the chain, and stop that signer";
     }
 
     void remember(KeyState now) {

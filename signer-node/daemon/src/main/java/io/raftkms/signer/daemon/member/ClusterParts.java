@@ -1,11 +1,13 @@
 package io.raftkms.signer.daemon.member;
 
 import io.raftkms.consensus.AppliedObserver;
+import io.raftkms.consensus.FailStop;
 import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings;
 import io.raftkms.consensus.cluster.RatisClusterMember;
 import io.raftkms.consensus.storage.DataDirectory;
+import io.raftkms.consensus.storage.RemovalMark;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.daemon.audit.AuditLog;
 import io.raftkms.signer.daemon.audit.AuditLog.AuditOwner;
@@ -57,8 +59,9 @@ record ClusterParts(
         AppliedIndex applied = new AppliedIndex(signal);
 
         PeerCallHandler peers = new PeerCallHandler();
+        FailStop failStop = new RemovalMark(data).watch(startup.failStop());
         RatisClusterMember member =
-                open.add(RatisClusterMember.start(settings, peers, startup.failStop(), startup.clock(), applied));
+                open.add(RatisClusterMember.start(settings, peers, failStop, startup.clock(), applied));
         PeerDispatcher calls = peers.dispatchFor(member);
 
         InvitedHost hosts = new InvitedHost(settings.self(), configuration, startup.random());

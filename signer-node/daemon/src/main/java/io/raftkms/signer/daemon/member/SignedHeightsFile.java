@@ -216,7 +216,7 @@ final class SignedHeightsFile implements SignedHeightsRecord {
             failure = null;
         } catch (IOException e) {
             String now = "cannot update " + SignedHeights.FILE + " in " + home + ": " + e.getMessage()
-                    + ". If data/ is lost, this member will have no record of the heights that it has signed";
+                    + ". If data/ is lost, this member will have no record of the heights that it has signed. Check the free space and the permissions of that directory";
             if (!now.equals(failure)) {
                 LOG.warn("{}", now);
             }

@@ -62,9 +62,10 @@ final class PendingRotation {
             ChainRpc chain = reader.get().orElseThrow(() -> new IOException("the chain has no rpc address"));
             ValidatorSet set = newestSet(chain, reached, afterBlock ? LAG : Duration.ZERO);
             if (set.contains(address(next)) && set.contains(address(old))) {
-                obstacle = Optional.of("both keys are in the validator set, so another validator may have registered"
-                        + " the new public key. The cluster signs only with the old key as long as that key is in"
-                        + " the set, so the chain gets no vote for the new key's power");
+                obstacle = Optional.of(
+                        "both keys are in the validator set, so another validator may have registered"
+                                + " the new public key. The cluster signs only with the old key as long as that key is in"
+                                + " the set, so the chain gets no vote for the new key's power. Look up in a block explorer which validator has the new key");
                 return Optional.empty();
             }
             Optional<Command.Rotate> due = Optional.empty();
@@ -75,8 +76,8 @@ final class PendingRotation {
             obstacle = Optional.empty();
             return due;
         } catch (IOException e) {
-            obstacle = Optional.of(
-                    "the validator set cannot be read, so the cluster would miss the key change: " + e.getMessage());
+            obstacle = Optional.of("the validator set cannot be read, so the cluster would miss the key change: "
+                    + e.getMessage() + ". Check the chain's RPC node");
             return Optional.empty();
         }
     }
@@ -100,7 +101,8 @@ final class PendingRotation {
     }
 
     void refused(String reason) {
-        obstacle = Optional.of("the chain has changed keys, but the ledger refused the rotation: " + reason);
+        obstacle = Optional.of("the chain has changed keys, but the ledger refused the rotation: " + reason
+                + ". Resolve that cause; the cluster repeats the attempt");
     }
 
     /** What the last read has shown to be in the way. */

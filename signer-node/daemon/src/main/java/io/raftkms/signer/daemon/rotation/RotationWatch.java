@@ -80,7 +80,7 @@ public final class RotationWatch {
                     .or(() -> slow
                             ? Optional.of(
                                     "chain " + rotation.old().chainId() + ", pending key rotation: RPC is slow, so"
-                                            + " the validator would miss a few blocks at the key change")
+                                            + " the validator would miss a few blocks at the key change. Give the chain a faster RPC node")
                             : Optional.empty());
         }
     }

@@ -103,7 +103,11 @@ public final class ClusterView {
                 leader().map(MemberId::name).orElse(""),
                 joiner.flatMap(
                         self -> Arrival.of(self, configured, member.group().members(), heard)),
-                reach.facts(member.leadership().role() != RaftRole.STARTING));
+                reach.facts(
+                        member.leadership().role() != RaftRole.STARTING,
+                        member.group().members().stream()
+                                .filter(other -> !other.id().equals(member.self()))
+                                .toList()));
     }
 
     /** Notes a sign of life from a member, which this member may be unable to call. */
@@ -217,14 +221,17 @@ public final class ClusterView {
                     && !drilled.contains(member.self().name())) {
                 symptoms.put(
                         other,
-                        facts.get(id)
-                                .map(said -> lacksRaft(group, id, said)
-                                        ? ReachWatch.Symptom.NO_RAFT
-                                        : ReachWatch.Symptom.NONE)
-                                .orElse(ReachWatch.Symptom.NO_ANSWER));
+                        facts.get(id).map(said -> symptom(group, id, said)).orElse(ReachWatch.Symptom.NO_ANSWER));
             }
         }
         return symptoms;
+    }
+
+    private ReachWatch.Symptom symptom(GroupStatus group, MemberId other, MemberFacts said) {
+        if (said.reach() != null && said.reach().raftOpenMs() == null) {
+            return ReachWatch.Symptom.RAFT_CLOSED;
+        }
+        return lacksRaft(group, other, said) ? ReachWatch.Symptom.NO_RAFT : ReachWatch.Symptom.NONE;
     }
 
     private boolean lacksRaft(GroupStatus group, MemberId other, MemberFacts said) {

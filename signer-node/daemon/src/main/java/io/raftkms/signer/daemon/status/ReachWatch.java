@@ -9,10 +9,12 @@ import io.raftkms.signer.admin.report.ProbedPort;
 import io.raftkms.signer.admin.report.ReachFacts;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -38,9 +40,15 @@ public final class ReachWatch {
     enum Symptom {
         /**
          * The Raft port is probed until it has worked once. Followers do not call each other there, so a missing
-         * firewall rule would otherwise show only when the leader fails.
+         * firewall rule would otherwise show only when the leader fails. Only a port that has worked before gets the
+         * patience, which keeps probes away from a change of the leader.
          */
         NONE(Duration.ofSeconds(10)),
+        /**
+         * The member says that it has not opened its Raft port yet. The port is probed, because a firewall that drops
+         * packets shows already. A closed port is no fault.
+         */
+        RAFT_CLOSED(Duration.ofSeconds(2)),
         /** One of the two has no contact with a leader. The Raft port is probed, but not during an ordinary election. */
         NO_RAFT(Duration.ofSeconds(2)),
         /** Both ports are probed. */
@@ -59,6 +67,9 @@ public final class ReachWatch {
     private final Map<Member, Episode> episodes = new HashMap<>();
     private final Map<MemberId, Long> heardNanos = new HashMap<>();
     private final Map<MemberId, String> failures = new HashMap<>();
+    /** The members whose Raft port has worked at least once. */
+    private final Set<Member> reached = new HashSet<>();
+
     private OptionalLong raftStartedNanos = OptionalLong.empty();
 
     /** @param probe must return at once, and never fail */
@@ -81,10 +92,10 @@ public final class ReachWatch {
         /** Empty unless one of the last probes has failed. */
         List<ConnectionDiagnosis> seen = List.of();
 
-        Episode(Symptom symptom, long now) {
+        Episode(Symptom symptom, long now, Duration patience) {
             this.symptom = symptom;
             this.sinceNanos = now;
-            this.dueNanos = now + symptom.patience.toNanos();
+            this.dueNanos = now + patience.toNanos();
         }
     }
 
@@ -102,12 +113,14 @@ public final class ReachWatch {
         long now = nanoTime.getAsLong();
         List<MemberId> ids = symptoms.keySet().stream().map(Member::id).toList();
         episodes.keySet().retainAll(symptoms.keySet());
+        reached.retainAll(symptoms.keySet());
         heardNanos.keySet().retainAll(ids);
         failures.keySet().retainAll(ids);
         symptoms.forEach((member, symptom) -> {
             Episode episode = episodes.get(member);
             if (episode == null || episode.symptom != symptom) {
-                episode = new Episode(symptom, now);
+                boolean urgent = symptom == Symptom.NONE && !reached.contains(member);
+                episode = new Episode(symptom, now, urgent ? Duration.ZERO : symptom.patience);
                 episodes.put(member, episode);
             }
             if (!episode.resting && now - episode.dueNanos >= 0) {
@@ -136,8 +149,13 @@ public final class ReachWatch {
     private synchronized Optional<String> ended(
             Member member, Episode episode, long begunNanos, List<ConnectionDiagnosis> ports) {
         boolean works = ports.stream().allMatch(ConnectionDiagnosis::connected);
+        boolean expected = episode.symptom == Symptom.RAFT_CLOSED
+                && ports.stream().allMatch(port -> port.stage().looksClosed());
+        if (ports.stream().anyMatch(port -> port.to().raft() && port.connected())) {
+            reached.add(member);
+        }
         episode.repeated = !episode.seen.isEmpty();
-        episode.seen = works ? List.of() : ports;
+        episode.seen = works || expected ? List.of() : ports;
         episode.probedNanos = begunNanos;
         episode.dueNanos = nanoTime.getAsLong() + PAUSE.toNanos();
         episode.resting = works && episode.symptom == Symptom.NONE;
@@ -152,8 +170,11 @@ public final class ReachWatch {
         return Optional.of(sentence);
     }
 
-    /** @param raftRuns whether this member has opened its Raft port */
-    synchronized ReachFacts facts(boolean raftRuns) {
+    /**
+     * @param raftRuns whether this member has opened its Raft port
+     * @param others the other members
+     */
+    synchronized ReachFacts facts(boolean raftRuns, List<Member> others) {
         long now = nanoTime.getAsLong();
         if (raftRuns && raftStartedNanos.isEmpty()) {
             raftStartedNanos = OptionalLong.of(now);
@@ -167,6 +188,10 @@ public final class ReachWatch {
                 episodes.entrySet().stream()
                         .filter(entry -> !entry.getValue().seen.isEmpty())
                         .map(entry -> trouble(entry.getKey(), entry.getValue(), now))
+                        .toList(),
+                others.stream()
+                        .filter(other -> !reached.contains(other))
+                        .map(other -> other.id().name())
                         .toList());
     }
 

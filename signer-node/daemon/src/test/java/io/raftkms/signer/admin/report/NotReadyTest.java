@@ -2,6 +2,7 @@ package io.raftkms.signer.admin.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings;
 import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.message.Advice;
@@ -70,6 +71,15 @@ class NotReadyTest {
                         "raftkms cluster" + " add",
                         "'a#0a0a0a0a0a0a0a0a=10.0.0.4:26670,26671' --listener -c FILE");
         assertThat(notReady().cause()).startsWith("no leader");
+    }
+
+    @Test
+    void invitedMemberIsToBeAddedByItsName() {
+        MemberId invited = new MemberId("d", "6a6f696e1fda2932");
+
+        NotReady why = NotReady.toBeAdded(new MemberSettings.Member(invited, "10.0.0.14", 26670, 26671));
+
+        assertThat(why.next()).contains("cluster add d=10.0.0.14:26670,26671");
     }
 
     @Test

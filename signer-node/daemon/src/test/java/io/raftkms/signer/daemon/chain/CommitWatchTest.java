@@ -630,7 +630,7 @@ class CommitWatchTest {
 
         String sentence = "chain chain-1: 3 commits in a row, up to block 102, lack the vote of " + address
                 + " (signed here, but too late: 1; not signed here: 2)";
-        assertThat(watch.warnings()).containsExactly("WARNING: " + sentence);
+        assertThat(watch.warnings()).singleElement().asString().startsWith("WARNING: " + sentence + ". Check ");
         assertThat(metrics.text()).contains(total("late", 1), total("missing", 2));
 
         include(reserve(precommit(FIRST + 3, 0)));

@@ -352,7 +352,7 @@ class MarkConfirmationTest {
         await().untilAsserted(() -> assertThat(confirmations.warnings())
                 .singleElement()
                 .asString()
-                .contains("127.0.0.1:36657 behind relay host: " + AbsentRpc.WHY));
+                .contains("127.0.0.1:36657 behind relay host: " + AbsentRpc.WHY, "--relay-rpc PORT"));
     }
 
     @Test

@@ -151,7 +151,8 @@ class ProposalWatchTest {
 
         checkUntilWarned();
 
-        assertThat(watch.warnings().get(0)).endsWith("the node is on chain \"chain-2\", not chain-1");
+        assertThat(watch.warnings().get(0))
+                .endsWith("the node is on chain \"chain-2\", not chain-1. " + RpcRepair.CHECK_NODE);
         assertThat(asked).isEmpty();
     }
 
@@ -161,7 +162,7 @@ class ProposalWatchTest {
         member.lead(1);
 
         checkUntilWarned();
-        assertThat(watch.warnings().get(0)).endsWith("/websocket returned HTTP status 429");
+        assertThat(watch.warnings().get(0)).endsWith("/websocket returned HTTP status 429. " + RpcRepair.CHECK_NODE);
         await().during(Duration.ofMillis(500)).until(() -> {
             watch.check();
             return refused.get() == 1;

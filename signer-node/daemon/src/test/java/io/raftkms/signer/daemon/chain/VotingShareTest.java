@@ -106,7 +106,10 @@ class VotingShareTest {
             share.check();
 
             assertThat(share.allowsGuesses(CHAIN)).isFalse();
-            assertThat(share.warnings()).singleElement().asString().endsWith("on chain \"chain-2\", not chain-1");
+            assertThat(share.warnings())
+                    .singleElement()
+                    .asString()
+                    .endsWith("on chain \"chain-2\", not chain-1. " + RpcRepair.CHECK_NODE);
         }
     }
 

@@ -38,7 +38,46 @@ class ReachWatchTest {
     }
 
     private List<Trouble> troubles() {
-        return watch.facts(true).troubles();
+        return watch.facts(true, List.of(C)).troubles();
+    }
+
+    private List<String> unreached() {
+        return watch.facts(true, List.of(C)).unreached();
+    }
+
+    @Test
+    void raftPortIsUnreachedUntilAProbeSucceeds() {
+        assertThat(unreached()).containsExactly("c");
+
+        result = CompletableFuture.completedFuture(ConnectionStage.REFUSED);
+        shows(Symptom.NONE, ReachWatch.PAUSE.toSeconds() + 1);
+        assertThat(unreached()).containsExactly("c");
+        assertThat(troubles()).singleElement().matches(Trouble::repeated);
+
+        result = CompletableFuture.completedFuture(ConnectionStage.CONNECTED);
+        shows(Symptom.NONE, ReachWatch.PAUSE.toSeconds());
+        assertThat(unreached()).isEmpty();
+    }
+
+    @Test
+    void portThatHasWorkedStaysReachedAndIsNotProbedRightAfterAnElection() {
+        shows(Symptom.NONE, 1);
+        shows(Symptom.NO_RAFT, 1);
+        shows(Symptom.NONE, 5);
+
+        assertThat(probed).hasSize(1);
+        assertThat(unreached()).isEmpty();
+    }
+
+    @Test
+    void portThatItsMemberHasNotOpenedIsAFaultOnlyIfItDoesNotLookClosed() {
+        result = CompletableFuture.completedFuture(ConnectionStage.REFUSED);
+        shows(Symptom.RAFT_CLOSED, 20);
+        assertThat(troubles()).isEmpty();
+
+        result = CompletableFuture.completedFuture(ConnectionStage.SILENT);
+        shows(Symptom.RAFT_CLOSED, 20);
+        assertThat(troubles()).singleElement().matches(Trouble::repeated);
     }
 
     @Test
@@ -82,8 +121,10 @@ class ReachWatchTest {
         shows(Symptom.NO_ANSWER, 60);
         assertThat(probed).containsExactly(MemberPort.peerOf(C), MemberPort.raftOf(C));
 
+        CompletableFuture<ConnectionStage> slow = result;
+        result = new CompletableFuture<>();
         shows(Symptom.NONE, 1);
-        result.complete(ConnectionStage.SILENT);
+        slow.complete(ConnectionStage.SILENT);
         assertThat(troubles()).isEmpty();
     }
 }

@@ -3,6 +3,7 @@ package io.raftkms.signer.operator.chain;
 import io.raftkms.signer.admin.api.ChainDefinition;
 import io.raftkms.signer.admin.api.ChainDraft;
 import io.raftkms.signer.admin.api.DefineChainsRequest.Change;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
@@ -38,13 +39,17 @@ public record ChainUpdate(
                 .warningAbout(List.of(new Change(before, wanted)))
                 .ifPresent(run::say);
         boolean changed = run.cluster().define(before, wanted);
+        List<String> warnings = new ArrayList<>(known.warnings(wanted));
+        new NodeCheck(run, known)
+                .afterPortChange(before, wanted)
+                .ifPresent(advice -> warnings.add(advice.at(known.file()).sentence()));
         return new ChainUpdate(
                 run.dryRun(),
                 changed,
                 known.shares().applyTo(before),
                 known.shares().applyTo(wanted),
                 known.addedNodeLines(before, wanted),
-                known.warnings(wanted),
+                warnings,
                 null);
     }
 

@@ -5,6 +5,7 @@ import io.raftkms.consensus.message.Placeholder;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.signer.admin.api.ChainDefinition;
 import io.raftkms.signer.admin.api.OtherChain;
+import io.raftkms.signer.admin.api.RelayPort;
 import io.raftkms.signer.admin.calls.Poller;
 import io.raftkms.signer.admin.report.ChainIdMismatch;
 import io.raftkms.signer.admin.report.RelayReport;
@@ -13,12 +14,13 @@ import io.raftkms.signer.marks.rpc.ChainRpc;
 import io.raftkms.signer.operator.rpc.ChainReading;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
 /**
  * Asks the nodes of the chains that a command has just prepared for their chain id, so that the operator sees a mistake
- * while the old signer runs. It only warns: a chain may be prepared before its node exists, or before its id changes.
+ * while the old signer runs. It only warns: a chain may be prepared before its node exists, or before its id changes. It also tries an RPC port that a command has changed.
  */
 @NullMarked
 final class NodeCheck {
@@ -53,6 +55,34 @@ final class NodeCheck {
                     .findFirst()
                     .map(other -> mismatch(chain.id(), other))
                     .orElseGet(() -> unreadable(sources, e)));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return Optional.empty();
+        }
+    }
+
+    /** Empty unless a change gives a relay another RPC port, on which the chain cannot be read. */
+    Optional<Advice> afterPortChange(ChainDefinition before, ChainDefinition chain) {
+        List<RelayPort> changed = chain.rpcPorts().stream()
+                .filter(port -> !before.rpcPorts().contains(port))
+                .filter(port ->
+                        before.relays().stream().anyMatch(node -> node.relay().equals(port.relay())))
+                .toList();
+        RpcSources sources =
+                new RpcSources(chain.id(), List.of(), RpcSources.of(chain).authorities(), changed, false);
+        if (changed.isEmpty() || !hasRelay(sources)) {
+            return Optional.empty();
+        }
+        try {
+            sources.reader(ChainReading.through(run.connection()), CALL).status();
+            return Optional.empty();
+        } catch (IOException e) {
+            return Optional.of(Advice.of(
+                    "warning: the new RPC port cannot be read: " + e.getMessage()
+                            + ". If the node runs, and its RPC has another port, run: ",
+                    Remedy.run("chain set")
+                            .with(chain.id(), "--relay-rpc", Placeholder.PORT)
+                            .asOptional()));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return Optional.empty();

@@ -5,6 +5,8 @@ import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.CommandException.Failure;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.message.Remedy;
+import io.raftkms.consensus.storage.DataDirectory;
+import io.raftkms.consensus.storage.RemovalMark;
 import io.raftkms.signer.admin.api.AdminRequest;
 import io.raftkms.signer.admin.api.ChainSelection;
 import io.raftkms.signer.admin.api.LedgerReport;
@@ -140,7 +142,7 @@ public final class MemberConnection implements AutoCloseable {
         return answered(() -> client.call(AdminRoute.RELOAD, new AdminRequest(), RELOAD));
     }
 
-    /** If the member does not run, names the command that starts this one. */
+    /** If the member does not run, names the command that starts this one, unless the cluster has removed it. */
     private <T> T answered(Supplier<T> call) {
         try {
             return call.get();
@@ -148,6 +150,12 @@ public final class MemberConnection implements AutoCloseable {
             Failure first = failed.failures().get(0);
             if (first.code() != MessageCode.MEMBER_NOT_RUNNING) {
                 throw withRealPath(failed, configuration.file());
+            }
+            if (new RemovalMark(new DataDirectory(configuration.dataDirectory())).isSet()) {
+                throw new CommandException(
+                        first.code(),
+                        "the member has exited because the cluster removed it (" + MessageCode.MEMBER_REMOVED + ")",
+                        MessageCode.MEMBER_REMOVED.toDo());
             }
             throw new CommandException(
                     first.code(),

@@ -1,9 +1,11 @@
 package io.raftkms.signer.operator.doctor;
 
 import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.CommandException.Failure;
 import io.raftkms.consensus.message.ExitCode;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.storage.DataDirectory;
+import io.raftkms.consensus.storage.RemovalMark;
 import io.raftkms.signer.admin.api.ChainDefinition;
 import io.raftkms.signer.admin.calls.AdminRoute;
 import io.raftkms.signer.admin.report.ClusterReport;
@@ -80,8 +82,15 @@ public record Doctor(Environment environment, PrintWriter err) {
             return new Report(findings, null);
         }
         findings.add(Finding.pass("configuration", configuration.file().toString()));
-        findings.addAll(new FileChecks(configuration, environment.clock()).findings());
         Path data = configuration.dataDirectory();
+        // The other checks would advise how to make this member work again.
+        if (new RemovalMark(new DataDirectory(data)).isSet()) {
+            findings.add(Finding.fail(
+                    "membership",
+                    Failure.of(MessageCode.MEMBER_REMOVED, "the member has exited because the cluster removed it")));
+            return new Report(findings, null);
+        }
+        findings.addAll(new FileChecks(configuration, environment.clock()).findings());
         if (Files.isDirectory(data)) {
             findings.add(DataDirectoryCheck.of(data));
             findings.addAll(DiskChecks.of(data, configuration.disk()));

@@ -26,6 +26,11 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public record YubiHsmSetup(YubiHsmAccess device, int adminKey, Path adminFile, Path signerFile, Path wrapKeyFile) {
+    /** The name of the file that receives the administrator's password. */
+    public static final String ADMIN_FILE = "yubihsm-admin.password";
+    /** The name of the file that receives the wrap key. */
+    public static final String WRAP_FILE = "yubihsm-wrap.key";
+
     /** An authentication key has 128 bits for each of its purposes. */
     private static final int PASSWORD = 16;
 

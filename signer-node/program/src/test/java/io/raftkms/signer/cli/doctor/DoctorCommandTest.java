@@ -82,6 +82,19 @@ class DoctorCommandTest {
     }
 
     @Test
+    void failsForARemovedMember() throws IOException {
+        Files.createFile(home.data("removed"));
+
+        CommandRun run = doctor();
+
+        assertThat(run.exitCode())
+                .isEqualTo(MessageCode.MEMBER_REMOVED.exitCode().code());
+        assertThat(run.out())
+                .containsPattern("FAIL +membership .*RK-2706")
+                .doesNotContain("to do: run this command again");
+    }
+
+    @Test
     void failsForAPushedKeyThatARestartCouldNotOpen() throws Exception {
         Configuration configuration =
                 ((ConfigurationReading.Valid) ConfigurationFile.read(home.configuration())).configuration();

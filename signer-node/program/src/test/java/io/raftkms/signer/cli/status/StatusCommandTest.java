@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.raftkms.signer.admin.report.ClusterReport;
+import io.raftkms.signer.admin.report.ReachFacts;
 import io.raftkms.signer.admin.report.SampleCluster;
 import io.raftkms.signer.program.AdminAnswers;
 import io.raftkms.signer.program.CommandRun;
@@ -14,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -46,6 +48,38 @@ class StatusCommandTest {
         assertThat(run.exitCode()).isEqualTo(15);
         assertThat(run.err()).startsWith("RK-1501 ");
         assertThat(run.out()).isEmpty();
+    }
+
+    @Test
+    void removedMemberIsNotToBeStarted() throws IOException {
+        Home home = home();
+        Files.createFile(home.data("removed"));
+
+        CommandRun run = CommandRun.line(directory, "status -c " + home.configuration());
+
+        assertThat(run.exitCode()).isEqualTo(15);
+        assertThat(run.err())
+                .startsWith("RK-1501 ")
+                .contains("RK-2706")
+                .doesNotContain("systemctl start", "raftkms start");
+    }
+
+    @Test
+    void waitsForTheFirstTestOfAConnection() throws IOException {
+        Home home = home();
+        AtomicInteger asked = new AtomicInteger();
+        AdminAnswers.Computed status = body -> {
+            List<String> unreached = asked.incrementAndGet() < 3 ? List.of("c") : List.of();
+            return forty.reach("b", new ReachFacts(1000, 1000L, Map.of(), List.of(), unreached))
+                    .report();
+        };
+
+        try (AdminAnswers member = new AdminAnswers(home.data("admin.sock"), Map.of("/api/status", status))) {
+            assertThat(CommandRun.line(directory, "status -c " + home.configuration())
+                            .exitCode())
+                    .isZero();
+        }
+        assertThat(asked).hasValue(3);
     }
 
     @Test

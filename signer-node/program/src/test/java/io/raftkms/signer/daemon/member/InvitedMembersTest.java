@@ -152,7 +152,8 @@ class InvitedMembersTest {
 
     private void refused(String line, MessageCode code, String home) {
         assertThat(CommandRun.at(Instant.now(), directory, line.split(" ")).err())
-                .contains(code.code());
+                .contains(code.code())
+                .doesNotContain("group of entry");
         assertThat(directory.resolve(home)).doesNotExist();
     }
 

@@ -72,6 +72,11 @@ class RelayedRpcTest {
 
         rpc.network(CHAIN);
         rpc.times(height -> Instant.now());
+        String setPort = "chain set " + CHAIN + " --relay-rpc ";
+        try (FakeNode other = new FakeNode("other-2", "00")) {
+            assertThat(scene.works(onA(setPort + other.uri().getPort()))).contains("--relay-rpc PORT");
+        }
+        assertThat(scene.works(onA(setPort + rpcPort))).doesNotContain("--relay-rpc PORT");
         assertThat(scene.run(onA(TAKE_OVER + " --rpc " + rpc.uri())).err())
                 .contains("RK-2545", "read through its relay");
         CompletableFuture<Run> takeOver =
