@@ -1,7 +1,8 @@
 // Measures a remote signer with CometBFT's own signer client, for chaos-tests/benchmarks/versus.
 //
-// It asks for a proposal, a prevote and a precommit at each height: first at a fixed rate, then back to back. It verifies
-// every signature, and prints p50 and p99 of one kind of vote in both loads, in milliseconds.
+// Each line of input is a load: the number of requests, and the requests per second, or 0 for back to back. The client asks
+// for a proposal, a prevote and a precommit at each height, and verifies every signature. After each load it prints p50 and
+// p99 of one kind of vote, and the longest time of any request, in milliseconds.
 package main
 
 import (
@@ -9,6 +10,7 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"io"
 	"net"
 	"net/http"
 	"os"
@@ -26,8 +28,6 @@ var (
 	listen  = flag.String("listen", "", "address for the signer, as tcp://HOST:PORT")
 	rpc     = flag.String("rpc", "", "address for RPC, as HOST:PORT")
 	chainID = flag.String("chain-id", "", "chain id")
-	heights = flag.Int64("heights", 400, "heights at the fixed rate; 2.5 times as many follow back to back")
-	rate    = flag.Int("rate", 20, "requests per second in the first load")
 	vote    = flag.String("vote", "prevote", "the vote to report: prevote or precommit")
 )
 
@@ -61,45 +61,57 @@ func run() error {
 	load := load{signer: signer, key: key, chain: &chain{key: key}}
 	go func() { _ = http.Serve(port, load.chain.routes()) }()
 
-	paced, err := load.run(1, *heights, time.Second/time.Duration(*rate))
-	if err != nil {
-		return err
+	for {
+		var requests, rate int64
+		if _, err := fmt.Scan(&requests, &rate); errors.Is(err, io.EOF) {
+			return nil
+		} else if err != nil {
+			return err
+		}
+		var interval time.Duration
+		if rate > 0 {
+			interval = time.Second / time.Duration(rate)
+		}
+		latencies, longest, err := load.run(requests/3, interval)
+		if err != nil {
+			return err
+		}
+		slices.Sort(latencies)
+		fmt.Println(percentile(latencies, 50), percentile(latencies, 99), milliseconds(longest))
 	}
-	backToBack, err := load.run(*heights+1, *heights*5/2, 0)
-	if err != nil {
-		return err
-	}
-	fmt.Println(percentile(paced, 50), percentile(paced, 99), percentile(backToBack, 50), percentile(backToBack, 99))
-	return nil
 }
 
 type load struct {
 	signer types.PrivValidator
 	key    crypto.PubKey
 	chain  *chain
+	height int64
 }
 
-// Returns the latencies of the reported vote.
-func (l load) run(first, count int64, interval time.Duration) ([]time.Duration, error) {
-	var latencies []time.Duration
+// Returns the latencies of the reported vote, and the longest time of any request.
+func (l *load) run(heights int64, interval time.Duration) (latencies []time.Duration, longest time.Duration, err error) {
 	due := time.Now()
 	wait := func() {
 		due = due.Add(interval)
 		time.Sleep(time.Until(due))
 	}
-	for height := first; height < first+count; height++ {
-		hash := sha256.Sum256(fmt.Append(nil, height))
+	for last := l.height + heights; l.height < last; {
+		l.height++
+		hash := sha256.Sum256(fmt.Append(nil, l.height))
 		block := types.BlockID{Hash: hash[:], PartSetHeader: types.PartSetHeader{Total: 1, Hash: hash[:]}}
 		wait()
-		if err := l.propose(height, block); err != nil {
-			return nil, fmt.Errorf("proposal at height %d: %w", height, err)
+		began := time.Now()
+		if err := l.propose(l.height, block); err != nil {
+			return nil, 0, fmt.Errorf("proposal at height %d: %w", l.height, err)
 		}
+		longest = max(longest, time.Since(began))
 		for _, kind := range []cmtproto.SignedMsgType{cmtproto.PrevoteType, cmtproto.PrecommitType} {
 			wait()
-			signed, took, err := l.vote(kind, height, block)
+			signed, took, err := l.vote(kind, l.height, block)
 			if err != nil {
-				return nil, fmt.Errorf("%s at height %d: %w", kind, height, err)
+				return nil, 0, fmt.Errorf("%s at height %d: %w", kind, l.height, err)
 			}
+			longest = max(longest, took)
 			if types.SignedMsgTypeToShortString(kind) == *vote {
 				latencies = append(latencies, took)
 			}
@@ -109,12 +121,12 @@ func (l load) run(first, count int64, interval time.Duration) ([]time.Duration, 
 		}
 	}
 	if len(latencies) == 0 {
-		return nil, fmt.Errorf("no %s was signed", *vote)
+		return nil, 0, fmt.Errorf("no %s was signed", *vote)
 	}
-	return latencies, nil
+	return latencies, longest, nil
 }
 
-func (l load) propose(height int64, block types.BlockID) error {
+func (l *load) propose(height int64, block types.BlockID) error {
 	proposal := types.NewProposal(height, 0, -1, block).ToProto()
 	if err := l.signer.SignProposal(*chainID, proposal); err != nil {
 		return err
@@ -122,7 +134,7 @@ func (l load) propose(height int64, block types.BlockID) error {
 	return l.verify(types.ProposalSignBytes(*chainID, proposal), proposal.Signature)
 }
 
-func (l load) vote(kind cmtproto.SignedMsgType, height int64, block types.BlockID) (*cmtproto.Vote, time.Duration, error) {
+func (l *load) vote(kind cmtproto.SignedMsgType, height int64, block types.BlockID) (*cmtproto.Vote, time.Duration, error) {
 	asked := &cmtproto.Vote{
 		Type: kind, Height: height, BlockID: block.ToProto(), Timestamp: time.Now().UTC(), ValidatorAddress: l.key.Address(),
 	}
@@ -134,14 +146,17 @@ func (l load) vote(kind cmtproto.SignedMsgType, height int64, block types.BlockI
 	return asked, took, l.verify(types.VoteSignBytes(*chainID, asked), asked.Signature)
 }
 
-func (l load) verify(message, signature []byte) error {
+func (l *load) verify(message, signature []byte) error {
 	if !l.key.VerifySignature(message, signature) {
 		return errors.New("the signature is invalid")
 	}
 	return nil
 }
 
-func percentile(latencies []time.Duration, rank int) float64 {
-	slices.Sort(latencies)
-	return float64(latencies[(len(latencies)-1)*rank/100].Microseconds()) / 1000
+func percentile(sorted []time.Duration, rank int) float64 {
+	return milliseconds(sorted[(len(sorted)-1)*rank/100])
+}
+
+func milliseconds(duration time.Duration) float64 {
+	return float64(duration.Microseconds()) / 1000
 }
