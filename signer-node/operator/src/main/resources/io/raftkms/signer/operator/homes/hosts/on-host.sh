@@ -262,6 +262,8 @@ install_package() { # deb|tarball SUM; reads the package
       # The Java that it ran on may have been removed since.
       quietly "$place/bin/raftkms" version
     fi
+    # Only the portable release has a class archive, and it also works without one.
+    [ ! -x "$place/bin/prepare" ] || "$place/bin/prepare" >/dev/null </dev/null 9>&- || true
     note_change
     if [ -h /opt/raftkms ] && [ "$(readlink /opt/raftkms)" != "${place##*/}" ]; then
       link "$(readlink /opt/raftkms)" /opt/raftkms.previous
