@@ -30,8 +30,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.NullMarked;
 
 /** Checks a relay: its files, a handshake with each member, and what the running process says about itself. */
+@NullMarked
 final class RelayChecks {
     private final RelayConfiguration relay;
     private final List<Finding> findings = new ArrayList<>();
@@ -68,7 +70,8 @@ final class RelayChecks {
         ConfigurationReading.Problem.failures(relay.file(), relay.mistakes())
                 .forEach(mistake -> findings.add(Finding.fail("configuration", mistake)));
         files.faults().forEach(fault -> findings.add(Finding.fail("files", fault)));
-        files.warnings().forEach(warning -> findings.add(Finding.warn("nodes", warning, null)));
+        String next = "follow this message. For a chain that is not served, " + RelayTroubles.ASK_A_MEMBER;
+        files.warnings().forEach(warning -> findings.add(Finding.warn("nodes", warning, next)));
         findings.addAll(NodeNameCheck.ofRelay(files.nodes(), InetAddress::getAllByName));
         findings.addAll(NodeChainCheck.findings(
                 SavedChains.of(relay).read(), port -> ValidatorSettings.isSignerPort(relay.validators(), port)));
@@ -124,7 +127,7 @@ final class RelayChecks {
         }
         boolean any = byAddress.values().stream().anyMatch(one -> one.level() == FindingLevel.PASS);
         return byAddress.values().stream()
-                .map(one -> any ? one : Finding.fail(one.check(), one.text(), one.fix()))
+                .map(one -> any ? one : Finding.fail(one.check(), one.text(), Objects.requireNonNull(one.fix())))
                 .toList();
     }
 

@@ -39,7 +39,7 @@ public record RelayTroubles(
     public static final String READ_LOG =
             "follow this message. For details, read the relay's log: journalctl -u raftkms-relay";
 
-    static final String ASK_A_MEMBER = "run `" + Remedy.named("status") + "` on a member for the next step";
+    public static final String ASK_A_MEMBER = "run `" + Remedy.named("status") + "` on a member for the next step";
 
     /** The cure of any other reason depends on what only the members know, such as the mark or the cause of a pause. */
     private static final Set<ReasonCode> KNOWN_HERE = Set.of(
