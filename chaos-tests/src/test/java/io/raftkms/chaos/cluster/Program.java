@@ -27,13 +27,19 @@ import java.util.stream.Stream;
  * itself and nothing is built in between.
  *
  * @param home root of the project
+ * @param launcher a release's {@code bin/raftkms}, which then starts every process with its own flags
  * @param compiled the native program; absent if the JVM is asked for, or classes are replaced
  * @param java the JVM's launcher
  * @param sharedClasses archive of classes that the JVM maps instead of reading the jars
  * @param replaced entries of the class path that come before the program's own classes: directories, or all jars of one
  */
 public record Program(
-        Path home, Optional<Path> compiled, Path java, Optional<Path> sharedClasses, List<Path> replaced) {
+        Path home,
+        Optional<Path> launcher,
+        Optional<Path> compiled,
+        Path java,
+        Optional<Path> sharedClasses,
+        List<Path> replaced) {
     /**
      * A member that must not run has said why and ended within this time. It asks the others for up to 30 s, and a
      * start on a busy machine may take as long.
@@ -56,7 +62,8 @@ public record Program(
 
     /**
      * Finds the project around the current directory (or {@code raftkms.home}). Without a current native program, the
-     * JVM that runs this code runs it; with {@code RAFTKMS_RUNTIME=native} that is an error.
+     * JVM that runs this code runs it; with {@code RAFTKMS_RUNTIME=native} that is an error. {@code RAFTKMS_LAUNCHER} comes
+     * before both.
      */
     public static Program find() {
         Path start =
@@ -64,9 +71,14 @@ public record Program(
         for (Path home = start; home != null; home = home.getParent()) {
             if (Files.exists(home.resolve("signer-node/pom.xml"))) {
                 Program onJvm = of(home);
+                Optional<Path> launcher = Optional.ofNullable(System.getenv("RAFTKMS_LAUNCHER"))
+                        .map(file -> Path.of(file).toAbsolutePath());
+                if (launcher.isPresent()) {
+                    return new Program(home, launcher, Optional.empty(), onJvm.java(), Optional.empty(), List.of());
+                }
                 Optional<Path> compiled = current(home, System.getenv().getOrDefault("RAFTKMS_RUNTIME", ""));
                 return compiled.isPresent()
-                        ? new Program(home, compiled, onJvm.java(), Optional.empty(), List.of())
+                        ? new Program(home, Optional.empty(), compiled, onJvm.java(), Optional.empty(), List.of())
                         : onJvm.withSharedClasses();
             }
         }
@@ -80,7 +92,8 @@ public record Program(
      */
     public static Program of(Path home) {
         Path java = Path.of(System.getProperty("java.home"), "bin", "java");
-        return new Program(home.toAbsolutePath(), Optional.empty(), java, Optional.empty(), List.of());
+        return new Program(
+                home.toAbsolutePath(), Optional.empty(), Optional.empty(), java, Optional.empty(), List.of());
     }
 
     /**
@@ -126,16 +139,20 @@ public record Program(
     /** The program as built in another checkout: its native program, if it has a current one. */
     public static Program in(Path home) {
         Program onJvm = of(home);
-        return new Program(onJvm.home(), current(onJvm.home(), ""), onJvm.java(), Optional.empty(), List.of());
+        return new Program(
+                onJvm.home(), Optional.empty(), current(onJvm.home(), ""), onJvm.java(), Optional.empty(), List.of());
     }
 
-    /** The runtime in one word: {@code native} or, for example, {@code jdk17}. */
+    /** The runtime in one word: {@code launcher}, {@code native} or, for example, {@code jdk17}. */
     public String runtime() throws IOException {
+        if (launcher.isPresent()) {
+            return "launcher";
+        }
         return compiled.isPresent() ? "native" : "jdk" + javaVersion();
     }
 
     public Program withJava(Path other) {
-        return new Program(home, Optional.empty(), other, Optional.empty(), replaced);
+        return new Program(home, Optional.empty(), Optional.empty(), other, Optional.empty(), replaced);
     }
 
     /**
@@ -146,6 +163,7 @@ public record Program(
     public Program with(Path classes) {
         return new Program(
                 home,
+                Optional.empty(),
                 Optional.empty(),
                 java,
                 Optional.empty(),
@@ -177,7 +195,7 @@ public record Program(
                     Files.writeString(madeFrom, files);
                 }
             }
-            return new Program(home, Optional.empty(), java, Optional.of(archive), replaced);
+            return new Program(home, Optional.empty(), Optional.empty(), java, Optional.of(archive), replaced);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } catch (InterruptedException e) {
@@ -318,6 +336,10 @@ public record Program(
     }
 
     private List<String> command(List<String> heap, List<String> arguments) throws IOException {
+        if (launcher.isPresent()) {
+            return Stream.concat(Stream.of(launcher.get().toString()), arguments.stream())
+                    .toList();
+        }
         if (compiled.isPresent()) {
             return Stream.concat(
                             Stream.of(
