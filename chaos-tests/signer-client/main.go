@@ -128,9 +128,12 @@ func (l *load) run(heights int64, interval time.Duration) (latencies []time.Dura
 
 func (l *load) propose(height int64, block types.BlockID) error {
 	proposal := types.NewProposal(height, 0, -1, block).ToProto()
-	if err := l.signer.SignProposal(*chainID, proposal); err != nil {
+	answer := *proposal
+	if err := l.signer.SignProposal(*chainID, &answer); err != nil {
 		return err
 	}
+	// A node takes only these fields from the answer, and Horcrux returns no others.
+	proposal.Timestamp, proposal.Signature = answer.Timestamp, answer.Signature
 	return l.verify(types.ProposalSignBytes(*chainID, proposal), proposal.Signature)
 }
 
@@ -138,11 +141,13 @@ func (l *load) vote(kind cmtproto.SignedMsgType, height int64, block types.Block
 	asked := &cmtproto.Vote{
 		Type: kind, Height: height, BlockID: block.ToProto(), Timestamp: time.Now().UTC(), ValidatorAddress: l.key.Address(),
 	}
+	answer := *asked
 	began := time.Now()
-	if err := l.signer.SignVote(*chainID, asked); err != nil {
+	if err := l.signer.SignVote(*chainID, &answer); err != nil {
 		return nil, 0, err
 	}
 	took := time.Since(began)
+	asked.Timestamp, asked.Signature = answer.Timestamp, answer.Signature
 	return asked, took, l.verify(types.VoteSignBytes(*chainID, asked), asked.Signature)
 }
 
