@@ -60,7 +60,7 @@ jobs:
         if: matrix.shard == 'kubernetes'
         run: |
           "$CONDA/bin/conda" create -qy -p "$RUNNER_TEMP/kubernetes" --override-channels -c conda-forge \
-            etcd kubernetes-server=1.34 kubernetes-client=1.34 kubernetes-helm=4
+            etcd coredns kubernetes-server=1.34 kubernetes-node=1.34 kubernetes-client=1.34 kubernetes-helm=4
           echo "$RUNNER_TEMP/kubernetes/bin" >>"$GITHUB_PATH"
           curl -fsSL --fail-early --create-dirs --output-dir "$RUNNER_TEMP/schemas" --remote-name-all \
             https://raw.githubusercontent.com/strangelove-ventures/cosmos-operator/HEAD/config/crd/bases/cosmos.strange.love_cosmosfullnodes.yaml \

@@ -1,22 +1,50 @@
-# Sourced by chaos-tests/suites/kubernetes: a real control plane, and what stands in for the kubelet.
+# Sourced by chaos-tests/suites/kubernetes: starts a cluster of three kubelets, and has the commands that the parts share.
 # shellcheck shell=bash disable=SC2016,SC2154 # jq has variables of its own; the suite sets the others
 
-address=10
+# ---- the container runtime and the images ----
 
-# ---- the control plane, with four nodes in three zones and local volumes ----
+# Debian 12's containerd can run without cgroup controllers. It is only unpacked, so the machine's own engine stays as it is.
+runtime=$cache/kubernetes-runtime
+fetch_runtime() {
+  [ ! -d "$runtime" ] || return 0
+  "$root/deploy/build/image/sources" |
+    mmdebstrap --quiet --variant=extract --include=containerd,runc,containernetworking-plugins bookworm "$place/debian" - &&
+    mkdir -p "$cache" "$place/runtime" &&
+    mv "$place"/debian/usr/{bin/containerd*,bin/ctr,sbin/runc,lib/cni} "$place/runtime" && mv "$place/runtime" "$runtime"
+}
 
-control_plane() {
-  local node one
+# Our image under several tags, and its Debian layer alone: as the pause image, and as a release that cannot start.
+make_images() (
+  cd "$place" && mkdir -p release/{bin,native,program} images || exit
+  if [ -z "${RAFTKMS_IMAGE:-}" ]; then
+    cp "$root"/deploy/build/dist/{raftkms,run} release/bin && cp "$program" release/program/raftkms &&
+      touch release/{LICENSE,THIRD-PARTY.txt,sbom.cdx.json} &&
+      SOURCE_DATE_EPOCH=$(date +%s) "$root/deploy/build/image/archive" release 0.1.0 image.tar || exit
+  fi
+  tar -C images -xf "${RAFTKMS_IMAGE:-image.tar}" && cd images &&
+    jq '.rootfs.diff_ids |= .[:1] | .config = {Entrypoint: ["/bin/sleep", "infinity"]}' "$(jq -r '.[0].Config' manifest.json)" >pause.json &&
+    jq '.[0] | [.RepoTags = [("", "registry.example.com/") + "raftkms:" + ("0.1.0", "second", "third")],
+      {Config: "pause.json", RepoTags: ["pause:0", "raftkms:broken"], Layers: .Layers[:1]}]' manifest.json >tagged.json &&
+    mv tagged.json manifest.json && tar -cf ../images.tar blobs pause.json manifest.json
+)
+
+# ---- the cluster: three hosts in three zones, with local volumes ----
+
+start_cluster() {
+  local token number disk
+  ip link set lo up
+  ip link add switch address 02:00:00:00:00:01 up type bridge
+  ip addr add 10.0.0.1/24 dev switch
   openssl genrsa -out accounts.key 2048 2>/dev/null
   token=$(openssl rand -hex 16)
   echo "$token,admin,1,system:masters" >tokens
   etcd --data-dir etcd --unsafe-no-fsync >etcd.log 2>&1 &
   kube-apiserver --etcd-servers http://127.0.0.1:2379 --cert-dir certificates --token-auth-file tokens --authorization-mode RBAC \
-    --advertise-address 10.0.0.1 --bind-address 127.0.0.1 --service-cluster-ip-range 10.96.0.0/24 --service-account-issuer trial \
+    --advertise-address 10.0.0.1 --service-cluster-ip-range 10.96.0.0/24 --service-account-issuer trial \
     --service-account-key-file accounts.key --service-account-signing-key-file accounts.key \
-    --disable-admission-plugins TaintNodesByCondition >api.log 2>&1 &
+    --kubelet-preferred-address-types InternalIP --disable-admission-plugins TaintNodesByCondition >api.log 2>&1 &
   {
-    kubectl config set-cluster trial --server https://127.0.0.1:6443 --certificate-authority certificates/apiserver.crt
+    kubectl config set-cluster trial --server https://10.0.0.1:6443 --certificate-authority certificates/apiserver.crt
     kubectl config set-credentials admin --token "$token"
     kubectl config set-context trial --cluster trial --user admin --namespace raftkms
     kubectl config use-context trial
@@ -26,213 +54,68 @@ control_plane() {
     --controllers statefulset,disruption,serviceaccount,persistentvolume-binder,pvc-protection,endpointslice,namespace,garbagecollector \
     >controllers.log 2>&1 &
   kube-scheduler --kubeconfig "$KUBECONFIG" --leader-elect=false --secure-port 0 >scheduler.log 2>&1 &
-  {
-    echo '{apiVersion: storage.k8s.io/v1, kind: StorageClass, provisioner: kubernetes.io/no-provisioner, volumeBindingMode: WaitForFirstConsumer,
-      metadata: {name: local, annotations: {storageclass.kubernetes.io/is-default-class: "true"}}}'
-    for node in x-1 x-2 y-1 z-1; do
+  printf '.:53 {\n bind 10.0.0.1\n kubernetes cluster.local {\n  kubeconfig %s trial\n }\n}\n' "$KUBECONFIG" >Corefile
+  coredns >dns.log 2>&1 &
+  kubectl create -f - >/dev/null <<<'---
+{apiVersion: storage.k8s.io/v1, kind: StorageClass, provisioner: kubernetes.io/no-provisioner, volumeBindingMode: WaitForFirstConsumer,
+  metadata: {name: local, annotations: {storageclass.kubernetes.io/is-default-class: "true"}}}'
+  for number in 1 2 3; do
+    mkdir -p "$cgroup/${work##*/}$number" "host$number/disks/$number"-{1..5}
+    (echo 0 >"$cgroup/${work##*/}$number/cgroup.procs" && cd "host$number" &&
+      exec unshare --net --mount --uts --ipc --cgroup "$root/chaos-tests/kubernetes/host" "$number" "$runtime" "$place/images.tar") >"host$number.log" 2>&1 &
+    await 30 has_own_network $!
+    ip link add "host$number" master switch up type veth peer name eth0 netns $!
+    ip route add "10.244.$number.0/24" via "10.0.0.1$number"
+    for disk in "$work/host$number"/disks/*; do
       echo "---
-{apiVersion: v1, kind: Node, metadata: {name: $node, labels: {kubernetes.io/hostname: $node, topology.kubernetes.io/zone: zone-${node%-*}}},
-  status: {capacity: {cpu: 8, memory: 16Gi, pods: 20}}}"
-      for one in 1 2 3 4; do
-        echo "---
-{apiVersion: v1, kind: PersistentVolume, metadata: {name: $node-$one}, spec: {storageClassName: local, capacity: {storage: 10Gi},
-  accessModes: [ReadWriteOncePod], local: {path: /disk/$one},
-  nodeAffinity: {required: {nodeSelectorTerms: [{matchExpressions: [{key: kubernetes.io/hostname, operator: In, values: [$node]}]}]}}}}"
-      done
-    done
-  } | sed '1i ---' | kubectl create -f - >/dev/null
-}
-
-# ---- in place of the kubelet ----
-
-# Runs a command with the mounts, the user, the directory and the network of a container; POD CONTAINER COMMAND...
-cat >container <<'END'
-#!/usr/bin/env bash
-set -euo pipefail
-[ "$$" -eq 1 ] || exec nsenter -t "$(cat "$work/pods/$1/network")" -n unshare --mount --pid --fork --kill-child "$0" "$@"
-pod=$work/pods/$1 image=$work/pods/$1/image-$2
-spec() { jq -r --arg name "$2" '.spec as $pod | ($pod.containers + $pod.initContainers)[] | select(.name == $name) | '"$1" "$pod/json"; }
-mkdir -p "$image"
-mount -t tmpfs -o mode=755 tmpfs "$image"
-cp -a "$work"/image/{bin,sbin,lib,lib64} "$image"
-mkdir "$image"/{usr,dev,proc,etc,opt}
-mount --bind -o ro "$work/image/etc" "$image/etc"
-mount --bind -o ro "$work/image/opt" "$image/opt"
-mount --bind -o ro /usr "$image/usr"
-mount --bind /dev "$image/dev"
-mount -t tmpfs -o noexec tmpfs "$image/dev/shm"
-mount -t proc proc "$image/proc"
-while read -r volume place mode part; do
-  source=$pod/$volume${part:+/${part//'$(POD)'/$1}}
-  [ -e "$source" ] || mkdir "$source"
-  if [ -d "$source" ]; then mkdir -p "$image$place"; else install -D /dev/null "$image$place"; fi
-  mount --bind -o "$mode" "$source" "$image$place"
-done < <(spec '.volumeMounts[]? | "\(.name) \(.mountPath) \(if .readOnly then "ro" else "rw" end) \(.subPathExpr // "")"' "$2")
-mount -o remount,bind,ro "$image"
-user=$(spec '(.securityContext.runAsUser // $pod.securityContext.runAsUser)' "$2")
-secrets=()
-while read -r name secret key; do
-  secrets+=("$name=$(jq -r --arg secret "$secret" --arg key "$key" '.items[] | select(.metadata.name == $secret).data[$key] | @base64d' "$pod/secrets.json")")
-done < <(spec '.env[]? | .name as $name | .valueFrom.secretKeyRef // empty | "\($name) \(.name) \(.key)"' "$2")
-exec chroot --userspec "$user:$user" "$image" env -i -C "$(spec '.workingDir // "/"' "$2")" PATH=/opt/raftkms/bin:/usr/bin LC_ALL=C.UTF-8 \
-  $(spec '.env[]? | select(.valueFrom.fieldRef.fieldPath == "metadata.name") | .name + "='"$1"'"' "$2") "${secrets[@]}" "${@:3}"
-END
-# kubectl for first-start and update: exec goes to the above, all else to the API server.
-mkdir bin
-cat >bin/kubectl <<END
-#!/usr/bin/env bash
-[ "\$3" = exec ] || exec $(command -v kubectl) "\$@"
-[ "\${10}" != "\${FAIL_AT:-never}" ] || { echo "connection lost" >&2; exit 1; }
-exec $work/container "\$4" "\$6" "\${@:8}"
-END
-chmod +x container bin/kubectl
-first_start() { PATH=$work/bin:$PATH "$manifests/first-start" "$@"; }
-update() { PATH=$work/bin:$PATH "$manifests/update" "$@"; }
-
-image() {
-  local one
-  mkdir -p image/{etc,opt/raftkms/{bin,native,program}}
-  for one in bin sbin lib lib64; do ln -s "usr/$one" "image/$one"; done
-  cp "$root"/deploy/build/dist/{raftkms,run} image/opt/raftkms/bin/
-  cp "$program" image/opt/raftkms/program/raftkms
-  echo 'raftkms:x:26670:26670::/var/lib/raftkms:/usr/sbin/nologin' >image/etc/passwd
-  echo 'hosts: files' >image/etc/nsswitch.conf
-  echo '127.0.0.1 localhost' >image/etc/hosts
-}
-
-# Runs the command that the pod has under this path of a container, such as .command or .readinessProbe.exec.command.
-run() { # POD CONTAINER PATH
-  local command
-  mapfile -d '' command < <(jq -j --arg name "$2" '(.spec.containers + .spec.initContainers)[] | select(.name == $name) | '"$3"'[] | . + "\u0000"' "pods/$1/json")
-  ./container "$1" "$2" "${command[@]}"
-}
-
-scheduled() { kubectl get pod "$1" -o json >pod.json && jq -e '.spec.nodeName and (.metadata.deletionTimestamp | not)' pod.json; }
-report() { kubectl patch pod "$1" --subresource status --type merge -p "{\"status\": $2}" >/dev/null; }
-# With a time long ago, so that minReadySeconds has passed.
-report_ready() { # POD True|False
-  report "$1" '{"phase": "Running", "conditions": [{"type": "Ready", "status": "'"$2"'", "lastTransitionTime": "2020-01-01T00:00:00Z"}]}'
-}
-
-# Gives a pod its volumes and a new address.
-admit() { # POD
-  local pod=pods/$1 volume kind source key
-  eventually scheduled "$1"
-  mkdir -p "$pod"
-  mv pod.json "$pod/json"
-  kubectl get secrets -o json >"$pod/secrets.json"
-  while read -r volume kind source; do
-    case $kind in
-      persistentVolumeClaim)
-        source=$work/disks/$(kubectl get pvc "$source" -o 'jsonpath={.spec.volumeName}')
-        install -d -g 26670 -m 2770 "$source"
-        # As a driver does that applies fsGroup at every mount.
-        chmod -R g+rw "$source"
-        ln -s "$source" "$pod/$volume"
-        ;;
-      emptyDir) install -d -m 777 "$pod/$volume" ;;
-      secret | configMap)
-        mkdir "$pod/$volume"
-        kubectl get "$kind" "$source" --ignore-not-found -o json >source.json
-        for key in $(jq -r '.data | keys[]' source.json); do
-          jq -j --arg key "$key" '.data[$key]' source.json | if [ "$kind" = secret ]; then base64 -d; else cat; fi >"$pod/$volume/$key"
-        done
-        ;;
-    esac
-  done < <(jq -r '.spec.volumes[]? | (keys - ["name"])[0] as $kind | "\(.name) \($kind) \(.[$kind] | .claimName // .secretName // .name)"' "$pod/json")
-  address=$((address + 1))
-  unshare --net sleep infinity &
-  echo $! >"$pod/network"
-  eventually prints '^sleep' cat "/proc/$!/comm"
-  ip link add "pod$address" type veth peer name eth0 netns $!
-  ip link set "pod$address" master switch up
-  nsenter -t $! -n sh -c "ip link set lo up && ip addr add 10.0.0.$address/24 dev eth0 && ip link set eth0 up"
-  { grep -v " $1\." image/etc/hosts && jq -r --arg ip "10.0.0.$address" \
-    '"\($ip) \(.spec.hostname).\(.spec.subdomain).\(.metadata.namespace).svc"' "$pod/json"; } >hosts
-  mv hosts image/etc/hosts
-  report "$1" "{\"phase\": \"Pending\", \"podIP\": \"10.0.0.$address\", \"podIPs\": [{\"ip\": \"10.0.0.$address\"}]}"
-}
-
-# A member's pod: its init container, then the member.
-start() { # POD
-  admit "$1"
-  {
-    run "$1" home .command
-    report "$1" '{"phase": "Running", "initContainerStatuses": [{"name": "home", "state": {"terminated": {"exitCode": 0}}}]}'
-    code=0
-    run "$1" member .command || code=$?
-    echo "$code" >"pods/$1/ended"
-  } >"pods/$1/log" 2>&1 &
-  echo $! >"pods/$1/job"
-}
-
-# Process 1 of the container that the pod runs now.
-first_process() {
-  local pid
-  pid=$(cat "pods/$1/job")
-  until grep -Eq '^NSpid:.*\s1$' "/proc/$pid/status"; do pid=$(cut -d ' ' -f 1 "/proc/$pid/task/$pid/children") || return; done
-  echo "$pid"
-}
-
-end() { # POD SIGNAL
-  kill "-$2" "$(first_process "$1")"
-  eventually test ! -e "/proc/$(cat "pods/$1/job")"
-}
-
-# Deletes a pod whose container has ended, and lets the StatefulSet make the next one.
-forget() { # POD
-  kill "$(cat "pods/$1/network")"
-  mv "pods/$1" "$(mktemp -d pods/old.XXXXXX)"
-  kubectl delete pod "$1" --force >/dev/null 2>&1
-}
-
-hook() { run "$1" member .lifecycle.preStop.exec.command; }
-probe() { run "$1" member ".$2Probe.exec.command"; }
-becomes_ready() {
-  local pod
-  for pod; do
-    eventually probe "$pod" readiness || { tail "pods/$pod/log" && return 1; }
-    report_ready "$pod" True
+{apiVersion: v1, kind: PersistentVolume, metadata: {name: disk-${disk##*/}}, spec: {storageClassName: local, capacity: {storage: 10Gi},
+  accessModes: [ReadWriteOncePod], local: {path: $disk},
+  nodeAffinity: {required: {nodeSelectorTerms: [{matchExpressions: [{key: kubernetes.io/hostname, operator: In, values: [host$number]}]}]}}}}"
+    done | kubectl create -f - >/dev/null
   done
+  eventually kubectl wait --for condition=Ready node host{1,2,3} || { tail host?.log && return 1; }
 }
-member() { ./container "$1" member raftkms "${@:2}"; }
-waits() { eventually grep -q 'has no home' "pods/$1/log" && [ ! -e "pods/$1/home/home" ]; }
+
+# ---- pods ----
+
+inside() { kubectl exec -i "$1" -c "$2" -- "${@:3}"; } # POD CONTAINER COMMAND...
+member() { inside "$1" member raftkms "${@:2}"; }
+script() { inside "$1" member sh /scripts/member.sh "$2"; }
+first_start() { "$manifests/first-start" "$@"; }
+update() { "$manifests/update" "$@"; }
+
+has() { kubectl get pod "$1" -o json | jq -e "$2" >/dev/null || { kubectl get pods -o wide && return 1; }; } # POD FILTER
+logged() { kubectl logs "$1" -c "${3:-member}" >log && grep -- "$2" log; }                                 # POD TEXT [CONTAINER]
+runs() { eventually has "$1" '.status.containerStatuses[0].state.running'; }
+# The startup probe has passed, and the kubelet has never restarted the container.
+is_alive() { eventually has "$1" '.status.containerStatuses[0] | .started and .restartCount == 0'; }
+is_ready() { has "$1" '.status.containerStatuses[0].ready'; }
+becomes_ready() { for pod; do eventually is_ready "$pod" || { kubectl logs --tail 20 "$pod" && return 1; }; done; }
+settles() { eventually prints "^${#all[@]}\$" kubectl get statefulset raftkms -o 'jsonpath={.status.availableReplicas}'; }
+waits() { for pod; do eventually logged "$pod" 'has no home' home && inside "$pod" home test ! -e /var/lib/raftkms/home || return; done; }
+none_is_stopping() { kubectl get pods -o json | jq -e 'all(.items[]; .metadata.deletionTimestamp | not)'; }
 leader() { member raftkms-0 cluster status | awk '$2 == "leader" { sub(/\..*/, "", $3); print $3 }' | grep .; }
 evict() { kubectl create --raw "/api/v1/namespaces/raftkms/pods/$1/eviction" -f - <<<"{\"apiVersion\": \"policy/v1\", \"kind\": \"Eviction\", \"metadata\": {\"name\": \"$1\"}}"; }
-lose_volume() { # POD
-  end "$1" KILL
-  kubectl delete pvc "home-$1" --wait=false >/dev/null
-  forget "$1"
-  # The first new pod may have been made while the old claim was still there.
-  eventually scheduled "$1" || kubectl delete pod "$1"
-}
-zones() { kubectl get pods -l app.kubernetes.io/name=raftkms -o json | jq -r '[.items[].spec.nodeName[:1]] | sort | join(" ")'; }
-endpoints() { kubectl get endpointslices -o json | jq '[.items[].endpoints[]? | select(.conditions.ready)] | length'; }
+volume() { kubectl get pv "$(kubectl get pvc "home-$1" -o 'jsonpath={.spec.volumeName}')" -o 'jsonpath={.spec.local.path}'; }
+lose_volume() { kubectl delete pvc "home-$1" --wait=false >/dev/null && kubectl delete pod "$1" >/dev/null; }
 
-stopping() { kubectl get pods -o json | jq -r '.items[].metadata | select(.deletionTimestamp) | .name'; }
-none_is_stopping() { stopping >stopped && ! grep . stopped; }
-# As with a kubelet, a failed hook does not keep the container.
-stop() { # POD
-  hook "$1" >"pods/$1/hook.log" 2>&1 || true
-  end "$1" TERM
-}
-restart() { stop "$1" && forget "$1" && start "$1"; }
+# Fails if the pod needs its whole grace period. Without the setgid bit, the kubelet applies fsGroup again, as some drivers always do.
+restart() { chmod g-s "$(volume "$1")" && kubectl delete pod "$1" --timeout 40s >/dev/null && runs "$1"; }
 
-# Runs `update`, and restarts the pods that it evicts. Fails if two stop at once. The file "evicted" gets their order.
+# A finalizer keeps a pod that has stopped, so that the StatefulSet does not make the next one.
+hold() { kubectl patch pod "$1" -p '{"metadata": {"finalizers": ["raftkms.io/trial"]}}' >/dev/null; }
+stops() { eventually has "$1" '.status.containerStatuses[0].state.terminated.exitCode | . == 0 or . == 143'; }
+release() { kubectl patch pod "$1" --type merge -p '{"metadata": {"finalizers": null}}' >/dev/null && runs "$1"; }
+
+# Runs `update`. Fails if a pod stops before the previous one is ready again. The file "evicted" gets their order.
 update_all() { # ARGUMENT...
-  local job pod
-  : >evicted
-  update "$@" &
-  job=$!
-  while kill -0 "$job" 2>/dev/null; do
-    for pod in $(stopping); do
-      echo "$pod" >>evicted
-      [ "$(stopping)" = "$pod" ] && restart "$pod" && eventually probe "$pod" readiness && none_is_stopping || return
-      report_ready "$pod" True
-    done
-    sleep 1
-  done
-  wait "$job"
+  local code=0
+  kubectl get pods -l app.kubernetes.io/name=raftkms --watch --no-headers \
+    -o 'custom-columns=:.metadata.name,:.metadata.deletionTimestamp,:.status.containerStatuses[0].ready' >watched &
+  eventually test -s watched && update "$@" || code=$?
+  kill $!
+  awk '$2 != "<none>" && $1 != down { if (down) exit 1; print down = $1 } $1 == down && $2 $3 == "<none>true" { down = "" }' watched >evicted &&
+    return "$code"
 }
 update_refuses() { eventually refuses "$1" update --wait 0 "${@:2}" && none_is_stopping; } # TEXT ARGUMENT...
 
@@ -273,7 +156,7 @@ make_authority() { # MEMBERS OPTION...
 
 # Invites a member into a waiting pod, and adds its host fingerprint to the file "receivers".
 invite() { # POD MEMBER
-  "$program" cluster invite "$2" --ca mycluster/ca | ./container "$1" home sh /scripts/member.sh join >joined &&
+  "$program" cluster invite "$2" --ca mycluster/ca | inside "$1" home sh /scripts/member.sh join >joined &&
     grep -oP '^Host fingerprint of .*: \K.*' joined | sed 's/^/--to=/' >>receivers
 }
 
@@ -283,7 +166,7 @@ admit_relay() {
   read -r -a words < <(member raftkms-0 cluster relay invite node --json | jq -r .command) &&
     member raftkms-0 "${words[@]:1}" --out /tmp/relay --json >relay.json &&
     eventually member raftkms-0 cluster relay admit node --fingerprint "$(jq -r .fingerprint relay.json)" &&
-    ./container raftkms-0 member sh -c 'tar -C /tmp/relay -c . && rm -r /tmp/relay' >relay.tar &&
+    inside raftkms-0 member sh -c 'tar -C /tmp/relay -c . && rm -r /tmp/relay' >relay.tar &&
     base64 <relay.tar >relay.tar.base64 &&
     kubectl create secret generic raftkms-relay --from-file relay.tar --from-file relay.tar.base64
 }
@@ -291,30 +174,25 @@ admit_relay() {
 # The simulated node has no RPC.
 add_chain() { member raftkms-0 chain add trial-1 --relay node:26658 --no-relay-rpc --yes --key - "$@" <key; }
 
-take_over() { member raftkms-0 chain take-over trial-1 --state /tmp/state.json "$@"; }
-
-# Starts the pod's relay, and a simulated node beside it.
-start_node() { # POD ADDRESS FIRST-HEIGHT
-  start_relay "$1"
-  start_load "$@"
+take_over() {
+  inside raftkms-0 member sh -c 'cat >/tmp/state.json' <<<'{"height": "5", "round": 0, "step": 3}' &&
+    member raftkms-0 chain take-over trial-1 --state /tmp/state.json "$@"
 }
 
-start_relay() { # POD
-  admit "$1"
-  run "$1" raftkms-relay .command >"pods/$1/log" 2>&1 &
-}
-
+# Starts a simulated node beside the pod's relay.
 start_load() { # POD ADDRESS FIRST-HEIGHT
-  rm -f load.json
-  nsenter -t "$(cat "pods/$1/network")" -n "$program" bench --listen "$2" --chain-id trial-1 --rate 3 --heights 100000 \
-    --first-height "$3" --json load.json >load.log 2>&1 &
+  node=$1
+  eventually inside "$node" raftkms-relay true
+  inside "$node" raftkms-relay sh -c 'echo $$ >/dev/shm/load && exec raftkms bench "$@"' - --listen "$2" --chain-id trial-1 --rate 3 \
+    --heights 100000 --first-height "$3" --json /dev/shm/load.json >load.log 2>&1 &
   load=$!
 }
 
 # Stops the node. After an import, the three requests of each of the first two heights are refused.
 lost_no_vote() {
-  kill "$load"
+  inside "$node" raftkms-relay sh -c 'kill "$(cat /dev/shm/load)"' || return
   wait "$load" || true
+  inside "$node" raftkms-relay cat /dev/shm/load.json >load.json
   tail -n 2 load.log
   jq -e '.signed > 0 and .refused <= 6 and .invalid + .lost == 0' load.json
 }

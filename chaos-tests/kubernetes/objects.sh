@@ -1,7 +1,6 @@
-# Sourced by chaos-tests/suites/kubernetes: what applying, pruning and deleting do to the objects, and what the chart renders. No member runs.
+# Sourced by chaos-tests/suites/kubernetes: what applying, pruning and deleting do to the objects, and what the chart renders.
 # shellcheck shell=bash disable=SC2016,SC2154 # jq has variables of its own; the suite sets the others
 
-all=(raftkms-0 raftkms-1 raftkms-2)
 has_volumes() { kubectl get pvc -o json | jq -e '[.items[] | select(.metadata.deletionTimestamp | not)] | length == 3'; }
 intact() { prints Active kubectl get namespace raftkms && has_volumes; }
 processed() { kubectl get statefulset raftkms -o json | jq -e '.metadata.generation == .status.observedGeneration'; }
@@ -10,12 +9,14 @@ guarded() { refuses "destroys the volumes" kubectl delete namespace raftkms --dr
 # ---- on top of the released manifests ----
 
 git -C "$root" archive --prefix released/ 1ccd64fe:deploy/kubernetes | tar -x
+# The released script would wait for a key. The extra line makes the pods outdated when the current manifests are applied.
+{ cat "$manifests/member.sh" && echo; } >released/member.sh
+make_homes 3
 kubectl apply -k released >/dev/null
-for pod in "${all[@]}"; do
-  eventually scheduled "$pod"
-  report_ready "$pod" True
-done
-report_ready raftkms-0 False
+eventually released/first-start "${all[@]}"
+check "members run with the released manifests" becomes_ready "${all[@]}"
+lose_volume raftkms-0
+waits raftkms-0 >/dev/null
 check "update refuses a StatefulSet that rolls by itself" update_refuses "Apply the manifests"
 check "and wrong arguments" refuses Usage update --wait soon
 check "the manifests apply on the server's side, on top of the released ones" kubectl apply --server-side --force-conflicts --dry-run=server -k "$manifests"
@@ -23,7 +24,8 @@ kubectl patch statefulset raftkms -p '{"spec": {"updateStrategy": {"rollingUpdat
 check "and with kubectl apply -k, even with a partition set" kubectl apply --warnings-as-errors -k "$manifests"
 eventually processed
 check "which stops no second member while one is down" none_is_stopping
-report_ready raftkms-1 False
+lose_volume raftkms-1
+waits raftkms-1 >/dev/null
 check "with two members down, update evicts none" update_refuses "raftkms-1 is not ready"
 
 check "the namespace cannot be deleted" eventually guarded
@@ -114,19 +116,18 @@ fi
 
 # ---- deleting ----
 
-all_stop() { eventually prints '^3$' count_stopping && kubectl delete pods --all --force; }
-count_stopping() { stopping | wc -l; }
+all_stop() { eventually prints '^\[\]$' kubectl get pods -o 'jsonpath={.items}'; }
 check "kubectl delete -k" kubectl delete -k "$manifests"
 check "stops the pods" all_stop
 check "and keeps the namespace and the volumes" intact
 check "Helm installs on those volumes" helm install raftkms "$chart"
-for pod in "${all[@]}"; do eventually scheduled "$pod"; done
+check "and the remaining member starts from its home" is_alive raftkms-2
 check "helm uninstall" helm uninstall raftkms
 check "stops the pods" all_stop
 check "and keeps the volumes, too" intact
 
 kubectl apply -k "$manifests" >/dev/null
-for pod in "${all[@]}"; do eventually scheduled "$pod"; done
+runs raftkms-2
 check "a new installation is guarded again" eventually guarded
 kubectl annotate namespace raftkms raftkms-may-delete=true >/dev/null
 check "until the annotation allows the deletion" kubectl delete namespace raftkms --dry-run=server

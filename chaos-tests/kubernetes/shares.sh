@@ -2,15 +2,16 @@
 # shellcheck shell=bash disable=SC2016,SC2154 # jq has variables of its own; the suite sets the others
 
 make_authority 4 --allow-even
-check "Helm installs four members" helm install raftkms "$chart" --set replicas=4
-for pod in "${all[@]}"; do start "$pod"; done
+kubectl apply -f "$manifests/keep-volumes.yaml" >/dev/null
+check "Helm installs four members, as its values describe" helm install raftkms "$chart" -n raftkms \
+  --set image.repository=registry.example.com/raftkms --set storage.className=local --set replicas=4
+check "their pods wait" waits "${all[@]}"
 for number in "${!all[@]}"; do check "${all[number]} joins" invite "${all[number]}" "${names[number]}"; done
-check "a second invitation changes nothing" refuses "has a home already" invite raftkms-0 a
 mapfile -t receivers <receivers
-becomes_ready "${all[@]}"
+check "all are ready" becomes_ready "${all[@]}"
+check "a second invitation changes nothing" refuses "has a home already" inside raftkms-0 member env POD=raftkms-0 sh /scripts/member.sh join
 check "a relay is admitted" admit_relay
 check "the key is split" add_chain --threshold 3 "${receivers[@]:1}"
-./container raftkms-0 member sh -c 'cat >/tmp/state.json' <<<'{"height": "5", "round": 0, "step": 3}'
 
 # The operators do not run here. This makes a pod from the fields that each of them copies into its pod.
 fields() { { echo 'apiVersion: trial/v1' && echo 'kind: Node' && cat "$manifests/relay-$1.yaml"; } | as_json | jq -r "$2"; } # OPERATOR FILTER
@@ -23,7 +24,6 @@ set_image() { helm upgrade raftkms "$chart" --reuse-values --set "image.tag=$1";
 
 check "cosmos-operator: the node stays the first container" prints '^node$' fields cosmos-operator '.spec.podTemplate.containers[0].name'
 check "the relay's container is valid" make_pod cosmos-operator '.spec.podTemplate | {metadata, spec: {containers: .containers[1:], volumes}}'
-start_relay cosmos-operator
 check "the chain is taken over" eventually take_over --old-signer-stopped --no-wait
 start_load cosmos-operator "$(fields cosmos-operator '.spec.chain.config.overrides | split("\"")[1]')" 6
 check "and the node signs through it" eventually signs_above 10
@@ -31,29 +31,40 @@ check "helm upgrade names the next command" prints deploy/kubernetes/update set_
 check "update restarts one holder at a time" update_all
 check "all four" prints '^4$' grep -c . evicted
 check "no vote was lost" lost_no_vote
+kubectl delete pod cosmos-operator >/dev/null
 
 check "cosmopilot: the relay's container is valid" make_pod cosmopilot \
   '{metadata, spec: {containers: [.spec.config.sidecars[] | {name, image, command, env, resources, securityContext}]}}'
-start_node cosmopilot "$(fields cosmopilot '.spec.config.override["config.toml"].priv_validator_laddr')" 20000
+start_load cosmopilot "$(fields cosmopilot '.spec.config.override["config.toml"].priv_validator_laddr')" 20000
 check "and the node signs through it" eventually signs_above 20005
 
-share=$(echo pods/raftkms-3/home/home/pushed-keys/*.share)
+share=$(echo "$(volume raftkms-3)"/home/pushed-keys/*.share)
 cp "$share" old.share
 check "the shares are refreshed" member raftkms-0 cluster shares refresh
 check "a third image is set" set_image third
-stop raftkms-3
+hold raftkms-3
+kubectl delete pod raftkms-3 --wait=false >/dev/null
+stops raftkms-3
 cat old.share >"$share"
-forget raftkms-3
-start raftkms-3
-check "a member with an old share is not ready" eventually refuses "member d cannot sign" probe raftkms-3 readiness
+release raftkms-3
+check "a member with an old share is not ready" eventually prints 'Readiness probe failed.*member d cannot sign' kubectl events --for pod/raftkms-3
 check "so no other holder can be evicted" refuses "disruption budget" evict raftkms-0
-report_ready raftkms-3 True
+
+# Changes the pods' script. The annotation makes the kubelet update the file at once.
+edit_script() { # SED-SCRIPT
+  sed "$1" "$manifests/member.sh" >member.sh
+  kubectl patch "$(kubectl get configmap -o name | grep scripts)" -p "$(jq -Rs '{data: {"member.sh": .}}' member.sh)" >/dev/null
+  kubectl annotate pod raftkms-3 --overwrite "edited=$SECONDS" >/dev/null
+  eventually has_script
+}
+has_script() { inside raftkms-3 member cmp /scripts/member.sh - <member.sh; }
+# Only the kubelet's probe has no parent in the container.
+edit_script '2i [ "$1 $PPID" != "ready 0" ] || exit 0'
 check "update waits for it, even if Kubernetes takes it for ready" update_refuses "member d cannot sign"
 # The script of an older release does not notice such a share.
-cp pods/raftkms-3/scripts/member.sh member.sh
-sed -i '/WARNING: member/d' pods/raftkms-3/scripts/member.sh
+edit_script '/WARNING: member/d'
 check "and even if its probe passes, also with --allow-outage" update_refuses "needs 3 matching shares" --allow-outage
-mv member.sh pods/raftkms-3/scripts/member.sh
+edit_script ''
 for pod in "${all[@]:0:3}"; do check "$pod consents to the repair" member "$pod" cluster shares repair d "${receivers[3]}"; done
 check "then the update finishes" update_all
 check "no vote was lost" lost_no_vote
