@@ -170,6 +170,13 @@ public final class ProcessCluster implements Cluster {
         }
     }
 
+    /** Lets members warm up, as they do by default, from their next start on. */
+    public void warmUp() throws IOException {
+        for (Member member : members) {
+            MemberPorts.replace(member.configuration(), "warm_up = false\n", "");
+        }
+    }
+
     /** Gives members the time limits of another profile, from their next start on. */
     public void distance(String profile) throws IOException {
         for (Member member : members) {
@@ -337,6 +344,19 @@ public final class ProcessCluster implements Cluster {
                 .filter(Member::isAlive)
                 .collect(Collectors.toMap(
                         Member::name, member -> member.process().pid()));
+    }
+
+    /** The largest VmRSS of the running members. */
+    public long largestMegabytes() throws IOException {
+        long kilobytes = 0;
+        for (long process : processes().values()) {
+            for (String line : Files.readAllLines(Path.of("/proc/" + process + "/status"))) {
+                if (line.startsWith("VmRSS:")) {
+                    kilobytes = Math.max(kilobytes, Long.parseLong(line.replaceAll("\\D", "")));
+                }
+            }
+        }
+        return kilobytes / 1024;
     }
 
     @Override

@@ -15,6 +15,7 @@ import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -63,18 +64,30 @@ final class ChainsLoad implements AutoCloseable {
     }
 
     /**
+     * The times of one load.
+     *
+     * @param prevotes in ascending order
+     * @param longest of any signature
+     */
+    record Times(List<Duration> prevotes, Duration longest) {
+        Duration prevote(double quantile) {
+            return prevotes.get((int) (quantile * prevotes.size()));
+        }
+    }
+
+    /**
      * Signs at {@link #RATE}, and returns the median time of a prevote.
      *
      * @param goOn gets the number of heights that are done
      */
     Duration signWhile(IntPredicate goOn) throws InterruptedException {
-        List<Duration> prevotes = sign(Pace.perSecond(RATE), goOn);
-        prevotes.sort(null);
-        return prevotes.get(prevotes.size() / 2);
+        return sign(Pace.perSecond(RATE), goOn).prevote(0.5);
     }
 
-    private List<Duration> sign(Pace pace, IntPredicate goOn) throws InterruptedException {
+    /** @param goOn gets the number of heights that are done */
+    Times sign(Pace pace, IntPredicate goOn) throws InterruptedException {
         List<Duration> prevotes = new ArrayList<>();
+        Duration longest = Duration.ZERO;
         do {
             SimulatedValidator node = nodes.get(prevotes.size() % nodes.size());
             long height = heights.merge(node.chainId(), 1L, Long::sum);
@@ -84,8 +97,10 @@ final class ChainsLoad implements AutoCloseable {
                     .forEach(loss -> lost.add(node.chainId() + " " + loss.at() + ": "
                             + loss.outcome().why()));
             prevotes.add(report.latency(Step.PREVOTE, 0.5));
+            longest = Collections.max(List.of(longest, report.latency(1)));
         } while (goOn.test(prevotes.size()));
-        return prevotes;
+        prevotes.sort(null);
+        return new Times(prevotes, longest);
     }
 
     /** Every request so far that got no signature. */

@@ -128,11 +128,7 @@ public final class ManyChains {
         double busy = time.ofBusiest();
         Map<String, Duration> commands = whileSigning(this::timeCommands);
         Duration applyingAll = whileSigning(this::timeApplyingAll);
-        long megabytes = 0;
-        for (long process : cluster.processes().values()) {
-            megabytes = Math.max(megabytes, residentMegabytes(process));
-        }
-        return new Figures(chains, prevote, busy, commands, applyingAll, megabytes);
+        return new Figures(chains, prevote, busy, commands, applyingAll, cluster.largestMegabytes());
     }
 
     /** Adds the missing chains from a tmkms.toml, each with a key of its own, and takes them over. */
@@ -320,14 +316,6 @@ public final class ManyChains {
 
     private static String unusedAddress() {
         return "tcp://127.0.0.1:" + FreePorts.take();
-    }
-
-    private static long residentMegabytes(long process) throws IOException {
-        String line = Files.readAllLines(Path.of("/proc/" + process + "/status")).stream()
-                .filter(one -> one.startsWith("VmRSS:"))
-                .findFirst()
-                .orElseThrow();
-        return Long.parseLong(line.replaceAll("\\D", "")) / 1024;
     }
 
     private static List<String> beyondLimits(List<Figures> all) {
