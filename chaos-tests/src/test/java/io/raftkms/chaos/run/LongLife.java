@@ -3,7 +3,6 @@ package io.raftkms.chaos.run;
 import io.raftkms.chaos.cluster.ConsensusKey;
 import io.raftkms.chaos.cluster.Member;
 import io.raftkms.chaos.cluster.ProcessCluster;
-import io.raftkms.chaos.cluster.ProcessCluster.Place;
 import io.raftkms.chaos.cluster.Program;
 import io.raftkms.chaos.run.ChainsLoad.Times;
 import io.raftkms.chaos.run.Options.EndsWithUs;
@@ -58,19 +57,17 @@ public final class LongLife {
 
     private static boolean run(Options options, Path directory) throws Exception {
         Program program = Program.find();
-        List<Place> places = Place.onLoopback();
         try (ChainsLoad load = new ChainsLoad()) {
             String node = load.listen(FIRST);
             Path key = ConsensusKey.generate(directory.resolve(FIRST + ".json")).file();
-            try (ProcessCluster cluster = ProcessCluster.create(program, directory, FIRST, List.of(node), key, places);
+            try (ProcessCluster cluster = ProcessCluster.create(program, directory, FIRST, List.of(node), key);
                     Relays relays = new Relays(program, cluster);
                     EndsWithUs ends = new EndsWithUs(() -> {
                         relays.close();
                         cluster.close();
                     })) {
-                relays.add(RELAY, FIRST, node, places);
                 LongLife life = new LongLife(program, cluster, relays, load);
-                life.start(options.number("--chains"));
+                life.start(node, options.number("--chains"));
                 life.age(Duration.ofMinutes(options.number("--minutes")));
                 life.restartMembers();
                 life.restartRelay();
@@ -79,22 +76,29 @@ public final class LongLife {
         }
     }
 
-    private void start(int chains) throws IOException, InterruptedException {
+    private void start(String firstNode, int chains) throws IOException, InterruptedException {
         cluster.warmUp();
         cluster.start();
-        relays.start();
         cluster.enrolNewChain();
+        relays.invite(RELAY);
+        relays.start();
+        cluster.onLeader("chain", "adopt", "--yes");
+        cluster.onLeader("chain", "set", FIRST, "--no-validator", "--relay", relayTo(firstNode), "--yes");
         for (int number = 2; number <= chains; number++) {
             String id = "bench-" + number;
             Path key =
                     ConsensusKey.generate(cluster.place().resolve(id + ".json")).file();
-            String relay = RELAY + ":" + URI.create(load.listen(id)).getPort();
+            String relay = relayTo(load.listen(id));
             cluster.onLeader("chain", "add", id, "--key", key.toString(), "--relay", relay, "--yes");
             cluster.onLeader("chain", "take-over", id, "--new-chain", "--no-wait");
         }
         load.warmUp(0);
         System.out.println("| load | prevote, p50 | p99 | longest signature | elections | largest member (VmRSS) |");
         System.out.println("|---".repeat(6) + "|");
+    }
+
+    private static String relayTo(String node) {
+        return RELAY + ":" + URI.create(node).getPort();
     }
 
     private void age(Duration total) throws IOException, InterruptedException {

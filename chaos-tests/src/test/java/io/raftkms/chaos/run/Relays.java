@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.raftkms.chaos.cluster.ChildProcess;
 import io.raftkms.chaos.cluster.Member;
+import io.raftkms.chaos.cluster.Printed;
 import io.raftkms.chaos.cluster.ProcessCluster;
 import io.raftkms.chaos.cluster.ProcessCluster.Place;
 import io.raftkms.chaos.cluster.Program;
@@ -58,11 +59,26 @@ public final class Relays implements AutoCloseable {
         places.forEach(place ->
                 command.addAll(List.of("--member", "127.0.0.1:" + place.ports().peer())));
         program.mustRun(COMMAND, command.toArray(String[]::new));
-        edit(home(name).resolve("relay.toml"), "\\[relay]\n", "$0http = \"127.0.0.1:0\"\n");
+        listenOnAnyPort(name);
         for (Member member : members.members()) {
             edit(member.configuration(), "\\[\\[validator]]\n(.+\n)*", "");
         }
         names.add(name);
+    }
+
+    /** Makes the home of a relay that the running cluster admits, and that learns its chains from the cluster. */
+    void invite(String name) throws IOException, InterruptedException {
+        List<String> init =
+                new ArrayList<>(Printed.command("relay init ", members.onLeader("cluster", "relay", "invite", name)));
+        init.addAll(List.of("--out", home(name).toString()));
+        String created = program.mustRun(COMMAND, init.toArray(String[]::new));
+        members.onLeader(Printed.command("cluster relay admit ", created).toArray(String[]::new));
+        listenOnAnyPort(name);
+        names.add(name);
+    }
+
+    private void listenOnAnyPort(String name) throws IOException {
+        edit(home(name).resolve("relay.toml"), "\\[relay]\n", "$0http = \"127.0.0.1:0\"\n");
     }
 
     private static void edit(Path file, String pattern, String replacement) throws IOException {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkms.chaos.cluster.ChildProcess;
 import io.raftkms.chaos.cluster.Member;
+import io.raftkms.chaos.cluster.Printed;
 import io.raftkms.chaos.year.CommandFault.Middle;
 import io.raftkms.chaos.year.TestChain.Precommit;
 import java.io.IOException;

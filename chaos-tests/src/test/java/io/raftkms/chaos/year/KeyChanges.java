@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkms.chaos.cluster.ChildProcess;
 import io.raftkms.chaos.cluster.Member;
+import io.raftkms.chaos.cluster.Printed;
 import io.raftkms.chaos.year.SdkChain.Standing;
 import io.raftkms.chaos.year.TestChain.Precommit;
 import java.io.IOException;

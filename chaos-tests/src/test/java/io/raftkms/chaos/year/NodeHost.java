@@ -3,6 +3,7 @@ package io.raftkms.chaos.year;
 import io.raftkms.chaos.cluster.ChildProcess;
 import io.raftkms.chaos.cluster.FreePorts;
 import io.raftkms.chaos.cluster.Member;
+import io.raftkms.chaos.cluster.Printed;
 import io.raftkms.chaos.cluster.Program;
 import java.io.IOException;
 import java.io.PrintStream;

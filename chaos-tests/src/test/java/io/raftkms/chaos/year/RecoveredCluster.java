@@ -5,6 +5,7 @@ import io.raftkms.chaos.cluster.ChildProcess;
 import io.raftkms.chaos.cluster.FreePorts;
 import io.raftkms.chaos.cluster.FreePorts.MemberPorts;
 import io.raftkms.chaos.cluster.HttpPage.HttpGet;
+import io.raftkms.chaos.cluster.Printed;
 import io.raftkms.chaos.cluster.Program;
 import io.raftkms.chaos.cluster.Workplace;
 import io.raftkms.chaos.year.Signers.Line;

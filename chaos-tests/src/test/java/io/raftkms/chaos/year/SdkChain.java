@@ -2,6 +2,7 @@ package io.raftkms.chaos.year;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.raftkms.chaos.cluster.Printed;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Files;

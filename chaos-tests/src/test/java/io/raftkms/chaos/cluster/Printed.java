@@ -1,4 +1,4 @@
-package io.raftkms.chaos.year;
+package io.raftkms.chaos.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -7,16 +7,16 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Takes from a command's output what an operator would copy. */
-final class Printed {
+public final class Printed {
     private Printed() {}
 
     /** The arguments of the printed raftkms command that begins with these words. */
-    static List<String> command(String beginning, String output) {
+    public static List<String> command(String beginning, String output) {
         return List.of(find("raftkms (" + beginning + ".*)", output).split(" "));
     }
 
     /** The first group of the pattern, which must occur. */
-    static String find(String pattern, String output) {
+    public static String find(String pattern, String output) {
         Matcher found = Pattern.compile(pattern).matcher(output);
         assertThat(found.find()).as("%s in:%n%s", pattern, output).isTrue();
         return found.group(1);
