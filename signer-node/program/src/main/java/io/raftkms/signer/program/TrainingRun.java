@@ -20,14 +20,18 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
- * A training run for the JVM, not for operators: makes the home of a single member, starts the member, lets it sign for
- * a simulated validator node, and stops it. If the JVM runs with {@code -XX:ArchiveClassesAtExit}, it leaves an archive
- * of all classes that a member and its commands load. With this archive they start in half the time.
+ * A training run for the JVM, not for operators: makes the home of a single member, starts the member and a relay, lets
+ * them sign for a simulated validator node, and stops them. If the JVM runs with {@code -XX:ArchiveClassesAtExit}, it leaves
+ * an archive of all classes that a member, a relay and the commands load. With this archive they start in half the time.
  */
 public final class TrainingRun {
     private static final String CHAIN = "cosmoshub-4";
+    private static final String RELAY = "training";
     private static final long HEIGHTS = 3;
     private static final Duration LIMIT = Duration.ofSeconds(120);
     private static final Duration RETRY = Duration.ofSeconds(1);
@@ -64,9 +68,12 @@ public final class TrainingRun {
                 new SimulatedValidator(node, first, environment.random(), environment.clock())) {
             InetSocketAddress address = (InetSocketAddress) validator.listen(Duration.ZERO);
             Path configuration = home.resolve(HomeLayout.CONFIGURATION);
-            takeFreePorts(configuration, address.getPort());
+            List<Integer> ports = FreePorts.take(5);
+            // The member's own link leads nowhere, so that the relay gets the node.
+            configure(configuration, ports);
             DaemonThreads.start("member", () -> execute("start", "-c", configuration.toString()));
             enrol(configuration);
+            startRelay(configuration.toString(), address.getPort(), ports.get(4));
             validator.refreshPublicKey();
             new OneNodeLoad(validator, first, new BenchReport.Asked(CHAIN, 1, HEIGHTS, 0, 0), environment.clock())
                     .run(height -> {});
@@ -76,15 +83,50 @@ public final class TrainingRun {
         }
     }
 
-    private static void takeFreePorts(Path configuration, int validator) throws IOException {
-        List<Integer> ports = FreePorts.take(3);
+    private static void configure(Path configuration, List<Integer> ports) throws IOException {
         String text = Files.readString(configuration, StandardCharsets.UTF_8)
                 .replace("26670", ports.get(0).toString())
                 .replace("26671", ports.get(1).toString())
                 .replace("26680", ports.get(2).toString())
-                .replace("26658", String.valueOf(validator))
+                .replace("26658", ports.get(3).toString())
                 .replace("[cluster]\n", "[cluster]\nwarm_up = false\n");
         Files.writeString(configuration, text, StandardCharsets.UTF_8);
+    }
+
+    /** The relay also loads the classes with which members call each other. */
+    private void startRelay(String member, int validator, int http) throws IOException {
+        Path relay = home.resolve("relay");
+        String invitation = command("cluster", "relay", "invite", RELAY, "-c", member);
+        String created = printed("relay init ", invitation, "--out", relay.toString());
+        printed("cluster relay admit ", created, "-c", member);
+        command("chain", "adopt", "--yes", "-c", member);
+        command(
+                "chain",
+                "set",
+                CHAIN,
+                "--no-validator",
+                "--no-relay-rpc",
+                "--relay",
+                RELAY + ":" + validator,
+                "--yes",
+                "-c",
+                member);
+        Path configuration = relay.resolve("relay.toml");
+        String text = Files.readString(configuration, StandardCharsets.UTF_8)
+                .replace("[relay]\n", "[relay]\nhttp = \"127.0.0.1:" + http + "\"\n");
+        Files.writeString(configuration, text, StandardCharsets.UTF_8);
+        DaemonThreads.start("relay", () -> execute("relay", "-c", configuration.toString()));
+    }
+
+    /** Runs the command that an earlier one has printed, with one more option. */
+    private String printed(String beginning, String output, String option, String value) throws IOException {
+        Matcher line = Pattern.compile("raftkms (" + beginning + RELAY + "( --\\S+ \\S+)+)")
+                .matcher(output);
+        if (!line.find()) {
+            throw new IOException("no command " + beginning + "in: " + output);
+        }
+        return command(Stream.concat(Stream.of(line.group(1).split(" ")), Stream.of(option, value))
+                .toArray(String[]::new));
     }
 
     /** Repeats the enrolment until the member has started and leads. */
@@ -101,11 +143,12 @@ public final class TrainingRun {
         throw new IOException("the member did not become the leader within " + LIMIT.toSeconds() + " s: " + said);
     }
 
-    private void command(String... arguments) throws IOException {
+    private String command(String... arguments) throws IOException {
         StringWriter said = new StringWriter();
         if (execute(said, arguments) != 0) {
             throw new IOException(String.join(" ", arguments) + ": " + said);
         }
+        return said.toString();
     }
 
     private int execute(String... arguments) {
