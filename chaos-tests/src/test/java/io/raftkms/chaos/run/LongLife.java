@@ -83,13 +83,13 @@ public final class LongLife {
         relays.invite(RELAY);
         relays.start();
         cluster.onLeader("chain", "adopt", "--yes");
-        cluster.onLeader("chain", "set", FIRST, "--no-validator", "--relay", relayTo(firstNode), "--yes");
+        cluster.onLeader("chain", "set", FIRST, "--no-validator", "--no-relay-rpc", "--relay", relayTo(firstNode), "--yes");
         for (int number = 2; number <= chains; number++) {
             String id = "bench-" + number;
             Path key =
                     ConsensusKey.generate(cluster.place().resolve(id + ".json")).file();
             String relay = relayTo(load.listen(id));
-            cluster.onLeader("chain", "add", id, "--key", key.toString(), "--relay", relay, "--yes");
+            cluster.onLeader("chain", "add", id, "--key", key.toString(), "--relay", relay, "--no-relay-rpc", "--yes");
             cluster.onLeader("chain", "take-over", id, "--new-chain", "--no-wait");
         }
         load.warmUp(0);
