@@ -83,7 +83,8 @@ public final class LongLife {
         relays.invite(RELAY);
         relays.start();
         cluster.onLeader("chain", "adopt", "--yes");
-        cluster.onLeader("chain", "set", FIRST, "--no-validator", "--no-relay-rpc", "--relay", relayTo(firstNode), "--yes");
+        cluster.onLeader(
+                "chain", "set", FIRST, "--no-validator", "--no-relay-rpc", "--relay", relayTo(firstNode), "--yes");
         for (int number = 2; number <= chains; number++) {
             String id = "bench-" + number;
             Path key =

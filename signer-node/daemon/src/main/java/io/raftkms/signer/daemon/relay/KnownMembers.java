@@ -78,8 +78,11 @@ public final class KnownMembers implements RelayTargets, AutoCloseable {
     private static final Duration ANSWER = Duration.ofSeconds(1);
     /** As for the links of members: half the round trip, and at least this much less. */
     private static final Duration NEARER_BY = Duration.ofMillis(5);
-    /** The shortest of so many round trips counts, since a busy process only ever makes them longer. */
-    private static final int ROUND_TRIPS = 8;
+    /**
+     * The shortest of so many round trips counts, since a busy process only ever makes them longer. They span ten minutes,
+     * because a restarted member answers slowly until Java has compiled its code, and must not lose leadership for that.
+     */
+    static final int ROUND_TRIPS = 600;
     /** The first round trips include the TLS handshake. */
     private static final int LEAST_ROUND_TRIPS = 3;
 
@@ -600,6 +603,7 @@ public final class KnownMembers implements RelayTargets, AutoCloseable {
         /** From the certificate of the last answer. Another member may take over the address. */
         private MemberId member;
 
+        private long shortestNanos;
         private long heardNanos;
         private boolean overtaken;
         private boolean asksRpc;
@@ -640,10 +644,11 @@ public final class KnownMembers implements RelayTargets, AutoCloseable {
             if (roundTrips.size() > ROUND_TRIPS) {
                 roundTrips.removeFirst();
             }
+            shortestNanos = Collections.min(roundTrips);
         }
 
         long roundTripNanos() {
-            return Collections.min(roundTrips);
+            return shortestNanos;
         }
 
         boolean isMuchNearerThan(Contact leader) {

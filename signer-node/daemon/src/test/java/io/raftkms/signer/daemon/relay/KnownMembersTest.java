@@ -233,6 +233,23 @@ class KnownMembersTest {
     }
 
     @Test
+    void keepsALeaderThatIsSlowForSomeMinutesButNotOneThatStaysFarAway() throws IOException {
+        start("", "a:1", "b:1", "c:1");
+        answer("a", 1, said(false, 1, THREE, KEY));
+        answer("b", 1, said(true, 1, THREE, KEY));
+
+        for (int second = 0; second < 300; second++) {
+            answer("b", 40, said(true, 1, THREE, KEY));
+        }
+        assertThat(order()).startsWith("b", "a");
+
+        for (int second = 300; second < KnownMembers.ROUND_TRIPS; second++) {
+            answer("b", 40, said(true, 1, THREE, KEY));
+        }
+        assertThat(order()).startsWith("a", "b");
+    }
+
+    @Test
     void showsTheEnrolledKeyAndKeepsItWhileNoMemberAnswers() throws IOException {
         start("", "a:1", "b:1", "c:1");
         assertThat(members.publicKey("chain-1", NODE)).isEmpty();
