@@ -13,7 +13,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Moves the garbage collections of the native program into the pauses between requests. A collection stops all threads for
+ * Moves the garbage collections of the serial collector into the pauses between requests. A collection stops all threads for
  * some milliseconds. It begins when eden, the space for new objects, is full, and mostly a request fills it. So when a pause
  * begins and eden is two thirds full, this class fills the rest. {@code System.gc()} would collect the whole heap, which takes
  * eight times as long.
@@ -42,12 +42,12 @@ final class QuietCollections {
         /** Allocates garbage of this size. */
         void fill(int bytes);
 
-        /** Empty on a JVM, whose collectors give their spaces other names. */
+        /** Empty with other collectors, which give their spaces other names. */
         static Optional<Eden> ofThisProcess() {
             return ManagementFactory.getMemoryPoolMXBeans().stream()
-                    .filter(pool -> pool.getName().equals("eden space"))
+                    .filter(pool -> pool.getName().equalsIgnoreCase("eden space"))
                     .findFirst()
-                    .map(NativeEden::new);
+                    .map(SerialEden::new);
         }
     }
 
@@ -91,14 +91,14 @@ final class QuietCollections {
         }
     }
 
-    private static final class NativeEden implements Eden {
+    private static final class SerialEden implements Eden {
         private final MemoryPoolMXBean pool;
 
         /** Keeps the compiler from leaving the allocation out. */
         @SuppressWarnings("unused")
         private volatile byte[] garbage;
 
-        NativeEden(MemoryPoolMXBean pool) {
+        SerialEden(MemoryPoolMXBean pool) {
             this.pool = pool;
         }
 

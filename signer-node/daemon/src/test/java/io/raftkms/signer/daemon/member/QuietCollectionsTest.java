@@ -73,8 +73,8 @@ class QuietCollectionsTest {
     }
 
     @Test
-    void aJvmIsLeftToItsCollector() {
-        assertThat(Eden.ofThisProcess()).isEmpty();
+    void theSerialCollectorOfAJvmHasSuchAnEden() {
+        assertThat(Eden.ofThisProcess().orElseThrow().size()).isPositive();
     }
 
     private static final class FakeEden implements Eden {
