@@ -14,6 +14,7 @@ import io.raftkms.signer.signing.keys.VerifiedKey;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -63,6 +64,7 @@ final class GivenShares implements AutoCloseable {
 
     private final Path directory;
     private final Map<KeyId, OfKey> keys = new HashMap<>();
+    private boolean closed;
 
     private static final class OfKey {
         final RandomAccessFile file;
@@ -250,6 +252,10 @@ final class GivenShares implements AutoCloseable {
     private OfKey of(KeyId key) throws IOException {
         OfKey given = keys.get(key);
         if (given == null) {
+            // A request that is under way at shutdown must not create a file after the data directory is released.
+            if (closed) {
+                throw new ClosedChannelException();
+            }
             if (!Files.isDirectory(directory)) {
                 DurableFiles.createDirectory(directory);
             }
@@ -322,6 +328,7 @@ final class GivenShares implements AutoCloseable {
 
     @Override
     public synchronized void close() throws IOException {
+        closed = true;
         for (OfKey given : keys.values()) {
             given.file.close();
         }
