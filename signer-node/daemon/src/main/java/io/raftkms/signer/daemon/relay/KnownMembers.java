@@ -270,6 +270,9 @@ public final class KnownMembers implements RelayTargets, AutoCloseable {
             if (firstAnswerNanos.isEmpty()) {
                 firstAnswerNanos = OptionalLong.of(nanoTime.getAsLong());
             }
+            if (!answer.getKey().equals(contact.member)) {
+                contact.roundTrips.clear();
+            }
             contact.member = answer.getKey();
             contact.measured(tookNanos);
             learnKeys();

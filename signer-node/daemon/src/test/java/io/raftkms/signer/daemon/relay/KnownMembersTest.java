@@ -250,6 +250,20 @@ class KnownMembersTest {
     }
 
     @Test
+    void forgetsTheDistanceWhenAnotherMemberTakesOverTheAddress() throws IOException {
+        start("", "a:1", "b:1", "c:1");
+        for (int i = 0; i < 3; i++) {
+            answer("a", 1, said(false, 1, THREE, KEY));
+            answer("b", 40, said(true, 1, THREE, KEY));
+        }
+
+        channels.get("a").member = new MemberId("d", "000000000000000d");
+        answer("a", 80, said(false, 1, THREE, KEY));
+
+        assertThat(order()).startsWith("b", "a");
+    }
+
+    @Test
     void showsTheEnrolledKeyAndKeepsItWhileNoMemberAnswers() throws IOException {
         start("", "a:1", "b:1", "c:1");
         assertThat(members.publicKey("chain-1", NODE)).isEmpty();
