@@ -37,6 +37,7 @@ public final class TrainingRun {
     private static final Duration RETRY = Duration.ofSeconds(1);
 
     private final Environment environment = Environment.ofProcess();
+    private final StringWriter relaySaid = new StringWriter();
     private final Path home;
 
     private TrainingRun(Path home) {
@@ -75,6 +76,9 @@ public final class TrainingRun {
             enrol(configuration);
             startRelay(configuration.toString(), address.getPort(), ports.get(4));
             validator.refreshPublicKey();
+            if (validator.publicKey() == null) {
+                throw new IOException("the relay did not answer the node: " + relaySaid);
+            }
             new OneNodeLoad(validator, first, new BenchReport.Asked(CHAIN, 1, HEIGHTS, 0, 0), environment.clock())
                     .run(height -> {});
             // With the steps that a command takes under sudo. The verdict does not matter.
@@ -115,7 +119,7 @@ public final class TrainingRun {
         String text = Files.readString(configuration, StandardCharsets.UTF_8)
                 .replace("[relay]\n", "[relay]\nhttp = \"127.0.0.1:" + http + "\"\n");
         Files.writeString(configuration, text, StandardCharsets.UTF_8);
-        DaemonThreads.start("relay", () -> execute("relay", "-c", configuration.toString()));
+        DaemonThreads.start("relay", () -> execute(relaySaid, "relay", "-c", configuration.toString()));
     }
 
     /** Runs the command that an earlier one has printed, with one more option. */
