@@ -98,16 +98,19 @@ public final class VoteDirectoryFsync {
 
     /**
      * Like {@link #force}, but also requires that the vote file has this term. Ratis tries to write a new term only
-     * once, and if that fails, it continues with the new term in memory. If instead an older election of this member
-     * has overwritten the new term with its own vote, this method writes the term again under the second name. That is
-     * safe: no vote was sent in that term, because the file never contained one.
+     * once, and if that fails, it continues with the new term in memory. An election of this member can also explain a
+     * missing term: it raises the term in memory before it writes its vote, and an older election can overwrite a newer
+     * term. In those cases, this method writes the term under the second name. That is safe: no vote was sent in that
+     * term, because the file never contained one.
      */
     public void forceTerm(long term) {
+        // Must be asked before the file is read: an election that has stopped writing has put its vote there.
+        boolean electing = otherElectionWrites.getAsBoolean();
         VoteFile counted = forcedVote();
         if (counted.term() >= term) {
             return;
         }
-        if (!counted.votedFor().equals(self)) {
+        if (!electing && !counted.votedFor().equals(self)) {
             throw DiskFault.halt(
                     failStop,
                     files.voteFile(),

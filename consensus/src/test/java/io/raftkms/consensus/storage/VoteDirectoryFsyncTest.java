@@ -1,6 +1,7 @@
 package io.raftkms.consensus.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkms.consensus.MemberId;
@@ -199,6 +200,39 @@ class VoteDirectoryFsyncTest {
         assertThat(VoteFile.read(VoteNames.selected(new RaftFiles(current)))).isEqualTo(new VoteFile(3, ""));
         put(current, "term=3\nvotedFor=" + B + "\n");
         assertThat(force.forceVote(3, B)).isTrue();
+        assertThat(failStop.halts()).isEmpty();
+    }
+
+    /** The old leader's heartbeat arrives after an election has raised the term, and before it has written its vote. */
+    @Test
+    void promisesANewTermThatItsElectionHasNotWrittenYet() throws Exception {
+        Path current = Files.createDirectories(home.resolve("raft/group/current"));
+        VoteDirectoryFsync force = new VoteDirectoryFsync(current, SELF, failStop, otherElectionWrites::get);
+        put(current, "term=6\nvotedFor=" + B + "\n");
+        otherElectionWrites.set(true);
+
+        force.forceTerm(7);
+
+        assertThat(VoteFile.read(VoteNames.selected(new RaftFiles(current)))).isEqualTo(new VoteFile(7, ""));
+        otherElectionWrites.set(false);
+        assertThat(force.forceVote(7, A)).as("before the election has written").isFalse();
+        put(current, "term=7\nvotedFor=" + A + "\n");
+        assertThat(force.forceVote(7, A)).isTrue();
+        assertThat(failStop.halts()).isEmpty();
+    }
+
+    @Test
+    void findsTheTermOfAnElectionThatHasJustWrittenIt() throws Exception {
+        Path current = Files.createDirectories(home.resolve("raft/group/current"));
+        put(current, "term=6\nvotedFor=" + B + "\n");
+        VoteDirectoryFsync force = new VoteDirectoryFsync(current, SELF, failStop, () -> {
+            assertThatCode(() -> put(current, "term=7\nvotedFor=" + A + "\n")).doesNotThrowAnyException();
+            return false;
+        });
+
+        force.forceTerm(7);
+
+        assertThat(read(current.resolve("raft-meta.forced"))).isEqualTo(new VoteFile(7, A));
         assertThat(failStop.halts()).isEmpty();
     }
 
