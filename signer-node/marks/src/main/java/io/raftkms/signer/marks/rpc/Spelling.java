@@ -11,7 +11,10 @@ enum Spelling {
     PLAIN,
     /** With a random parameter, which no cache has seen. Nodes ignore the parameter, but a provider may refuse it. */
     UNIQUE,
-    /** With a random number of empty parameters, for a provider that refuses or removes unknown ones. */
+    /**
+     * With a random number of empty parameters, for a provider that refuses or removes unknown ones. The query is never
+     * empty, because Java's client would then send the plain URL.
+     */
     PADDED;
 
     private static final int MOST_PADDING = 64;
@@ -24,7 +27,7 @@ enum Spelling {
         return switch (this) {
             case PLAIN -> path;
             case UNIQUE -> open + "_=" + random.nextLong(Long.MAX_VALUE);
-            case PADDED -> open + "&".repeat(random.nextInt(MOST_PADDING));
+            case PADDED -> open + "&".repeat(random.nextInt(1, MOST_PADDING + 1));
         };
     }
 }
