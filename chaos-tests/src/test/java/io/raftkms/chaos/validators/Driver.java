@@ -26,6 +26,9 @@ import java.util.function.LongSupplier;
 
 /** Makes a node send one request after the other until it is closed. The node may fall behind the given rate. */
 public abstract class Driver implements AutoCloseable {
+    /** Long enough for a signer that starts on a busy machine. */
+    private static final Duration RESTARTS_FOR = Duration.ofMinutes(2);
+
     private final ValidatorNode node;
     private final long pauseNanos;
     private final Thread thread;
@@ -83,7 +86,7 @@ public abstract class Driver implements AutoCloseable {
 
     private void run() {
         try {
-            node.awaitPublicKey();
+            awaitPublicKey();
             long next = System.nanoTime();
             while (running) {
                 turn.acquire();
@@ -103,6 +106,21 @@ public abstract class Driver implements AutoCloseable {
         } catch (IOException | RuntimeException failed) {
             if (running) {
                 failure.set(failed);
+            }
+        }
+    }
+
+    /** Starts the node again if it gets no key, as its supervisor would. A hostile node gives up after a few seconds. */
+    private void awaitPublicKey() throws IOException, InterruptedException {
+        long end = System.nanoTime() + RESTARTS_FOR.toNanos();
+        while (true) {
+            try {
+                node.awaitPublicKey();
+                return;
+            } catch (IOException noKey) {
+                if (!running || System.nanoTime() - end > 0) {
+                    throw noKey;
+                }
             }
         }
     }

@@ -192,6 +192,20 @@ class ValidatorNodeTest {
     }
 
     @Test
+    void nodeThatGetsNoKeyIsStartedAgain() throws Exception {
+        Path hastySocket = directory.resolve("hasty.sock");
+        try (ValidatorNode hasty = node("hasty", hastySocket, TIMINGS.withAttempts(1));
+                FakeSigner starting = FakeSigner.dial(hastySocket, message -> Optional.empty());
+                FakeSigner started = FakeSigner.dial(hastySocket, FakeSigner::signature)) {
+            HonestDriver driver = new HonestDriver(hasty, CHAIN, 1000, new Heights(0), true, 0, observer::nowNanos);
+            driver.start();
+            await().until(() -> driver.tally().signed() > 0 || driver.failure().isPresent());
+            driver.stop(5_000);
+            assertThat(driver.failure()).isEmpty();
+        }
+    }
+
+    @Test
     void anHonestNodeFollowsTheChainStepByStep() throws Exception {
         Heights heights = new Heights(0);
         try (FakeSigner signer = signer(FakeSigner::signature)) {
