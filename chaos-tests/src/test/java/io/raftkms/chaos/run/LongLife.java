@@ -23,8 +23,8 @@ import java.util.concurrent.FutureTask;
  * chaos-tests/benchmarks/long-life} has the options and the limits. Exit code 0 only if all limits hold.
  */
 public final class LongLife {
-    private static final String USAGE = "usage: [--chains N] [--minutes M] [--workplace DIR]";
-    private static final String DEFAULTS = "--chains 40 --minutes 60";
+    private static final String USAGE = "usage: [--chains N] [--minutes M] [--speed N] [--workplace DIR]";
+    private static final String DEFAULTS = "--chains 40 --minutes 60 --speed 1";
 
     private static final long MEGABYTES_LIMIT = 350;
     private static final Duration RELAY_LIMIT = Duration.ofSeconds(3);
@@ -68,7 +68,7 @@ public final class LongLife {
                     })) {
                 LongLife life = new LongLife(program, cluster, relays, load);
                 life.start(node, options.number("--chains"));
-                life.age(Duration.ofMinutes(options.number("--minutes")));
+                life.age(Duration.ofMinutes(options.number("--minutes")), options.number("--speed"));
                 life.restartMembers();
                 life.restartRelay();
                 return life.report();
@@ -102,9 +102,9 @@ public final class LongLife {
         return RELAY + ":" + URI.create(node).getPort();
     }
 
-    private void age(Duration total) throws IOException, InterruptedException {
+    private void age(Duration total, int speed) throws IOException, InterruptedException {
         for (int row = 1; row <= ROWS && !total.isZero(); row++) {
-            signFor(total.dividedBy(ROWS), "until minute " + total.toMinutes() * row / ROWS);
+            signFor(total.dividedBy(ROWS), speed, "until minute " + total.toMinutes() * row / ROWS);
         }
     }
 
@@ -126,7 +126,7 @@ public final class LongLife {
                 cluster.transferTo(member);
                 return null;
             });
-            signFor(COMPILING, member.name() + " leads");
+            signFor(COMPILING, 1, member.name() + " leads");
         }
     }
 
@@ -141,14 +141,14 @@ public final class LongLife {
         }
     }
 
-    private Pace pace() {
-        return Pace.perSecond(load.chains() * SIGNATURES_A_SECOND);
+    private Pace pace(int speed) {
+        return Pace.perSecond(load.chains() * SIGNATURES_A_SECOND * speed);
     }
 
-    private void signFor(Duration time, String title) throws IOException, InterruptedException {
+    private void signFor(Duration time, int speed, String title) throws IOException, InterruptedException {
         long term = term();
         long end = System.nanoTime() + time.toNanos();
-        row(title, load.sign(pace(), done -> System.nanoTime() < end), term() - term, 0);
+        row(title, load.sign(pace(speed), done -> System.nanoTime() < end), term() - term, 0);
     }
 
     private Times signDuring(String title, long plannedElections, Callable<Void> work)
@@ -156,7 +156,7 @@ public final class LongLife {
         long term = term();
         FutureTask<Void> task = new FutureTask<>(work);
         new Thread(task, "restarts").start();
-        Times times = load.sign(pace(), done -> !task.isDone());
+        Times times = load.sign(pace(1), done -> !task.isDone());
         task.get();
         row(title, times, term() - term, plannedElections);
         return times;
