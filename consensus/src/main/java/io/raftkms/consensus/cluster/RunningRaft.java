@@ -132,6 +132,7 @@ final class RunningRaft {
             throw new MemberFaultException(
                     MessageCode.RAFT_START_FAILED, "Cannot find the Raft group: " + e.getMessage(), e);
         }
+        purgeBehindSnapshot();
         gate.raftStarted(division);
         member.groups.raftStarted(GroupLog.of(division));
 
@@ -154,6 +155,17 @@ final class RunningRaft {
         changes = new GroupChanges(
                 server, member.layout.groupId(), settings.self(), view, this::leadership, member.clients, silent);
         notices = new CommitNotices(division);
+    }
+
+    /**
+     * Ratis does not purge after the snapshot of a stop, and counts the entries until the next snapshot from there.
+     * Without this, the log of a member that restarts often would fill its heap.
+     */
+    private void purgeBehindSnapshot() {
+        SnapshotInfo snapshot = stateMachine.getLatestSnapshot();
+        if (snapshot != null && member.options.tuning().purgeBeyondSlowest()) {
+            division.getRaftLog().purge(snapshot.getIndex());
+        }
     }
 
     /** Replaces Raft's connections to a member after either end has renewed its certificate. Does not block. */

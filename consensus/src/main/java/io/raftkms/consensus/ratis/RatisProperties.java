@@ -139,13 +139,16 @@ public final class RatisProperties {
     /**
      * Sizes and counts that control log segments, snapshots and purging. Tests of snapshots use small values.
      *
+     * <p>The log must be short, because each entry takes about 750 bytes of the heap. A log has about
+     * {@code purgeKept + snapshotEvery} entries at most, plus those of one segment.
+     *
      * @param segmentSize the size of a log segment; smaller files are easier to repair and copy
      * @param preallocated the increment by which a segment grows; each increment writes zeroes and causes a latency
      *     spike
      * @param snapshotEvery the number of entries between snapshots; keeps the replay at startup short
      * @param purgeGap the smallest number of entries to purge at a time
      * @param purgeKept the number of entries to keep although a snapshot contains them, for members that were
-     *     unreachable for hours
+     *     unreachable for a short time
      * @param purgeBeyondSlowest whether to purge entries that a slow or unreachable member still lacks; it then needs a
      *     snapshot. Otherwise the logs of all other members would grow for as long as it is unreachable
      */
@@ -158,6 +161,6 @@ public final class RatisProperties {
             boolean purgeBeyondSlowest) {
 
         public static final RatisTuning PRODUCTION =
-                new RatisTuning(SizeInBytes.valueOf("8MB"), SizeInBytes.valueOf("512KB"), 50_000, 1024, 100_000, true);
+                new RatisTuning(SizeInBytes.ONE_MB, SizeInBytes.valueOf("512KB"), 10_000, 1024, 10_000, true);
     }
 }

@@ -15,7 +15,7 @@ record GrowthSteps(List<Step> steps, long full) {
     /** The largest size of a member's files in megabytes, however long it runs, as promised in docs/reference/performance.md. */
     static final double MOST_DISK = 100;
 
-    /** Tolerance in megabytes: the log is purged in whole segments of 8 MB, and their number varies with the timing. */
+    /** Tolerance in megabytes: the log is purged in whole segments, and their number varies with the timing. */
     static final double DISK_SWING = 16;
 
     /**

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.ratis.GroupLayout;
+import io.raftkms.consensus.ratis.RatisProperties.RatisTuning;
 import io.raftkms.consensus.rule.Ask;
 import io.raftkms.consensus.rule.Decision;
 import java.io.IOException;
@@ -55,6 +56,46 @@ class SnapshotTest extends OwnCluster {
     }
 
     @Test
+    void memberThatDiedWhileItInstalledASnapshotAppendsAgain() throws IOException {
+        cluster = RaftCluster.running(directory, 3);
+        cluster.enrol();
+        cluster.awaitEqualLedgers();
+        MemberId away = cluster.follower().self();
+        cluster.stop(away);
+        reserveVotes();
+        cluster.awaitEqualLedgers();
+        MemberId source = cluster.follower().self();
+        cluster.stop(source);
+        for (Path file : snapshots(source)) {
+            Files.copy(file, room(away, "sm").resolve(file.getFileName()));
+        }
+
+        cluster.start(away);
+
+        assertThat(cluster.reserve(Ask.prevote(VOTES + 1, 0, 'A'))).isNotInstanceOf(Decision.Refuse.class);
+        cluster.awaitEqualLedgers();
+        cluster.stop(away);
+        cluster.start(away);
+        cluster.awaitEqualLedgers();
+    }
+
+    @Test
+    void memberThatAlwaysStopsBeforeASnapshotIsDuePurgesItsLog() throws IOException {
+        RatisTuning rare = new RatisTuning(HASTY.segmentSize(), HASTY.preallocated(), 10 * VOTES, 1, 0, true);
+        cluster = RaftCluster.running(directory, rare, 1);
+        cluster.enrol();
+        reserveVotes();
+        MemberId member = cluster.ids().get(0);
+        cluster.stop(member);
+        assertThat(hasFirstSegment(member)).isTrue();
+
+        cluster.start(member);
+
+        RaftCluster.patiently().until(() -> !hasFirstSegment(member));
+        assertThat(cluster.reserve(Ask.prevote(VOTES, 0, 'A'))).isInstanceOf(Decision.Reuse.class);
+    }
+
+    @Test
     void filesStayBoundedWhileAnotherMemberIsAway() throws IOException {
         cluster = RaftCluster.running(directory, HASTY, 3);
         cluster.enrol();
@@ -88,11 +129,13 @@ class SnapshotTest extends OwnCluster {
         return !files(member, "current", "log_0-").isEmpty();
     }
 
-    private List<Path> files(MemberId member, String room, String prefix) throws IOException {
+    private Path room(MemberId member, String name) {
         String group = GroupLayout.groupId(RaftCluster.CLUSTER_ID).getUuid().toString();
-        Path in =
-                directory.resolve(member.name()).resolve("raft").resolve(group).resolve(room);
-        try (Stream<Path> files = Files.list(in)) {
+        return directory.resolve(member.name()).resolve("raft").resolve(group).resolve(name);
+    }
+
+    private List<Path> files(MemberId member, String room, String prefix) throws IOException {
+        try (Stream<Path> files = Files.list(room(member, room))) {
             return files.filter(file -> file.getFileName().toString().startsWith(prefix))
                     .sorted()
                     .toList();
