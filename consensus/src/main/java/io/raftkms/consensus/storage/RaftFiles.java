@@ -169,25 +169,6 @@ record RaftFiles(Path current) {
         }
     }
 
-    /**
-     * Deletes the open segment if the snapshot is later than the whole log, as after a crash during the installation of
-     * a snapshot. Ratis purges only the closed segments then, and could never append the entry after the snapshot.
-     *
-     * @param scan of these files, after {@link #rewrite} has made the snapshot durable
-     */
-    void finishInstallation(LogScan scan) throws IOException {
-        long logEnd = scan.lastEntry().map(LogPosition::index).orElse(Long.MAX_VALUE);
-        if (logEnd >= scan.highestIndex()) {
-            return;
-        }
-        for (Segment segment : segments()) {
-            if (segment.open()) {
-                Files.delete(segment.file());
-                DurableFiles.forceDirectory(current);
-            }
-        }
-    }
-
     private static long number(Matcher matcher, int group) {
         return Long.parseLong(matcher.group(group));
     }

@@ -83,7 +83,6 @@ public record StartChecks(
                 GroupFile.requireExists(files);
             }
             write(files.voteFile(), files::keepVote);
-            write(files.current(), () -> files.finishInstallation(scan));
             RunRecordWriter writer = new RunRecordWriter(directory, run, watermark, files.voteFile(), failStop);
             writer.start(scheduler);
             List<LogPosition> applied = new ArrayList<>(watermark.entries());

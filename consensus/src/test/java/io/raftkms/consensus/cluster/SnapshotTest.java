@@ -56,30 +56,6 @@ class SnapshotTest extends OwnCluster {
     }
 
     @Test
-    void memberThatDiedWhileItInstalledASnapshotAppendsAgain() throws IOException {
-        cluster = RaftCluster.running(directory, 3);
-        cluster.enrol();
-        cluster.awaitEqualLedgers();
-        MemberId away = cluster.follower().self();
-        cluster.stop(away);
-        reserveVotes();
-        cluster.awaitEqualLedgers();
-        MemberId source = cluster.follower().self();
-        cluster.stop(source);
-        for (Path file : snapshots(source)) {
-            Files.copy(file, room(away, "sm").resolve(file.getFileName()));
-        }
-
-        cluster.start(away);
-
-        assertThat(cluster.reserve(Ask.prevote(VOTES + 1, 0, 'A'))).isNotInstanceOf(Decision.Refuse.class);
-        cluster.awaitEqualLedgers();
-        cluster.stop(away);
-        cluster.start(away);
-        cluster.awaitEqualLedgers();
-    }
-
-    @Test
     void memberThatAlwaysStopsBeforeASnapshotIsDuePurgesItsLog() throws IOException {
         RatisTuning rare = new RatisTuning(HASTY.segmentSize(), HASTY.preallocated(), 10 * VOTES, 1, 0, true);
         cluster = RaftCluster.running(directory, rare, 1);
@@ -129,13 +105,11 @@ class SnapshotTest extends OwnCluster {
         return !files(member, "current", "log_0-").isEmpty();
     }
 
-    private Path room(MemberId member, String name) {
-        String group = GroupLayout.groupId(RaftCluster.CLUSTER_ID).getUuid().toString();
-        return directory.resolve(member.name()).resolve("raft").resolve(group).resolve(name);
-    }
-
     private List<Path> files(MemberId member, String room, String prefix) throws IOException {
-        try (Stream<Path> files = Files.list(room(member, room))) {
+        String group = GroupLayout.groupId(RaftCluster.CLUSTER_ID).getUuid().toString();
+        Path in =
+                directory.resolve(member.name()).resolve("raft").resolve(group).resolve(room);
+        try (Stream<Path> files = Files.list(in)) {
             return files.filter(file -> file.getFileName().toString().startsWith(prefix))
                     .sorted()
                     .toList();
