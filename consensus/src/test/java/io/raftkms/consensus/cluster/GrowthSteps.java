@@ -16,7 +16,7 @@ record GrowthSteps(List<Step> steps, long full) {
     static final double MOST_DISK = 100;
 
     /** Tolerance in megabytes: the log is purged in whole segments, and their number varies with the timing. */
-    static final double DISK_SWING = 16;
+    static final double DISK_SWING = 4;
 
     /**
      * Tolerance for the median time of a start. Medians are compared because other load on the machine can delay single

@@ -22,7 +22,7 @@ class GrowthStepsTest {
     @Test
     void purgingBySegmentsAndABusyMachineAreNotGrowth() {
         GrowthSteps seen =
-                steps(10, entries -> entries % 200_000 == 0 ? 40 : 55, entries -> entries == 800_000 ? 13_000 : 1500);
+                steps(10, entries -> entries % 200_000 == 0 ? 40 : 43, entries -> entries == 800_000 ? 13_000 : 1500);
 
         assertThat(seen.growth()).isEmpty();
     }

@@ -2,19 +2,12 @@ package io.raftkms.consensus.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.protobuf.ByteString;
 import io.raftkms.consensus.ledger.Command;
+import io.raftkms.consensus.ledger.ManyChains;
 import io.raftkms.consensus.ratis.RatisProperties.RatisTuning;
-import io.raftkms.consensus.rule.Ask;
-import io.raftkms.consensus.rule.Enrolment;
-import io.raftkms.consensus.rule.KeyId;
-import io.raftkms.protocol.ConsensusPublicKey;
-import io.raftkms.protocol.KeyType;
-import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class LogMemoryTest {
     /** Includes the replies that Ratis keeps for a minute, which are few at the rate of real chains. */
-    private static final long MOST_MEGABYTES = 64;
+    private static final double MOST_MEGABYTES = 64;
 
     private static final int CHAINS = 250;
     private static final int MEASUREMENTS = 8;
@@ -32,40 +25,25 @@ class LogMemoryTest {
     void fullLogLeavesHalfOfTheHeapFree(@TempDir Path directory) {
         RatisTuning sizes = RatisTuning.PRODUCTION;
         long heights = (sizes.purgeKept() + 3 * sizes.snapshotEvery()) / CHAINS;
-        List<KeyId> keys =
-                IntStream.range(0, CHAINS).mapToObj(LogMemoryTest::key).toList();
+        ManyChains chains = new ManyChains(CHAINS);
         try (RaftCluster cluster = RaftCluster.running(directory, sizes, 1)) {
-            keys.forEach(key -> cluster.commit(new Command.Enrol(key, new Enrolment.NewChain(1))));
-            long before = liveMegabytes();
-            long most = before;
-            for (int height = 1; height <= heights; height++) {
-                int next = height;
-                RaftCluster.patiently().until(() -> reserve(cluster.leader(), keys, next));
+            chains.enrolments().forEach(cluster::commit);
+            double before = ManyChains.liveMegabytes();
+            double most = before;
+            for (long height = 1; height <= heights; height++) {
+                List<Command> round = LongStream.range((height - 1) * CHAINS, height * CHAINS)
+                        .mapToObj(chains::reservation)
+                        .toList();
+                RaftCluster.patiently()
+                        .until(() -> cluster.submitAll(round.stream()).stream()
+                                .allMatch(Submission.Applied.class::isInstance));
                 if (height % (heights / MEASUREMENTS) == 0) {
-                    most = Math.max(most, liveMegabytes());
+                    most = Math.max(most, ManyChains.liveMegabytes());
                 }
             }
 
             assertThat(most - before).isLessThanOrEqualTo(MOST_MEGABYTES);
             cluster.assertNoFaults();
         }
-    }
-
-    private static KeyId key(int chain) {
-        return new KeyId("chain-" + chain, new ConsensusPublicKey(KeyType.ED25519, ByteString.copyFrom(new byte[32])));
-    }
-
-    /** False if an outcome is unknown, as after a long garbage collection. */
-    private static boolean reserve(RatisClusterMember leader, List<KeyId> keys, int height) {
-        Ask ask = Ask.prevote(height, 0, 'A');
-        List<CompletableFuture<Submission>> outcomes = keys.stream()
-                .map(key -> leader.submit(new Command.Reserve(key, ask.on(key.chainId()))))
-                .toList();
-        return outcomes.stream().map(CompletableFuture::join).allMatch(Submission.Applied.class::isInstance);
-    }
-
-    private static long liveMegabytes() {
-        System.gc();
-        return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed() >> 20;
     }
 }

@@ -41,6 +41,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.awaitility.core.ConditionFactory;
 
 /** The Raft members of one cluster in this JVM, without a signer. They use loopback, real files and certificates. */
@@ -321,6 +322,13 @@ public final class RaftCluster implements AutoCloseable {
 
     public Decision reserve(Ask ask) {
         return ((Answer.Decided) commit(reservation(ask)).answer()).decision();
+    }
+
+    /** Submits the commands at once. An outcome may be unknown, as after a long garbage collection. */
+    public List<Submission> submitAll(Stream<Command> commands) {
+        List<CompletableFuture<Submission>> outcomes =
+                commands.map(leader()::submit).toList();
+        return outcomes.stream().map(CompletableFuture::join).toList();
     }
 
     public static Command reservation(Ask ask) {

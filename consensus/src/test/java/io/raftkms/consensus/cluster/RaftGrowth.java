@@ -2,16 +2,10 @@ package io.raftkms.consensus.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.protobuf.ByteString;
 import io.raftkms.consensus.ledger.Answer;
-import io.raftkms.consensus.ledger.Command;
+import io.raftkms.consensus.ledger.ManyChains;
 import io.raftkms.consensus.ratis.RatisProperties.RatisTuning;
-import io.raftkms.consensus.rule.Ask;
 import io.raftkms.consensus.rule.Decision;
-import io.raftkms.consensus.rule.Enrolment;
-import io.raftkms.consensus.rule.KeyId;
-import io.raftkms.protocol.ConsensusPublicKey;
-import io.raftkms.protocol.KeyType;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -22,8 +16,8 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -55,6 +49,7 @@ class RaftGrowth {
     @TempDir
     Path directory;
 
+    private final ManyChains chains = new ManyChains(CHAINS);
     private double longestRound;
 
     @Test
@@ -64,9 +59,9 @@ class RaftGrowth {
                 "    entries   a second   longest round ms   disk MB   log segments   snapshots   start ms   all marks ms");
         List<GrowthSteps.Step> steps = new ArrayList<>();
         try (RaftCluster cluster = RaftCluster.running(directory, 3)) {
-            List<KeyId> keys = enrol(cluster);
+            chains.enrolments().forEach(cluster::commit);
             for (int step = 1; step <= STEPS; step++) {
-                steps.add(step(cluster, keys, step));
+                steps.add(step(cluster, step));
             }
             cluster.assertNoFaults();
         }
@@ -79,14 +74,14 @@ class RaftGrowth {
         assertThat(seen.growth()).as("what grows").isEmpty();
     }
 
-    private GrowthSteps.Step step(RaftCluster cluster, List<KeyId> keys, int step) throws IOException {
+    private GrowthSteps.Step step(RaftCluster cluster, int step) throws IOException {
         double disk = 0;
         longestRound = 0;
         long nanos = 0;
         for (int look = 0; look < LOOKS_A_STEP; look++) {
             int part = (step - 1) * LOOKS_A_STEP + look;
             long begun = System.nanoTime();
-            reserve(cluster, keys, share(part), share(part + 1));
+            reserve(cluster, share(part), share(part + 1));
             nanos += System.nanoTime() - begun;
             disk = Math.max(disk, disk());
         }
@@ -111,35 +106,17 @@ class RaftGrowth {
         return (int) ((long) ENTRIES * part / (STEPS * LOOKS_A_STEP));
     }
 
-    private static List<KeyId> enrol(RaftCluster cluster) {
-        List<KeyId> keys = new ArrayList<>();
-        for (int chain = 0; chain < CHAINS; chain++) {
-            KeyId key = new KeyId(
-                    "growth-" + chain, new ConsensusPublicKey(KeyType.ED25519, ByteString.copyFrom(new byte[32])));
-            cluster.commit(new Command.Enrol(key, new Enrolment.NewChain(1)));
-            keys.add(key);
-        }
-        return keys;
-    }
-
     /**
      * Reserves one height of all chains at once, or several heights if there are few chains. Repeats the whole round if
      * an outcome is unknown.
      */
-    private void reserve(RaftCluster cluster, List<KeyId> keys, int from, int to) {
+    private void reserve(RaftCluster cluster, int from, int to) {
         int next = from;
         while (next < to) {
-            int end = Math.min(to, next + Math.max(LEAST_AT_ONCE, keys.size()));
-            RatisClusterMember leader = cluster.leader();
+            int end = Math.min(to, next + Math.max(LEAST_AT_ONCE, CHAINS));
             long begun = System.nanoTime();
-            List<CompletableFuture<Submission>> round = new ArrayList<>();
-            for (int i = next; i < end; i++) {
-                KeyId key = keys.get(i % keys.size());
-                Ask ask = Ask.prevote(1 + i / keys.size(), 0, 'A');
-                round.add(leader.submit(new Command.Reserve(key, ask.on(key.chainId()))));
-            }
             List<Submission> outcomes =
-                    round.stream().map(CompletableFuture::join).toList();
+                    cluster.submitAll(LongStream.range(next, end).mapToObj(chains::reservation));
             longestRound = Math.max(longestRound, (System.nanoTime() - begun) / MILLISECOND);
             next = outcomes.stream().allMatch(RaftGrowth::reserved) ? end : next;
         }

@@ -2,18 +2,10 @@ package io.raftkms.consensus.ledger;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.protobuf.ByteString;
-import io.raftkms.consensus.rule.Ask;
 import io.raftkms.consensus.rule.Decision;
-import io.raftkms.consensus.rule.Enrolment;
-import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KnownVersions;
-import io.raftkms.protocol.ConsensusPublicKey;
-import io.raftkms.protocol.KeyType;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -29,7 +21,6 @@ class LedgerGrowth {
     private static final long ENTRIES = Long.getLong("raftkms.growth.entries", 100_000);
     private static final int CHAINS = Integer.getInteger("raftkms.growth.chains", 300);
     private static final int STEPS = 10;
-    private static final double MEGABYTE = 1024.0 * 1024;
 
     /**
      * Tolerances, in megabytes and milliseconds: heights get a byte or two longer, and reading a single chain takes
@@ -44,14 +35,11 @@ class LedgerGrowth {
 
     @Test
     void stateStaysAsLargeAsItWasAfterTheFirstTenth() throws Exception {
-        List<KeyId> keys = new ArrayList<>();
+        ManyChains chains = new ManyChains(CHAINS);
         LedgerState state = LedgerState.EMPTY.withVersion(KnownVersions.newest());
-        for (int chain = 0; chain < CHAINS; chain++) {
-            KeyId key = new KeyId(
-                    "growth-" + chain, new ConsensusPublicKey(KeyType.ED25519, ByteString.copyFrom(new byte[32])));
-            keys.add(key);
-            state = applied(state, new Command.Enrol(key, new Enrolment.NewChain(1)), chain + 1)
-                    .next();
+        long enrolled = 0;
+        for (Command enrolment : chains.enrolments()) {
+            state = applied(state, enrolment, ++enrolled).next();
         }
         System.out.printf("%d chains, %d entries%n", CHAINS, ENTRIES);
         System.out.println("    entries   a second   heap MB   snapshot KB   encode ms   decode ms");
@@ -61,9 +49,7 @@ class LedgerGrowth {
             long from = ENTRIES * (step - 1) / STEPS;
             long to = ENTRIES * step / STEPS;
             for (long i = from; i < to; i++) {
-                KeyId key = keys.get((int) (i % CHAINS));
-                Ask ask = Ask.prevote(1 + i / CHAINS, 0, 'A');
-                Transition transition = applied(state, new Command.Reserve(key, ask.on(key.chainId())), CHAINS + 1 + i);
+                Transition transition = applied(state, chains.reservation(i), CHAINS + 1 + i);
                 assertThat(((Answer.Decided) transition.answer()).decision() instanceof Decision.Reserve)
                         .isTrue();
                 state = transition.next();
@@ -92,8 +78,7 @@ class LedgerGrowth {
             assertThat(SnapshotCodec.decode(snapshot).state()).isEqualTo(state);
             decode = Math.min(decode, (CPU.getCurrentThreadCpuTime() - used) / 1e6);
         }
-        System.gc();
-        double heap = (Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory()) / MEGABYTE;
+        double heap = ManyChains.liveMegabytes();
         System.out.printf(
                 "%11d %10.0f %9.1f %13.1f %11.1f %11.1f%n",
                 index, rate, heap, snapshot.length / 1024.0, encode, decode);
