@@ -106,10 +106,12 @@ final class RunningRaft {
         threads = new MemberThreads(settings.self(), member.failStop);
         votes = member.store.voteDirectory(member.failStop, threads::otherElectionWrites);
         patience = new VoteGracePeriod(settings.timeouts().leaderless().multipliedBy(2), System::nanoTime);
+        GroupRecord groupRecord =
+                new GroupRecord(member.store.groupFile(), member.store.installation(), member.groups, member.failStop);
         stateMachine = new LedgerStateMachine(
                 member.marks,
                 member.failStop,
-                new GroupRecord(member.store.groupFile(), member.groups, member.failStop),
+                groupRecord,
                 this::leads,
                 member.leadershipWatch::checkSoon,
                 member.snapshotWriting,
@@ -122,6 +124,7 @@ final class RunningRaft {
                 member.roster,
                 member.tls,
                 member.groups,
+                groupRecord,
                 threads,
                 patience,
                 member.silence));

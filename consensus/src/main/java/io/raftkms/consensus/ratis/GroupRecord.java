@@ -3,8 +3,11 @@ package io.raftkms.consensus.ratis;
 import io.raftkms.consensus.FailStop;
 import io.raftkms.consensus.storage.DiskFault;
 import io.raftkms.consensus.storage.GroupFile;
+import io.raftkms.consensus.storage.SnapshotInstallation;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 
@@ -14,11 +17,13 @@ import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
  */
 public final class GroupRecord {
     private final GroupFile file;
+    private final SnapshotInstallation installation;
     private final KnownGroups groups;
     private final FailStop failStop;
 
-    public GroupRecord(GroupFile file, KnownGroups groups, FailStop failStop) {
+    public GroupRecord(GroupFile file, SnapshotInstallation installation, KnownGroups groups, FailStop failStop) {
         this.file = file;
+        this.installation = installation;
         this.groups = groups;
         this.failStop = failStop;
     }
@@ -36,10 +41,26 @@ public final class GroupRecord {
                     .setConfigurationEntry(group)
                     .build());
         } catch (IOException e) {
-            String detail = "The membership from log entry " + index + " could not be written to " + file.path() + ": "
-                    + DiskFault.rootReason(e);
-            failStop.halt(DiskFault.kind(e), detail, e);
-            throw new UncheckedIOException(detail, e);
+            throw halted(index, file.path(), e);
         }
+    }
+
+    /**
+     * Called before Ratis gets the last message of a snapshot. The snapshot's membership is durable when this returns;
+     * otherwise the process exits.
+     */
+    public void arriving(InstallSnapshotRequestProto last) {
+        try {
+            installation.begin(last);
+        } catch (IOException e) {
+            throw halted(last.getLastRaftConfigurationLogEntryProto().getIndex(), installation.path(), e);
+        }
+    }
+
+    private UncheckedIOException halted(long index, Path target, IOException cause) {
+        String detail = "The membership from log entry " + index + " could not be written to " + target + ": "
+                + DiskFault.rootReason(cause);
+        failStop.halt(DiskFault.kind(cause), detail, cause);
+        return new UncheckedIOException(detail, cause);
     }
 }

@@ -18,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import javax.net.ssl.SSLException;
 import org.apache.ratis.grpc.server.GrpcServices;
@@ -101,6 +102,7 @@ public final class RaftGate implements GrpcServices.Customizer, AutoCloseable {
             Roster roster,
             MemberTls tls,
             KnownGroups groups,
+            GroupRecord groupRecord,
             MemberThreads threads,
             VoteGracePeriod patience,
             Silence silence) {
@@ -116,7 +118,7 @@ public final class RaftGate implements GrpcServices.Customizer, AutoCloseable {
                 new PreVoteInterceptor(patience),
                 new OneAtATimeInterceptor(),
                 listenerTimer,
-                new GroupInterceptor(groups),
+                new GroupInterceptor(groups, groupRecord::arriving),
                 new CommitBoundInterceptor());
         this.connections = NettyUtils.newEventLoopGroup("raft-port-" + self.name(), CONNECTION_THREADS, true);
     }
@@ -425,9 +427,11 @@ public final class RaftGate implements GrpcServices.Customizer, AutoCloseable {
      */
     static final class GroupInterceptor extends MessageCheck {
         private final KnownGroups groups;
+        private final Consumer<InstallSnapshotRequestProto> beforeInstallation;
 
-        GroupInterceptor(KnownGroups groups) {
+        GroupInterceptor(KnownGroups groups, Consumer<InstallSnapshotRequestProto> beforeInstallation) {
             this.groups = groups;
+            this.beforeInstallation = beforeInstallation;
         }
 
         @Override
@@ -450,9 +454,13 @@ public final class RaftGate implements GrpcServices.Customizer, AutoCloseable {
                 groups.sent(append.getEntriesList());
                 delivery.run();
                 groups.restoreDropped(append);
-            } else {
-                delivery.run();
+                return;
             }
+            if (message instanceof InstallSnapshotRequestProto install
+                    && install.getSnapshotChunk().getDone()) {
+                beforeInstallation.accept(install);
+            }
+            delivery.run();
         }
     }
 

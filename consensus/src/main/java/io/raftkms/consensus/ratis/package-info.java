@@ -72,6 +72,9 @@
  *   <tr><td>{@code LedgerStateMachine.pause}, {@code LedgerSnapshots.SnapshotFiles.forceInstalled}
  *       <td>{@code SnapshotManager} renames a received snapshot into place without an fsync, and the log is purged
  *       afterward<td>it fsyncs files and directories before the purge
+ *   <tr><td>{@code SnapshotInstallation} (consensus.storage)<td>{@code SnapshotInstallationHandler} saves the
+ *       configuration after the snapshot. If the log ends before the snapshot, {@code SegmentedRaftLog.loadLogSegments}
+ *       keeps the open segment, and every append fails<td>it saves the configuration first, and drops that segment
  *   <tr><td>{@code LedgerSnapshots.getLatestSnapshot}<td>{@code SimpleStateMachineStorage} lists the directory at
  *       every call until there is a snapshot, on a follower twice for each append<td>it remembers that there is none
  *   <tr><td>{@code RaftConnections.PeerChannels} *: the fields of type {@code ManagedChannel} in

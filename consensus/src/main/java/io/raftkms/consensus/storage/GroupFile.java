@@ -57,6 +57,12 @@ public final class GroupFile {
         DurableFiles.forceDirectory(file.getParent());
     }
 
+    /** Like {@link #require}, but also replaces a membership with a higher index, which was never committed. */
+    void replace(LogEntryProto group) throws IOException {
+        DurableFiles.replace(file, group.toByteArray());
+        require(group);
+    }
+
     /**
      * Creates the file's second name (the hard link). Ratis may replace the file at any moment, so this checks the
      * content through a temporary link first.

@@ -47,6 +47,10 @@ public record MemberStore(
         return GroupFile.in(current);
     }
 
+    public SnapshotInstallation installation() {
+        return new SnapshotInstallation(current);
+    }
+
     /** Makes everything durable, then releases the directory. */
     @Override
     public void close() throws IOException {

@@ -77,6 +77,9 @@ public record StartChecks(
         Watermark watermark = Watermark.open(directory, identity, run, failStop);
         try {
             LogScan scan = scan(files, run, watermark);
+            if (finishInstallation(files, scan)) {
+                scan = scan(files, run, watermark);
+            }
             // A member that joins a running cluster does not start as a voter, so it never counts Raft votes using the
             // wrong membership.
             if (!identity.joins()) {
@@ -96,6 +99,14 @@ public record StartChecks(
                 e.addSuppressed(closing);
             }
             throw e;
+        }
+    }
+
+    private static boolean finishInstallation(RaftFiles files, LogScan scan) throws MemberFaultException {
+        try {
+            return new SnapshotInstallation(files.current()).finish(scan);
+        } catch (IOException e) {
+            throw DiskFault.writing(files.current(), e);
         }
     }
 

@@ -3,15 +3,25 @@ package io.raftkms.consensus.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkms.consensus.MemberId;
+import io.raftkms.consensus.MemberSettings;
 import io.raftkms.consensus.ratis.GroupLayout;
 import io.raftkms.consensus.ratis.RatisProperties.RatisTuning;
 import io.raftkms.consensus.rule.Ask;
 import io.raftkms.consensus.rule.Decision;
+import io.raftkms.consensus.storage.GroupFile;
+import io.raftkms.consensus.storage.SnapshotInstallation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto.SnapshotChunkProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.statemachine.impl.SimpleStateMachineStorage;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -50,6 +60,33 @@ class SnapshotTest extends OwnCluster {
 
         cluster.awaitEqualLedgers();
         assertThat(snapshots(away)).isNotEqualTo(before);
+        assertThat(new SnapshotInstallation(room(away, "current")).path()).exists();
+        cluster.stop(away);
+        cluster.start(away);
+        cluster.awaitEqualLedgers();
+    }
+
+    @Test
+    void memberThatDiedWhileItInstalledASnapshotAppendsAgain() throws IOException {
+        cluster = RaftCluster.running(directory, 3);
+        cluster.enrol();
+        cluster.awaitEqualLedgers();
+        MemberId away = cluster.follower().self();
+        cluster.stop(away);
+        MemberSettings.Member joiner = cluster.joiner("d", false);
+        cluster.start(joiner.id());
+        cluster.change(new GroupChange.Add(joiner, answer -> Optional.empty()));
+        reserveVotes();
+        cluster.awaitEqualLedgers();
+        MemberId source = cluster.follower().self();
+        cluster.stop(source);
+        receiveSnapshot(source, away);
+
+        cluster.start(away);
+
+        assertThat(cluster.reserve(Ask.prevote(VOTES + 1, 0, 'A'))).isNotInstanceOf(Decision.Refuse.class);
+        assertThat(cluster.member(away).group().voters()).contains(joiner.id());
+        cluster.awaitEqualLedgers();
         cluster.stop(away);
         cluster.start(away);
         cluster.awaitEqualLedgers();
@@ -91,6 +128,25 @@ class SnapshotTest extends OwnCluster {
                 .hasSizeLessThanOrEqualTo(8);
     }
 
+    /** Leaves the files of a stopped member as they are just after Ratis has put a received snapshot in place. */
+    private void receiveSnapshot(MemberId from, MemberId to) throws IOException {
+        for (Path file : snapshots(from)) {
+            Files.copy(file, room(to, "sm").resolve(file.getFileName()));
+        }
+        TermIndex newest = snapshots(from).stream()
+                .filter(file -> !file.toString().endsWith(".md5"))
+                .map(file -> SimpleStateMachineStorage.getTermIndexFromSnapshotFile(file.toFile()))
+                .max(Comparator.naturalOrder())
+                .orElseThrow();
+        byte[] membership =
+                Files.readAllBytes(GroupFile.in(room(from, "current")).path());
+        new SnapshotInstallation(room(to, "current"))
+                .begin(InstallSnapshotRequestProto.newBuilder()
+                        .setSnapshotChunk(SnapshotChunkProto.newBuilder().setTermIndex(newest.toProto()))
+                        .setLastRaftConfigurationLogEntryProto(LogEntryProto.parseFrom(membership))
+                        .build());
+    }
+
     private void reserveVotes() {
         for (int height = 1; height <= VOTES; height++) {
             cluster.reserve(Ask.prevote(height, 0, 'A'));
@@ -105,11 +161,13 @@ class SnapshotTest extends OwnCluster {
         return !files(member, "current", "log_0-").isEmpty();
     }
 
-    private List<Path> files(MemberId member, String room, String prefix) throws IOException {
+    private Path room(MemberId member, String name) {
         String group = GroupLayout.groupId(RaftCluster.CLUSTER_ID).getUuid().toString();
-        Path in =
-                directory.resolve(member.name()).resolve("raft").resolve(group).resolve(room);
-        try (Stream<Path> files = Files.list(in)) {
+        return directory.resolve(member.name()).resolve("raft").resolve(group).resolve(name);
+    }
+
+    private List<Path> files(MemberId member, String room, String prefix) throws IOException {
+        try (Stream<Path> files = Files.list(room(member, room))) {
             return files.filter(file -> file.getFileName().toString().startsWith(prefix))
                     .sorted()
                     .toList();

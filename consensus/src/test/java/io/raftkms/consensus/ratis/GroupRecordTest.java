@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.storage.GroupFile;
+import io.raftkms.consensus.storage.SnapshotInstallation;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -43,7 +44,21 @@ class GroupRecordTest {
         assertThat(Files.exists(gone)).isFalse();
     }
 
+    @Test
+    void endsTheProcessIfAnArrivingSnapshotCannotBeRecorded() {
+        GroupRecord unwritable = record(directory.resolve("gone"));
+
+        assertThatThrownBy(() -> unwritable.arriving(GroupMessages.snapshot(5, 500, 500)))
+                .isInstanceOf(UncheckedIOException.class);
+
+        assertThat(halts).containsExactly(MessageCode.DISK_WRITE_FAILED);
+    }
+
     private GroupRecord record(Path current) {
-        return new GroupRecord(GroupFile.in(current), new KnownGroups(), (fault, detail, cause) -> halts.add(fault));
+        return new GroupRecord(
+                GroupFile.in(current),
+                new SnapshotInstallation(current),
+                new KnownGroups(),
+                (fault, detail, cause) -> halts.add(fault));
     }
 }
