@@ -23,7 +23,9 @@ final class Readers {
             entry("consensus.storage.DurableFiles", "copies and forces files, whatever is in them"),
             entry("consensus.storage.SavedFile", "hands the bytes to SavedText, which the readers of text use"),
             entry("consensus.storage.DataDirectory", "/proc/locks, from the kernel"),
-            entry("consensus.storage.SnapshotInstallation", "asks Ratis' own decoder, and ignores a file that it refuses"),
+            entry(
+                    "consensus.storage.SnapshotInstallation",
+                    "asks Ratis' own decoder, and ignores a file that it refuses"),
             entry("consensus.storage.GroupFile", "asks Ratis' own decoder for one field; LogInspection reads the rest"),
             entry("signer.operator.doctor.MachineChecks", "/proc and cgroup files, from the kernel"),
             entry("signer.cli.sudo.Account", "/proc, from the kernel"),
