@@ -38,8 +38,8 @@ jobs:
     name: ${{ matrix.shard }}
     needs: build
     runs-on: ubuntu-24.04
-    # .ci/slow stops a shard after an hour. The rest is for the other steps.
-    timeout-minutes: 70
+    # .ci/slow stops a shard after an hour, and the guides after two. The rest is for the other steps.
+    timeout-minutes: ${{ matrix.shard == 'guides' && 130 || 70 }}
     strategy:
       fail-fast: false
       matrix:
