@@ -35,7 +35,7 @@ class LogMemoryTest {
                         .mapToObj(chains::reservation)
                         .toList();
                 RaftCluster.patiently()
-                        .until(() -> cluster.submitAll(round.stream()).stream()
+                        .until(() -> RaftCluster.submitAll(cluster.leader(), round.stream()).stream()
                                 .allMatch(Submission.Applied.class::isInstance));
                 if (height % (heights / MEASUREMENTS) == 0) {
                     most = Math.max(most, ManyChains.liveMegabytes());

@@ -325,9 +325,9 @@ public final class RaftCluster implements AutoCloseable {
     }
 
     /** Submits the commands at once. An outcome may be unknown, as after a long garbage collection. */
-    public List<Submission> submitAll(Stream<Command> commands) {
+    public static List<Submission> submitAll(RatisClusterMember leader, Stream<Command> commands) {
         List<CompletableFuture<Submission>> outcomes =
-                commands.map(leader()::submit).toList();
+                commands.map(leader::submit).toList();
         return outcomes.stream().map(CompletableFuture::join).toList();
     }
 

@@ -114,9 +114,10 @@ class RaftGrowth {
         int next = from;
         while (next < to) {
             int end = Math.min(to, next + Math.max(LEAST_AT_ONCE, CHAINS));
+            RatisClusterMember leader = cluster.leader();
             long begun = System.nanoTime();
             List<Submission> outcomes =
-                    cluster.submitAll(LongStream.range(next, end).mapToObj(chains::reservation));
+                    RaftCluster.submitAll(leader, LongStream.range(next, end).mapToObj(chains::reservation));
             longestRound = Math.max(longestRound, (System.nanoTime() - begun) / MILLISECOND);
             next = outcomes.stream().allMatch(RaftGrowth::reserved) ? end : next;
         }

@@ -8,7 +8,7 @@ import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.TermIndexProto;
 
 /** Creates messages in which a leader sends a membership: as an entry or with a snapshot. */
-final class GroupMessages {
+public final class GroupMessages {
     private GroupMessages() {}
 
     /** A message with one configuration entry, from the leader of its term. */

@@ -2,16 +2,13 @@ package io.raftkms.consensus.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkms.consensus.ratis.GroupMessages;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
-import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
-import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto.SnapshotChunkProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
-import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
-import org.apache.ratis.proto.RaftProtos.TermIndexProto;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,13 +27,7 @@ class SnapshotInstallationTest {
         segment = Files.writeString(files.current().resolve("log_inprogress_0"), "entries");
         new GroupFile(files).require(group(3));
         installation = new SnapshotInstallation(files.current());
-        installation.begin(InstallSnapshotRequestProto.newBuilder()
-                .setSnapshotChunk(SnapshotChunkProto.newBuilder()
-                        .setTermIndex(TermIndexProto.newBuilder()
-                                .setTerm(SNAPSHOT.term())
-                                .setIndex(SNAPSHOT.index())))
-                .setLastRaftConfigurationLogEntryProto(group(400))
-                .build());
+        installation.begin(GroupMessages.snapshot(SNAPSHOT.term(), SNAPSHOT.index(), 400));
     }
 
     @Test
@@ -104,9 +95,6 @@ class SnapshotInstallationTest {
     }
 
     private static LogEntryProto group(long index) {
-        return LogEntryProto.newBuilder()
-                .setIndex(index)
-                .setConfigurationEntry(RaftConfigurationProto.getDefaultInstance())
-                .build();
+        return GroupMessages.groupEntry(index, 0);
     }
 }
