@@ -3,6 +3,7 @@ package io.raftkms.signer;
 import io.raftkms.consensus.names.JavaNameCache;
 import io.raftkms.signer.cli.console.FailureText;
 import io.raftkms.signer.cli.console.TerminalOutput;
+import io.raftkms.signer.cli.sudo.CoreDumps;
 import io.raftkms.signer.cli.sudo.FileServer;
 import io.raftkms.signer.program.LogSetup;
 import io.raftkms.signer.program.ProcessCommandLine;
@@ -36,6 +37,7 @@ public final class Main {
     private static int run(String[] arguments) {
         PrintWriter err = new PrintWriter(System.err, true, StandardCharsets.UTF_8);
         try {
+            CoreDumps.disable();
             if (arguments.length > 1 && arguments[0].equals(FileServer.ARGUMENT)) {
                 FileServer.run(List.of(arguments));
                 return 0;

@@ -32,6 +32,8 @@ public final class OwnProgram {
     /** Set by the image builder in programs that it compiles ahead of time. */
     private static final String COMPILED = "org.graalvm.nativeimage.imagecode";
 
+    private static final String JNA_DIRECTORY = "jna.boot.library.path";
+
     private OwnProgram() {}
 
     public static String runtime() {
@@ -99,8 +101,15 @@ public final class OwnProgram {
             }
             command.addAll(List.of("-cp", System.getProperty("java.class.path"), "io.raftkms.signer.Main"));
         }
+        command.addAll(1, libraryOptions());
         command.addAll(List.of(name, "-c", configuration.toString()));
         return command;
+    }
+
+    /** The options with which another process finds the distribution's library for JNA, instead of unpacking a copy. */
+    public static List<String> libraryOptions() {
+        String directory = System.getProperty(JNA_DIRECTORY);
+        return directory == null ? List.of() : List.of("-D" + JNA_DIRECTORY + "=" + directory);
     }
 
     /**

@@ -43,7 +43,7 @@ public final class Account {
     Account(Inode owned) {
         uid = owned.uid();
         try {
-            libc = NativeLibrary.getInstance("libc.so.6", Map.of(Library.OPTION_OPEN_FLAGS, RTLD_NOW));
+            libc = libc();
         } catch (LinkageError e) {
             throw refused("a helper library cannot be loaded from ~/.cache or the temporary directory (" + e + ")");
         }
@@ -78,6 +78,11 @@ public final class Account {
         }
     }
 
+    /** @throws LinkageError if JNA's helper library or the C library cannot be loaded */
+    static NativeLibrary libc() {
+        return NativeLibrary.getInstance("libc.so.6", Map.of(Library.OPTION_OPEN_FLAGS, RTLD_NOW));
+    }
+
     static boolean isRoot() {
         try {
             return EFFECTIVE_ROOT
@@ -104,6 +109,7 @@ public final class Account {
             call("setgroups", 0L, 0L);
         }
         call("setresgid", gid, gid, gid);
+        CoreDumps.disable();
     }
 
     /**
@@ -116,6 +122,7 @@ public final class Account {
         if (libc.getFunction("setuid").invokeInt(new Object[] {ROOT}) == 0) {
             throw refused("the process keeps root's capabilities");
         }
+        CoreDumps.disable();
         System.setProperty("user.name", name.orElse("?"));
         System.setProperty("user.home", directory);
         if (name.isPresent()) {

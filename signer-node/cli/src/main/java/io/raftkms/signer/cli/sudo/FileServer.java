@@ -88,9 +88,11 @@ public final class FileServer {
                                 "-XX:TieredStopAtLevel=1",
                                 "-XX:+DisableAttachMechanism",
                                 "-XX:-UsePerfData",
+                                "-XX:+SuppressFatalErrorMessage",
                                 "-cp",
                                 System.getProperty("java.class.path"),
                                 "io.raftkms.signer.Main"));
+        command.addAll(1, OwnProgram.libraryOptions());
         command.addAll(List.of(ARGUMENT, Integer.toString(owner)));
         grants.forEach(grant ->
                 command.addAll(List.of(grant.kind().name(), grant.path().toString())));
