@@ -29,9 +29,8 @@
   <properties>
     <!-- Tags of tests that a build leaves out. .ci/run includes "slow", and .ci/slow runs both. -->
     <raftkms.excluded.groups>slow,lifecycle</raftkms.excluded.groups>
-    <!-- One line for each test class, and output only with a failure. The profile named-tests turns it off. -->
+    <!-- A test's output appears only with a failure. The profile named-tests turns it off. -->
     <raftkms.test.quiet>true</raftkms.test.quiet>
-    <raftkms.test.loud>false</raftkms.test.loud>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- Fixed, so that two builds of one commit give the same bytes. -->
     <project.build.outputTimestamp>2026-11-22T00:00:00Z</project.build.outputTimestamp>
@@ -625,7 +624,6 @@
             <jqwik.database>target/jqwik-0${surefire.forkNumber}</jqwik.database>
             <raftkms.test.quiet>${raftkms.test.quiet}</raftkms.test.quiet>
           </systemPropertyVariables>
-          <printSummary>${raftkms.test.loud}</printSummary>
           <trimStackTrace>false</trimStackTrace>
         </configuration>
       </plugin>
@@ -654,7 +652,6 @@
       </activation>
       <properties>
         <raftkms.test.quiet>false</raftkms.test.quiet>
-        <raftkms.test.loud>true</raftkms.test.loud>
       </properties>
     </profile>
     <profile>

@@ -4,8 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
-import java.time.Duration;
-import java.util.Locale;
 import java.util.Optional;
 import org.junit.platform.engine.TestExecutionResult;
 import org.junit.platform.engine.support.descriptor.ClassSource;
@@ -13,8 +11,8 @@ import org.junit.platform.launcher.TestExecutionListener;
 import org.junit.platform.launcher.TestIdentifier;
 
 /**
- * Prints one line for each test class. What a class prints or logs is held back, and shown only with a failure. Tests
- * provoke many warnings on purpose, and a real one would get lost among them.
+ * Holds back what a test class prints or logs, and shows it only with a failure. Tests provoke many warnings on purpose, and
+ * a real one would get lost among them.
  *
  * <p>It is active if the property {@code raftkms.test.quiet} is true, and expects one class at a time in each process.
  */
@@ -40,11 +38,6 @@ public final class QuietRun implements TestExecutionListener {
     }
 
     @Override
-    public synchronized void executionSkipped(TestIdentifier test, String reason) {
-        running.ifPresent(current -> current.skipped++);
-    }
-
-    @Override
     public synchronized void executionFinished(TestIdentifier test, TestExecutionResult result) {
         running.ifPresent(current -> {
             current.record(test, result);
@@ -58,15 +51,11 @@ public final class QuietRun implements TestExecutionListener {
     /** Has the standard streams from its creation until {@link #end}. */
     private static final class RunningClass {
         final TestIdentifier identifier;
-        int skipped;
 
         private final String name;
         private final PrintStream out = System.out;
         private final PrintStream err = System.err;
         private final HeldOutput held = new HeldOutput();
-        private final long began = System.nanoTime();
-        private int passed;
-        private int failed;
 
         RunningClass(TestIdentifier identifier, String name) {
             this.identifier = identifier;
@@ -77,30 +66,16 @@ public final class QuietRun implements TestExecutionListener {
         }
 
         void record(TestIdentifier test, TestExecutionResult result) {
-            switch (result.getStatus()) {
-                case SUCCESSFUL -> passed += test.isTest() ? 1 : 0;
-                case ABORTED -> skipped++;
-                case FAILED -> {
-                    failed++;
-                    out.println("FAILED " + name + ": " + test.getLegacyReportingName());
-                    out.print(held.take());
-                    result.getThrowable().ifPresent(failure -> failure.printStackTrace(out));
-                }
+            if (result.getStatus() == TestExecutionResult.Status.FAILED) {
+                out.println("FAILED " + name + ": " + test.getLegacyReportingName());
+                out.print(held.take());
+                result.getThrowable().ifPresent(failure -> failure.printStackTrace(out));
             }
         }
 
         void end() {
             System.setOut(out);
             System.setErr(err);
-            // In one piece, because another process prints to the same console.
-            out.println(String.format(
-                    Locale.ROOT,
-                    "%-6s %4d tests %5.1f s  %s%s",
-                    failed == 0 ? "ok" : "FAILED",
-                    passed + failed,
-                    Duration.ofNanos(System.nanoTime() - began).toMillis() / 1000.0,
-                    name,
-                    skipped == 0 ? "" : " (" + skipped + " skipped)"));
         }
     }
 

@@ -27,12 +27,8 @@ class QuietRunTest {
     }
 
     @Test
-    void classThatPassesPrintsOneLine() {
-        assertThat(run("passes").lines())
-                .singleElement()
-                .asString()
-                .startsWith("ok")
-                .contains("1 tests");
+    void classThatPassesPrintsNothing() {
+        assertThat(run("passes")).isEmpty();
     }
 
     @Test

@@ -24,16 +24,24 @@ class CrashLifecycle {
         Path directory = Workplace.create();
         Path current = Files.createDirectory(directory.resolve("current"));
         OneMember member = OneMember.create(Program.find(), directory.resolve("m"));
-        List<String> command = new ArrayList<>(List.of("env", "-C", current.toString(), "LC_ALL=C", "bash", "-c", WITH_DUMPS, "bash"));
-        command.addAll(member.program().serving("start", "-c", member.configuration().toString()));
+        List<String> command =
+                new ArrayList<>(List.of("env", "-C", current.toString(), "LC_ALL=C", "bash", "-c", WITH_DUMPS, "bash"));
+        command.addAll(
+                member.program().serving("start", "-c", member.configuration().toString()));
 
         try (ChildProcess shell = ChildProcess.start("member", command, member.log())) {
             try {
                 member.awaitNotReady("key of chain");
-                String pid = String.valueOf(ProcessHandle.of(shell.pid()).orElseThrow().children().findFirst().orElseThrow().pid());
+                String pid = String.valueOf(ProcessHandle.of(shell.pid())
+                        .orElseThrow()
+                        .children()
+                        .findFirst()
+                        .orElseThrow()
+                        .pid());
                 assertThat(Path.of("/proc", pid, "coredump_filter")).hasContent("00000000");
 
-                assertThat(new ProcessBuilder("kill", "-SEGV", pid).start().waitFor()).isZero();
+                assertThat(new ProcessBuilder("kill", "-SEGV", pid).start().waitFor())
+                        .isZero();
 
                 assertThat(shell.awaitExit(Duration.ofMinutes(1))).isNotZero();
             } finally {

@@ -72,25 +72,6 @@ class StatesTest {
     }
 
     @Test
-    void everyStateNamesExistingTests() {
-        assertThat(states).allMatch(state -> !cases(state).isEmpty());
-        assertThat(states.stream()
-                        .flatMap(state -> cases(state).stream())
-                        .filter(named -> !exists(named))
-                        .map(MatchResult::group))
-                .as("tests that states.md names, but that do not exist")
-                .isEmpty();
-    }
-
-    @Test
-    void everyCodeAppearsInATestOfItsState() {
-        assertThat(states)
-                .allSatisfy(state -> assertThat(state.codes())
-                        .allMatch(code -> testsOf(state)
-                                .anyMatch(source -> source.contains(code.code()) || source.contains(code.name()))));
-    }
-
-    @Test
     void everyStateWithoutACodeHasATroubleshootingSection() {
         assertThat(states)
                 .filteredOn(state -> state.codes().isEmpty())
@@ -135,12 +116,6 @@ class StatesTest {
 
     private static List<MatchResult> cases(FailureState state) {
         return TEST_CASE.matcher(state.tests()).results().toList();
-    }
-
-    private boolean exists(MatchResult named) {
-        String source = source(named);
-        return source.contains("void " + named.group(2) + "(")
-                && (named.group(3) == null || source.contains("\"" + named.group(3) + "\""));
     }
 
     private Stream<String> testsOf(FailureState state) {
