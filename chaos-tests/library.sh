@@ -7,9 +7,6 @@ root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 # shellcheck source=.ci/setup
 . "$root/.ci/setup"
 
-# The members that a suite starts with ./raftkms live for minutes, so they do without the C2 compiler. Benchmarks keep it.
-[[ $0 != *suites/* ]] || export RAFTKMS_QUICK_START=yes
-
 # ---- checks ----
 passed=0
 failed=0
@@ -121,8 +118,31 @@ make_hosts() { # SUITE NODE... -- ARGUMENT...
 }
 
 # ---- the Java side ----
-# Operators get the native program: if it is missing or older than a source, CI must not test the JVM instead.
-native_in_ci() { [ "${CI:-}" != true ] || export RAFTKMS_RUNTIME="${RAFTKMS_RUNTIME:-native}"; }
+# Builds the portable release and its class archive unless they are current, and sets "portable" to the release's directory.
+ensure_portable() {
+  local version tarball
+  ensure_java
+  ensure_maven
+  ensure_packaged
+  version=$(project_version .)
+  portable=$root/signer-node/target/portable/raftkms-$version
+  tarball=signer-node/target/raftkms-$version-portable.tar.gz
+  if [ ! -f "$tarball" ] || has_newer_source "$tarball" deploy; then
+    step portable deploy/build/dist/package --portable "$root/signer-node/target" "$version" || return
+  fi
+  "$portable/bin/prepare"
+}
+
+# Sets "raftkms" to the launcher that a suite tests, also for the Java side: RAFTKMS_LAUNCHER, or else that of the portable release. The latter
+# gets a quick start, because most members in a suite exit before the C2 compiler pays off. chaos-tests/as-unit takes the quick start away.
+choose_launcher() {
+  if [ -z "${RAFTKMS_LAUNCHER:-}" ]; then
+    ensure_portable || return
+    export RAFTKMS_LAUNCHER=$portable/bin/raftkms RAFTKMS_JAVA_OPTS=${RAFTKMS_JAVA_OPTS--XX:TieredStopAtLevel=1 -XX:+UseSerialGC}
+  fi
+  # shellcheck disable=SC2034 # for the suites
+  raftkms=$RAFTKMS_LAUNCHER
+}
 
 # Runs a main class of chaos-tests.
 chaos() { # CLASS ARGUMENT...

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Timeout;
 
 /**
  * A validator node that comes back at another address, under the same name. Java's own hosts file replaces a name
- * server. A native program has settings for names from the time when it was built, so this needs a process.
+ * server. Java reads its settings for names only once, so this needs a process.
  */
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 class MovedNodeLifecycle {
@@ -50,7 +50,9 @@ class MovedNodeLifecycle {
         Path hosts = Files.writeString(directory.resolve("hosts"), "127.0.0.1 node.example\n");
         List<String> command = new ArrayList<>(
                 member.program().serving("start", "-c", member.configuration().toString()));
-        command.add(1, "-Djdk.net.hosts.file=" + hosts);
+        // The native program reads only the first variable, and a JVM without a launcher only the second.
+        String option = "=-Djdk.net.hosts.file=" + hosts;
+        command.addAll(0, List.of("env", "RAFTKMS_JAVA_OPTS" + option, "JAVA_TOOL_OPTIONS" + option));
 
         try (ChildProcess process = ChildProcess.start("member", command, member.log())) {
             awaitCall("127.0.0.1", port, START);

@@ -1,7 +1,7 @@
 package io.raftkms.chaos.cluster;
 
-import java.io.File;
 import java.io.IOException;
+import java.io.Serializable;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -22,13 +22,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The packaged program in {@code signer-node/target}. Like the launcher, this uses the native program if it was built
- * from the current sources, else a JVM. Commands are started without the launcher, so that a signal reaches the process
- * itself and nothing is built in between.
+ * The program under test. The suites name the launcher of a release in {@code RAFTKMS_LAUNCHER}. Without a launcher, as for a
+ * changed or an older build, a JVM runs the jars in {@code signer-node/target}.
  *
  * @param home root of the project
  * @param launcher a release's {@code bin/raftkms}, which then starts every process with its own flags
- * @param compiled the native program; absent if the JVM is asked for, or classes are replaced
+ * @param asUnit whether the launcher runs members and relays as their systemd units do
  * @param java the JVM's launcher
  * @param sharedClasses archive of classes that the JVM maps instead of reading the jars
  * @param replaced entries of the class path that come before the program's own classes: directories, or all jars of one
@@ -36,7 +35,7 @@ import java.util.stream.Stream;
 public record Program(
         Path home,
         Optional<Path> launcher,
-        Optional<Path> compiled,
+        boolean asUnit,
         Path java,
         Optional<Path> sharedClasses,
         List<Path> replaced) {
@@ -58,28 +57,19 @@ public record Program(
      * @param output what it printed
      * @param errors what it printed to standard error
      */
-    public record Outcome(int exitCode, String output, String errors) {}
+    public record Outcome(int exitCode, String output, String errors) implements Serializable {}
 
-    /**
-     * Finds the project around the current directory (or {@code raftkms.home}). Without a current native program, the
-     * JVM that runs this code runs it; with {@code RAFTKMS_RUNTIME=native} that is an error. {@code RAFTKMS_LAUNCHER} comes
-     * before both.
-     */
+    /** Finds the project around the current directory, or around {@code raftkms.home}. */
     public static Program find() {
         Path start =
                 Path.of(System.getProperty("raftkms.home", "")).toAbsolutePath().normalize();
         for (Path home = start; home != null; home = home.getParent()) {
             if (Files.exists(home.resolve("signer-node/pom.xml"))) {
-                Program onJvm = of(home);
                 Optional<Path> launcher = Optional.ofNullable(System.getenv("RAFTKMS_LAUNCHER"))
                         .map(file -> Path.of(file).toAbsolutePath());
-                if (launcher.isPresent()) {
-                    return new Program(home, launcher, Optional.empty(), onJvm.java(), Optional.empty(), List.of());
-                }
-                Optional<Path> compiled = current(home, System.getenv().getOrDefault("RAFTKMS_RUNTIME", ""));
-                return compiled.isPresent()
-                        ? new Program(home, Optional.empty(), compiled, onJvm.java(), Optional.empty(), List.of())
-                        : onJvm.withSharedClasses();
+                return launcher.isPresent()
+                        ? new Program(home, launcher, false, ownJava(), Optional.empty(), List.of())
+                        : of(home).withSharedClasses();
             }
         }
         throw new IllegalStateException("no project around " + start);
@@ -91,68 +81,25 @@ public record Program(
      * @param home root of that checkout
      */
     public static Program of(Path home) {
-        Path java = Path.of(System.getProperty("java.home"), "bin", "java");
-        return new Program(
-                home.toAbsolutePath(), Optional.empty(), Optional.empty(), java, Optional.empty(), List.of());
+        return new Program(home.toAbsolutePath(), Optional.empty(), false, ownJava(), Optional.empty(), List.of());
     }
 
-    /**
-     * The native program; empty if there is none, or a source is newer.
-     *
-     * @param runtime {@code jvm}: never the native program; {@code native}: nothing else, so that a suite that is to
-     *     test what operators get does not silently test something else
-     */
-    static Optional<Path> current(Path home, String runtime) {
-        if (runtime.equals("jvm")) {
-            return Optional.empty();
-        }
-        Path program = home.resolve("signer-node/target/native/raftkms");
-        Optional<String> unfit =
-                Files.isExecutable(program) ? newerSource(home, program) : Optional.of("there is no " + program);
-        if (unfit.isPresent() && runtime.equals("native")) {
-            throw new IllegalStateException("the native program is to be tested, but " + unfit.get()
-                    + ": run .ci/native, or set RAFTKMS_RUNTIME=jvm");
-        }
-        return unfit.isPresent() ? Optional.empty() : Optional.of(program);
+    static Path ownJava() {
+        return Path.of(System.getProperty("java.home"), "bin", "java");
     }
 
-    private static Optional<String> newerSource(Path home, Path program) {
-        long built = program.toFile().lastModified();
-        List<Path> modules = new ArrayList<>(List.of(home.resolve("protocol"), home.resolve("consensus")));
-        for (File nested : home.resolve("signer-node").toFile().listFiles(one -> new File(one, "src/main").exists())) {
-            modules.add(nested.toPath());
-        }
-        for (Path module : modules) {
-            try (Stream<Path> sources = Files.walk(module.resolve("src/main"))) {
-                Optional<Path> newer = sources.filter(source -> source.toFile().lastModified() > built)
-                        .findFirst();
-                if (newer.isPresent()) {
-                    return Optional.of(newer.get() + " is newer than it");
-                }
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
-        }
-        return Optional.empty();
-    }
-
-    /** The program as built in another checkout: its native program, if it has a current one. */
-    public static Program in(Path home) {
-        Program onJvm = of(home);
-        return new Program(
-                onJvm.home(), Optional.empty(), current(onJvm.home(), ""), onJvm.java(), Optional.empty(), List.of());
-    }
-
-    /** The runtime in one word: {@code launcher}, {@code native} or, for example, {@code jdk17}. */
+    /** The runtime in one word: {@code launcher} or, for example, {@code jdk17}. */
     public String runtime() throws IOException {
-        if (launcher.isPresent()) {
-            return "launcher";
-        }
-        return compiled.isPresent() ? "native" : "jdk" + javaVersion();
+        return launcher.isPresent() ? "launcher" : "jdk" + javaVersion();
     }
 
     public Program withJava(Path other) {
-        return new Program(home, Optional.empty(), Optional.empty(), other, Optional.empty(), replaced);
+        return new Program(home, launcher, asUnit, other, Optional.empty(), replaced);
+    }
+
+    /** With the release's own flags instead of the suites' quick start, and under the memory limits of the units. */
+    public Program asInProduction() {
+        return new Program(home, launcher, true, java, sharedClasses, replaced);
     }
 
     /**
@@ -164,7 +111,7 @@ public record Program(
         return new Program(
                 home,
                 Optional.empty(),
-                Optional.empty(),
+                false,
                 java,
                 Optional.empty(),
                 Stream.concat(Stream.of(classes), replaced.stream()).toList());
@@ -195,7 +142,7 @@ public record Program(
                     Files.writeString(madeFrom, files);
                 }
             }
-            return new Program(home, Optional.empty(), Optional.empty(), java, Optional.of(archive), replaced);
+            return new Program(home, Optional.empty(), false, java, Optional.of(archive), replaced);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } catch (InterruptedException e) {
@@ -218,9 +165,8 @@ public record Program(
     private void train(Path archive) throws IOException, InterruptedException {
         Path place = Workplace.create();
         Path made = archive.resolveSibling(archive.getFileName() + ".new");
-        List<String> command = new ArrayList<>(command(
-                List.of("-Xmx192m", "-XX:TieredStopAtLevel=1"),
-                List.of(place.resolve("home").toString())));
+        List<String> command = new ArrayList<>(
+                command(List.of("-Xmx192m"), List.of(place.resolve("home").toString())));
         command.add(1, "-XX:ArchiveClassesAtExit=" + made);
         command.set(command.indexOf(MAIN), TRAINING);
         Outcome outcome = run(TRAINED, command, Path.of("/dev/null"));
@@ -231,18 +177,31 @@ public record Program(
         Workplace.remove(place);
     }
 
-    /**
-     * The command line of a member or of a bench: small heap, limits as the launcher sets them. Only the first JIT
-     * compiler is on: the process lives for a minute, and on two processors the second compiler took twice the time of
-     * everything else while three members started (13 s until they were up, 7 s without it).
-     */
+    /** The command line of a process, such as a member or a bench. */
     public List<String> serving(String... arguments) throws IOException {
-        return command(List.of("-Xms64m", "-Xmx192m", "-XX:TieredStopAtLevel=1"), List.of(arguments));
+        return command(List.of("-Xms64m", "-Xmx192m"), List.of(arguments));
     }
 
     /** Runs a command to its end. */
     public Outcome run(Duration limit, String... arguments) throws IOException, InterruptedException {
-        return run(limit, brief(arguments), Path.of("/dev/null"));
+        Optional<Outcome> warm = runWarm(limit, Path.of(""), List.of(arguments), false);
+        return warm.isPresent() ? warm.get() : run(limit, brief(arguments), Path.of("/dev/null"));
+    }
+
+    /**
+     * Runs a command in a JVM that stays.
+     *
+     * @param merged whether standard error is part of the output
+     * @return empty if nothing ran, because the command needs a process of its own
+     */
+    public Optional<Outcome> runWarm(Duration limit, Path directory, List<String> arguments, boolean merged)
+            throws IOException, InterruptedException {
+        Optional<WarmCommands> warm = launcher.flatMap(file -> WarmCommands.of(file, arguments));
+        if (warm.isEmpty()) {
+            return Optional.empty();
+        }
+        String absolute = directory.toAbsolutePath().toString();
+        return Optional.of(warm.get().run(limit, new CommandServer.Request(absolute, List.copyOf(arguments), merged)));
     }
 
     /**
@@ -270,7 +229,7 @@ public record Program(
     }
 
     private List<String> brief(String... arguments) throws IOException {
-        return command(List.of("-Xmx128m", "-XX:TieredStopAtLevel=1"), List.of(arguments));
+        return command(List.of("-Xmx128m"), List.of(arguments));
     }
 
     private static Outcome run(Duration limit, List<String> command, Path input)
@@ -335,28 +294,40 @@ public record Program(
         }
     }
 
-    private List<String> command(List<String> heap, List<String> arguments) throws IOException {
-        if (launcher.isPresent()) {
-            return Stream.concat(Stream.of(launcher.get().toString()), arguments.stream())
-                    .toList();
+    private List<String> launched(Path file, List<String> arguments) {
+        List<String> command = new ArrayList<>();
+        if (!java.equals(ownJava())) {
+            command.addAll(List.of("env", "JAVA_HOME=" + java.getParent().getParent()));
         }
-        if (compiled.isPresent()) {
-            return Stream.concat(
-                            Stream.of(
-                                    compiled.get().toString(),
-                                    "-Xmx128m",
-                                    "-Xms36m",
-                                    "-Xmn12m",
-                                    "-XX:+ExitOnOutOfMemoryError"),
-                            arguments.stream())
-                    .toList();
+        if (asUnit && String.join(" ", arguments).matches("(start|relay) -.*")) {
+            command.add(home.resolve("chaos-tests/as-unit").toString());
         }
-        List<String> command = new ArrayList<>(List.of(java.toString()));
-        command.addAll(heap);
-        command.addAll(List.of("-XX:+UseSerialGC", "-XX:+ExitOnOutOfMemoryError", "-Dio.netty.allocator.type=pooled"));
-        if (javaVersion() >= 24) {
+        command.add(file.toString());
+        command.addAll(arguments);
+        return command;
+    }
+
+    /** A JVM for a process that lives for minutes, in which the C2 compiler would take more time than it saves. */
+    static List<String> javaCommand(Path java) throws IOException {
+        List<String> command = new ArrayList<>(List.of(
+                java.toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC",
+                "-XX:+ExitOnOutOfMemoryError",
+                "-XX:+SuppressFatalErrorMessage",
+                "-Dio.netty.allocator.type=pooled"));
+        if (versionOf(java) >= 24) {
             command.addAll(List.of("--sun-misc-unsafe-memory-access=allow", "--enable-native-access=ALL-UNNAMED"));
         }
+        return command;
+    }
+
+    private List<String> command(List<String> heap, List<String> arguments) throws IOException {
+        if (launcher.isPresent()) {
+            return launched(launcher.get(), arguments);
+        }
+        List<String> command = javaCommand(java);
+        command.addAll(heap);
         sharedClasses.ifPresent(archive -> command.addAll(mapping(archive)));
         String first = replaced.stream().map(classes -> classes + ":").collect(Collectors.joining());
         command.addAll(List.of("-cp", first + libraries() + "/*:" + jar(), MAIN));
@@ -402,6 +373,10 @@ public record Program(
 
     /** The Java version of the JVM that runs the program, from the release file of its JDK. */
     public int javaVersion() throws IOException {
+        return versionOf(java);
+    }
+
+    private static int versionOf(Path java) throws IOException {
         Path release = java.toRealPath().getParent().getParent().resolve("release");
         Matcher version = JAVA_VERSION.matcher(Files.readString(release, StandardCharsets.UTF_8));
         if (!version.find()) {

@@ -135,7 +135,7 @@ final class Changes {
     private Attempt interruptible(Optional<Member> member, String line) throws Exception {
         Dialogue dialogue =
                 shell.dialogue(line, mishap == Mishap.INTERRUPTED ? questionsBefore : Dialogue.UNINTERRUPTED);
-        Reply reply = shell.await(shell.start(member, line, dialogue));
+        Reply reply = shell.run(member, line, dialogue);
         questionsBefore -= dialogue.questions();
         if (dialogue.wasInterrupted()) {
             journal.count("fault: interrupted at a question of " + reply.command());

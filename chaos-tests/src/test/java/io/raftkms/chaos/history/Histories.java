@@ -43,7 +43,7 @@ public final class Histories {
 
     private Histories(Options options, PrintStream out) throws IOException {
         this.out = out;
-        first = options.given("--released").map(Path::of).map(Program::in).orElse(program);
+        first = options.given("--released").map(Path::of).map(Program::of).orElse(program);
         if (hasSeeds(options)) {
             read(program.home().resolve(REPLAYS)).values().forEach(history -> known.addAll(history.fails()));
         }

@@ -52,11 +52,37 @@ final class Shell {
 
     /** Runs a command that needs no member. */
     Reply run(String line) throws IOException, InterruptedException {
-        return await(start(Optional.empty(), line, dialogue(line, Dialogue.UNINTERRUPTED)));
+        return run(Optional.empty(), line, dialogue(line, Dialogue.UNINTERRUPTED));
     }
 
     Reply run(Member member, String line) throws IOException, InterruptedException {
-        return await(start(member, line));
+        return run(Optional.of(member), line, dialogue(line, Dialogue.UNINTERRUPTED));
+    }
+
+    /** @param member empty for the admin's host */
+    Reply run(Optional<Member> member, String line, Dialogue dialogue) throws IOException, InterruptedException {
+        if (!line.contains(AT_TERMINAL) && !needsShell(line)) {
+            List<String> words = new ArrayList<>(List.of(line.strip().split(" +")));
+            words.addAll(configurationOf(member));
+            Optional<Program.Outcome> warm = program.runWarm(LIMIT, site.directory(), words, true);
+            if (warm.isPresent()) {
+                return noted(
+                        hostOf(member), line, warm.get().exitCode(), warm.get().output());
+            }
+        }
+        return await(start(member, line, dialogue));
+    }
+
+    private static boolean needsShell(String line) {
+        return line.matches(".* [|<>] .*");
+    }
+
+    private static String hostOf(Optional<Member> member) {
+        return member.map(Member::name).orElse("admin");
+    }
+
+    private static List<String> configurationOf(Optional<Member> member) {
+        return member.map(one -> List.of("-c", one.configuration().toString())).orElse(List.of());
     }
 
     Running start(Member member, String line) throws IOException {
@@ -67,17 +93,14 @@ final class Shell {
         return new Dialogue(site, journal, validators, line, interruptedAt);
     }
 
-    /** @param member empty for the admin's host */
-    Running start(Optional<Member> member, String line, Dialogue dialogue) throws IOException {
-        String host = member.map(Member::name).orElse("admin");
-        List<String> more =
-                member.map(one -> List.of("-c", one.configuration().toString())).orElse(List.of());
+    private Running start(Optional<Member> member, String line, Dialogue dialogue) throws IOException {
+        String host = hostOf(member);
+        List<String> more = configurationOf(member);
         String typed = line.replace(AT_TERMINAL, "");
         List<String> command =
                 new ArrayList<>(List.of("env", "-C", site.directory().toString()));
-        List<String> words = typed.matches(".* [|<>] .*")
-                ? List.of("bash", "-o", "pipefail", "-c", script(typed, more))
-                : command(typed, more);
+        List<String> words =
+                needsShell(typed) ? List.of("bash", "-o", "pipefail", "-c", script(typed, more)) : command(typed, more);
         Path output = site.newPath("output");
         if (typed.equals(line)) {
             command.addAll(words);
@@ -121,12 +144,14 @@ final class Shell {
                 throw new IllegalStateException("the dialogue of " + running.line() + " failed", failed);
             }
         }
-        Reply reply = new Reply(
-                nameOf(running.line()),
-                exitCode,
-                Files.readString(process.log()).replace("\r", ""));
+        String text = Files.readString(process.log());
         Files.delete(process.log());
-        journal.note(process.name() + "$ raftkms " + running.line() + " -> " + exitCode + "\n" + reply.text());
+        return noted(process.name(), running.line(), exitCode, text);
+    }
+
+    private Reply noted(String host, String line, int exitCode, String text) {
+        Reply reply = new Reply(nameOf(line), exitCode, text.replace("\r", ""));
+        journal.note(host + "$ raftkms " + line + " -> " + exitCode + "\n" + reply.text());
         if (exitCode == 1) {
             journal.found(new Finding(Check.REPEATS, "unexpected error in " + reply.command(), reply.text()));
         }

@@ -85,7 +85,7 @@ public final class Interop {
     }
 
     private static List<Trial> trials(Map<String, String> options) {
-        Program program = Program.find();
+        Program program = Program.find().asInProduction();
         List<Trial> trials = new ArrayList<>();
         Trial.Link link = options.containsKey("--key-file") ? Trial.Link.KEY_FILE : Trial.Link.TCP;
         // Each release with and without vote extensions; the trials with a relay already cover some releases with them.

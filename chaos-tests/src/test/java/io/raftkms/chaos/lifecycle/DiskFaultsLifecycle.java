@@ -254,11 +254,9 @@ class DiskFaultsLifecycle {
         Member victim = cluster.members().get(1);
         victim.stop();
 
-        // The native program takes heap sizes only as arguments, and the last ones apply.
-        victim.start(
-                VALIDATOR.program().compiled().isPresent()
-                        ? List.of("sh", "-c", "exec \"$@\" -Xms2m -Xmn1m -Xmx3m", "sh")
-                        : List.of("env", "_JAVA_OPTIONS=-Xms6m -Xmx10m"));
+        // A launcher takes heap sizes only from the first variable, and a plain JVM only from the second.
+        String heap = "=-Xms6m -Xmx10m -XX:+UseSerialGC";
+        victim.start(List.of("env", "RAFTKMS_JAVA_OPTS" + heap, "_JAVA_OPTIONS" + heap));
 
         assertThat(victim.process().awaitExit(LIMIT)).isEqualTo(MEMORY_EXIT);
         load.awaitSignatureAfter(now());

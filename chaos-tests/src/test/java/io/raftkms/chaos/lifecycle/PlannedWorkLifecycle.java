@@ -35,7 +35,8 @@ class PlannedWorkLifecycle {
     private static final String LEADER_ALONE = "links = \"leader\"\n";
 
     @RegisterExtension
-    static final TestValidator VALIDATOR = new TestValidator("planned");
+    static final TestValidator VALIDATOR =
+            new TestValidator("planned", Program.find().asInProduction());
 
     private static ProcessCluster cluster;
 
@@ -54,6 +55,7 @@ class PlannedWorkLifecycle {
         }
     }
 
+    @InCi
     @Test
     @Order(1)
     void rollingRestartLosesNoVote() throws Exception {

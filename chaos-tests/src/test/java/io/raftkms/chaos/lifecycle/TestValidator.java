@@ -48,7 +48,7 @@ final class TestValidator implements BeforeAllCallback, BeforeEachCallback, Afte
         }
     };
 
-    private final Program program = Program.find();
+    private final Program program;
     private final String chainId;
     private final List<ProcessCluster> clusters = new ArrayList<>();
     private boolean ofTheClass;
@@ -61,6 +61,11 @@ final class TestValidator implements BeforeAllCallback, BeforeEachCallback, Afte
     private int port;
 
     TestValidator(String chainId) {
+        this(chainId, Program.find());
+    }
+
+    TestValidator(String chainId, Program program) {
+        this.program = program;
         this.chainId = chainId;
     }
 

@@ -41,7 +41,7 @@ class ChangedBuildTest {
         program = new Program(
                 home,
                 Optional.empty(),
-                Optional.empty(),
+                false,
                 Path.of(System.getProperty("java.home"), "bin", "java"),
                 Optional.empty(),
                 List.of());

@@ -114,7 +114,9 @@ public final class Kills {
             int times = kind == Kind.STOP_LEADER ? Math.max(1, rounds / 4) : rounds;
             Path directory = Files.createDirectory(workplace.resolve(kind.name().toLowerCase(Locale.ROOT)));
             try {
-                results.put(kind, run(Program.find(), directory, Collections.nCopies(times, kind), System.out));
+                results.put(
+                        kind,
+                        run(Program.find().asInProduction(), directory, Collections.nCopies(times, kind), System.out));
             } catch (Exception failed) {
                 results.put(kind, Result.failed(failed));
             }

@@ -28,7 +28,7 @@ class KillsIT {
             kinds.addAll(List.of(Kills.Kind.values()));
         }
         Path directory = Workplace.create();
-        Kills.Result result = Kills.run(Program.find(), directory, kinds, System.out);
+        Kills.Result result = Kills.run(Program.find().asInProduction(), directory, kinds, System.out);
 
         assertThat(result.faults())
                 .as("logs, homes and observations in %s", directory)

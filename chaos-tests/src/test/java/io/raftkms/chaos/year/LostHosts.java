@@ -42,7 +42,7 @@ public final class LostHosts {
 
     private LostHosts(Map<String, String> options, Path directory) {
         Path simd = Path.of(options.get("--simd"));
-        this.program = options.containsKey("--build") ? Program.in(Path.of(options.get("--build"))) : Program.find();
+        this.program = options.containsKey("--build") ? Program.of(Path.of(options.get("--build"))) : Program.find();
         this.directory = directory;
         this.blockTime = Duration.ofMillis(Long.parseLong(options.getOrDefault("--block-ms", "5000")));
         this.cluster = ProcessCluster.of(program, directory, "");
