@@ -139,6 +139,9 @@ public interface ClusterMember extends AutoCloseable {
         return Set.of();
     }
 
+    /** Whether another member is known to answer on the channels that carry this member's entries and Raft votes. */
+    boolean canCallOverRaft(MemberId other);
+
     /**
      * Registers a step that runs before this member gives up leadership as planned, and before it lowers a mark.
      * Without the step, open guesses would outlive either operation. The operation begins when the step's future

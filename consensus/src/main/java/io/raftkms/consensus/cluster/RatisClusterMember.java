@@ -493,6 +493,11 @@ public final class RatisClusterMember implements ClusterMember {
     }
 
     @Override
+    public boolean canCallOverRaft(MemberId other) {
+        return raft().filter(running -> running.connections.canCall(other)).isPresent();
+    }
+
+    @Override
     public Set<MemberId> membersUnableToCall() {
         return hello.membersUnableToCall();
     }

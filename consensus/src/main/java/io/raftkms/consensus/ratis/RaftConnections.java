@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.lang.reflect.Field;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -14,6 +15,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BinaryOperator;
 import org.apache.ratis.grpc.server.GrpcServices;
 import org.apache.ratis.grpc.server.GrpcServicesImpl;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
@@ -42,7 +44,7 @@ import org.slf4j.LoggerFactory;
  * Keeps Raft's connections to all other members open, so that an election and the first entry after it need not wait
  * for a name lookup, TCP or TLS. By default, gRPC connects only when a call needs it, closes connections after half an
  * hour without use, waits up to two minutes before it retries an unreachable member, and does not detect a host that
- * stops responding (decision 0060).
+ * stops responding (decision 0060). Also knows which members answer calls on these connections.
  */
 public final class RaftConnections {
     private static final Logger LOG = LoggerFactory.getLogger(RaftConnections.class);
@@ -59,6 +61,7 @@ public final class RaftConnections {
     private final RaftServer.Division division;
     private final PeerChannels channels;
     private final Set<RaftPeerId> silent = ConcurrentHashMap.newKeySet();
+    private final Set<RaftPeerId> callable = ConcurrentHashMap.newKeySet();
 
     public RaftConnections(RaftServer server, RaftServer.Division division) {
         this.division = division;
@@ -74,11 +77,31 @@ public final class RaftConnections {
             return;
         }
         for (RaftPeer member : others()) {
-            for (ManagedChannel channel : channelsTo(member)) {
+            List<ManagedChannel> opened = channelsTo(member);
+            for (ManagedChannel channel : opened) {
                 if (channel.getState(true) != ConnectivityState.READY) {
-                    idleAfterFailure(channel);
+                    followAttempt(member, opened, channel);
                 }
             }
+            confirm(member, opened);
+        }
+    }
+
+    /**
+     * Whether the member has answered a call on each of Raft's channels to it, and none of them has failed since. A
+     * closed connection shows within {@link #CHECK_INTERVAL}, and a silent one at the next {@link #probe}.
+     */
+    public boolean canCall(MemberId other) {
+        return callable.contains(GroupLayout.peerId(other));
+    }
+
+    private void confirm(RaftPeer member, List<ManagedChannel> opened) {
+        if (!callable.contains(member.getId()) && areReady(opened)) {
+            CompletableFuture<Void> unused = ask(opened, SILENCE).thenAccept(outcome -> {
+                if (outcome == ProbeOutcome.ANSWERED) {
+                    callable.add(member.getId());
+                }
+            });
         }
     }
 
@@ -87,11 +110,15 @@ public final class RaftConnections {
      * whereas an idle one connects for the call. This way a member that has just come back gets the next Raft vote
      * request.
      */
-    private static void idleAfterFailure(ManagedChannel channel) {
+    private void followAttempt(RaftPeer member, List<ManagedChannel> opened, ManagedChannel channel) {
         ConnectivityState state = channel.getState(false);
         switch (state) {
-            case TRANSIENT_FAILURE -> channel.enterIdle();
-            case CONNECTING -> channel.notifyWhenStateChanged(state, () -> idleAfterFailure(channel));
+            case TRANSIENT_FAILURE -> {
+                callable.remove(member.getId());
+                channel.enterIdle();
+            }
+            case READY -> confirm(member, opened);
+            case CONNECTING -> channel.notifyWhenStateChanged(state, () -> followAttempt(member, opened, channel));
             default -> {}
         }
     }
@@ -121,20 +148,28 @@ public final class RaftConnections {
     public void probe(Duration silence) {
         for (RaftPeer member : others()) {
             List<ManagedChannel> probed = channelsTo(member);
-            answer(probed, silence)
+            ask(probed, silence)
                     // Ask twice: after a process was suspended, its deadlines expire before it reads the answers that
                     // arrived in time.
-                    .thenCompose(once -> once ? CompletableFuture.completedFuture(true) : answer(probed, silence))
-                    .thenAccept(answered -> {
-                        if (!answered && channelsTo(member).equals(probed)) {
-                            if (silent.add(member.getId())) {
-                                LOG.warn("{} does not answer on its Raft port; reconnecting", member.getId());
-                            }
-                            channels.replace(member, probed);
-                        } else if (answered && areReady(probed)) {
-                            silent.remove(member.getId());
-                        }
-                    });
+                    .thenCompose(once -> once == ProbeOutcome.SILENT
+                            ? ask(probed, silence)
+                            : CompletableFuture.completedFuture(once))
+                    .thenAccept(outcome -> record(member, probed, outcome));
+        }
+    }
+
+    private void record(RaftPeer member, List<ManagedChannel> probed, ProbeOutcome outcome) {
+        if (outcome == ProbeOutcome.ANSWERED) {
+            callable.add(member.getId());
+            silent.remove(member.getId());
+            return;
+        }
+        callable.remove(member.getId());
+        if (outcome == ProbeOutcome.SILENT && channelsTo(member).equals(probed)) {
+            if (silent.add(member.getId())) {
+                LOG.warn("{} does not answer on its Raft port; reconnecting", member.getId());
+            }
+            channels.replace(member, probed);
         }
     }
 
@@ -142,10 +177,14 @@ public final class RaftConnections {
         return probed.stream().allMatch(channel -> channel.getState(false) == ConnectivityState.READY);
     }
 
-    private static CompletableFuture<Boolean> answer(List<ManagedChannel> channels, Duration silence) {
-        CompletableFuture<Boolean> all = CompletableFuture.completedFuture(true);
+    /** The worst outcome among the channels. */
+    private static CompletableFuture<ProbeOutcome> ask(List<ManagedChannel> channels, Duration silence) {
+        CompletableFuture<ProbeOutcome> all =
+                CompletableFuture.completedFuture(channels.isEmpty() ? ProbeOutcome.FAILED : ProbeOutcome.ANSWERED);
         for (ManagedChannel channel : channels) {
-            all = all.thenCombine(ConnectionProbe.answers(channel, silence), Boolean::logicalAnd);
+            all = all.thenCombine(
+                    ConnectionProbe.call(channel, silence),
+                    BinaryOperator.<ProbeOutcome>maxBy(Comparator.naturalOrder()));
         }
         return all;
     }
@@ -259,6 +298,15 @@ public final class RaftConnections {
         }
     }
 
+    /** How a probe ended, from best to worst. */
+    enum ProbeOutcome {
+        ANSWERED,
+        /** gRPC knows of the failure, and connects again. */
+        FAILED,
+        /** There was no reply within the limit. */
+        SILENT
+    }
+
     /**
      * Checks whether the other end of a gRPC channel still responds. Calls a method that no server offers; the error
      * reply proves that the server is there. The call also prevents gRPC from closing an idle connection.
@@ -266,30 +314,30 @@ public final class RaftConnections {
     static final class ConnectionProbe {
         private ConnectionProbe() {}
 
-        /**
-         * Makes one such call.
-         *
-         * @return false if there was no reply within the limit; a failed connection counts as a reply, because gRPC
-         *     already knows about it
-         */
-        public static CompletableFuture<Boolean> answers(Channel channel, Duration limit) {
-            CompletableFuture<Boolean> answered = new CompletableFuture<>();
+        /** Makes one such call. */
+        static CompletableFuture<ProbeOutcome> call(Channel channel, Duration limit) {
+            CompletableFuture<ProbeOutcome> answered = new CompletableFuture<>();
             CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(limit.toNanos(), TimeUnit.NANOSECONDS);
             ClientCalls.asyncUnaryCall(
                     channel.newCall(PeerMethods.PROBE, options), new byte[0], new StreamObserver<byte[]>() {
                         @Override
                         public void onNext(byte[] reply) {
-                            answered.complete(true);
+                            answered.complete(ProbeOutcome.ANSWERED);
                         }
 
                         @Override
                         public void onError(Throwable failure) {
-                            answered.complete(Status.fromThrowable(failure).getCode() != Status.Code.DEADLINE_EXCEEDED);
+                            answered.complete(
+                                    switch (Status.fromThrowable(failure).getCode()) {
+                                        case UNIMPLEMENTED -> ProbeOutcome.ANSWERED;
+                                        case DEADLINE_EXCEEDED -> ProbeOutcome.SILENT;
+                                        default -> ProbeOutcome.FAILED;
+                                    });
                         }
 
                         @Override
                         public void onCompleted() {
-                            answered.complete(true);
+                            answered.complete(ProbeOutcome.ANSWERED);
                         }
                     });
             return answered;

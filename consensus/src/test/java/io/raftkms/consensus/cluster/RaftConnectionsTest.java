@@ -57,6 +57,27 @@ class RaftConnectionsTest extends OwnCluster {
         RaftCluster.patiently().until(() -> cluster.members().stream().allMatch(RaftConnectionsTest::isConnected));
     }
 
+    @Test
+    void aMemberIsCallableOnlyWhileItAnswersOnRaftsOwnChannels() {
+        RatisClusterMember leader = cluster.leader();
+        List<RatisClusterMember> followers =
+                cluster.members().stream().filter(member -> member != leader).toList();
+        RatisClusterMember caller = followers.get(0);
+        MemberId other = followers.get(1).self();
+        RaftCluster.patiently().until(() -> caller.canCallOverRaft(other));
+
+        cluster.kill(other);
+        RaftCluster.patiently().until(() -> !caller.canCallOverRaft(other));
+        cluster.start(other);
+        RaftCluster.patiently().until(() -> caller.canCallOverRaft(other));
+
+        RaftCluster.patiently().until(() -> {
+            channels(caller, leader.self()).get(0).shutdownNow();
+            caller.running().connections.probe();
+            return !caller.canCallOverRaft(other);
+        });
+    }
+
     /** A timeout of zero makes all members look silent. */
     @Test
     void aLeaderKeepsLeadingWhileItReplacesConnections() {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkms.consensus.cluster.FreePorts;
 import io.raftkms.consensus.ratis.RaftConnections.ConnectionProbe;
+import io.raftkms.consensus.ratis.RaftConnections.ProbeOutcome;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -26,28 +27,28 @@ class ConnectionProbeTest {
                 .build()
                 .start();
 
-        assertThat(answers(port.getPort(), LONG)).isTrue();
+        assertThat(answers(port.getPort(), LONG)).isEqualTo(ProbeOutcome.ANSWERED);
 
         port.shutdownNow();
     }
 
     @Test
     void aClosedPortDoesNotCountAsASilentHost() {
-        assertThat(answers(FreePorts.take(), LONG)).isTrue();
+        assertThat(answers(FreePorts.take(), LONG)).isEqualTo(ProbeOutcome.FAILED);
     }
 
     @Test
     void aSilentHostDoesNotAnswer() throws IOException {
         try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            assertThat(answers(silent.getLocalPort(), Duration.ofMillis(200))).isFalse();
+            assertThat(answers(silent.getLocalPort(), Duration.ofMillis(200))).isEqualTo(ProbeOutcome.SILENT);
         }
     }
 
-    private static boolean answers(int port, Duration limit) {
+    private static ProbeOutcome answers(int port, Duration limit) {
         ManagedChannel channel =
                 NettyChannelBuilder.forAddress("127.0.0.1", port).usePlaintext().build();
         try {
-            return ConnectionProbe.answers(channel, limit).join();
+            return ConnectionProbe.call(channel, limit).join();
         } finally {
             channel.shutdownNow();
         }

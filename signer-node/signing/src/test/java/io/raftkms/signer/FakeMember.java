@@ -313,6 +313,11 @@ public final class FakeMember implements ClusterMember {
     }
 
     @Override
+    public boolean canCallOverRaft(MemberId other) {
+        return true;
+    }
+
+    @Override
     public Set<MemberId> membersUnableToCall() {
         return notCalledBy;
     }

@@ -8,8 +8,10 @@ import io.raftkms.signer.admin.report.ClusterReport.Member;
 import io.raftkms.signer.admin.report.ReachFacts.Trouble;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
@@ -75,8 +77,8 @@ public final class Connections {
     }
 
     /**
-     * Present while a member has not yet seen the Raft port of another member working, although both answer. After a
-     * start, this lasts until the first probe has succeeded, or until a second failure has become a diagnosis.
+     * Present while a member is not known to answer the Raft calls of another member, although both answer for their
+     * status. After a start, this lasts until the first call has succeeded.
      */
     Optional<NotReady> unproven() {
         List<String> links = members.stream()
@@ -89,11 +91,29 @@ public final class Connections {
         return links.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new NotReady(
-                        "no test of the Raft port has succeeded yet from " + String.join(", from ", links),
+                        "calls to the Raft port do not succeed yet from " + String.join(", from ", links),
                         Advice.of(
                                 "try again in a few seconds. If this persists, test the connections on each member"
                                         + " with: ",
                                 Remedy.run("doctor").asOptional())));
+    }
+
+    /** Sets of these members in which all can call each other over Raft. Every largest such set is among them. */
+    Set<List<String>> raftGroups(List<String> names) {
+        Set<List<String>> groups = new LinkedHashSet<>(List.of(names));
+        for (Member caller : members) {
+            for (String target : reach(caller).map(ReachFacts::unreached).orElse(List.of())) {
+                List<String> ends = List.of(caller.name(), target);
+                for (List<String> group : List.copyOf(groups)) {
+                    if (group.containsAll(ends)) {
+                        groups.remove(group);
+                        ends.forEach(end -> groups.add(
+                                group.stream().filter(name -> !name.equals(end)).toList()));
+                    }
+                }
+            }
+        }
+        return groups;
     }
 
     /** The faults of the connections to one member. */

@@ -39,6 +39,11 @@ public record Overview(
                 .isPresent();
     }
 
+    /** Whether two members answer, but are not known to reach each other over Raft. */
+    public static boolean lacksRaftCalls(ClusterReport report) {
+        return Problems.unproven(report).isPresent();
+    }
+
     public Verdict severity() {
         return Verdict.valueOf(verdict);
     }

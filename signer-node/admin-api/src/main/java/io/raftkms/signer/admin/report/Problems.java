@@ -69,17 +69,17 @@ final class Problems {
         report.answering().forEach(this::ofMember);
         report.unusedKeys().forEach(this::ofUnusedKey);
         if (found.isEmpty()) {
-            ofTolerance();
+            unproven(report).ifPresent(found::add);
         }
         if (found.isEmpty()) {
-            unproven(report).ifPresent(found::add);
+            ofTolerance();
         }
         return found.stream()
                 .sorted(Comparator.comparing(Problem::severity).reversed())
                 .toList();
     }
 
-    /** Listed only in place of {@code OK}, because it ends by itself within seconds. */
+    /** Listed only in place of {@code OK}, because within seconds it usually ends or becomes a diagnosis. */
     static Optional<Problem> unproven(ClusterReport report) {
         return new Connections(report.self(), report.members())
                 .unproven()

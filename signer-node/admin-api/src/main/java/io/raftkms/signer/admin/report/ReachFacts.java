@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param raftOpenMs the same for its Raft port; null while it waits for the hello
  * @param heardMs by name, the time since another member last answered or called it
  * @param troubles empty while all connections work
- * @param unreached the members whose Raft port it has not yet seen working; absent from the JSON if there is none
+ * @param unreached the members that are not known to answer it on Raft's own channels; absent from the JSON if there is
+ *     none. Older releases list only the members whose Raft port they have never seen working
  */
 @NullMarked
 public record ReachFacts(

@@ -21,6 +21,7 @@ import java.util.function.Predicate;
  *   <tr><td>for a whole key<td>one member on which the key works
  *   <tr><td>for a threshold key<td>as many fitting shares as the threshold
  *   <tr><td>for all keys together<td>one member on which all of them work, because only the leader signs
+ *   <tr><td>after a failure<td>all of this among members that can call each other over Raft, in both directions
  * </table>
  *
  * <p>A key counts while it is enrolled and not sealed. A whole key that works on no member has nothing to lose, and does not
@@ -72,6 +73,7 @@ public final class Tolerance {
 
     private final List<ClusterReport.Member> live;
     private final List<FittingShares> shares;
+    private final Connections connections;
     private final Need majority;
     private final Need allKeys;
     private final List<Need> needs = new ArrayList<>();
@@ -79,6 +81,7 @@ public final class Tolerance {
     public Tolerance(ClusterReport report) {
         List<ClusterReport.Member> voters = report.voters();
         live = voters.stream().filter(one -> takesPart(one, report)).toList();
+        connections = new Connections(report.self(), report.members());
         shares = FittingShares.all(report, liveNames(one -> true));
         int required = voters.size() / 2 + 1;
         majority = new Need(
@@ -171,22 +174,54 @@ public final class Tolerance {
 
     /** How many members may fail, whichever they are; negative if too few are left already. */
     public int mayFail() {
-        return tightest().spare();
+        // The present leader may sign without the connections that the next leader would need.
+        return Math.min(tightestOf(needs).spare(), Math.max(0, tightest().spare()));
     }
 
     /** The same for one threshold key. A leader that is chosen for its other keys may lack this one. */
     public int mayFail(FittingShares key) {
-        return Math.min(Math.min(key.spare(), majority.spare()), Math.max(0, allKeys.spare()));
+        int leaders = Math.min(
+                allKeys.spare(), amongConnected(List.of()).map(Need::spare).orElse(Integer.MAX_VALUE));
+        return Math.min(Math.min(key.spare(), majority.spare()), Math.max(0, leaders));
     }
 
     /** The need with the fewest members to spare. */
     public Need tightest() {
+        Need tightest = tightestOf(needs);
+        return amongConnected(List.of())
+                .filter(need -> Math.max(0, need.spare()) < tightest.spare())
+                .orElse(tightest);
+    }
+
+    private static Need tightestOf(List<Need> needs) {
         return Collections.min(needs, Comparator.comparingInt(Need::spare));
+    }
+
+    /** The tightest need in the best set of remaining members that can call each other; empty if all of them can. */
+    private Optional<Need> amongConnected(Collection<String> away) {
+        List<String> remaining = liveNames(one -> !away.contains(one.name()));
+        return connections.raftGroups(remaining).stream()
+                .filter(group -> !group.equals(remaining))
+                .flatMap(group -> needs.stream()
+                        .filter(need -> need.spare() >= 0)
+                        .map(need -> new Need(
+                                ToleranceKind.MAJORITY,
+                                need.required(),
+                                need.able().stream().filter(group::contains).toList(),
+                                majority.possible(),
+                                need.reason() + ", counting only members that can call each other over Raft"))
+                        .min(Comparator.comparingInt(Need::spare))
+                        .stream())
+                .max(Comparator.comparingInt(Need::spare));
     }
 
     /** What signing would lack without these members, the majority first; empty if they may stop together. */
     public List<Need> without(Collection<String> away) {
-        return needs.stream().filter(need -> need.failsWithout(away)).toList();
+        List<Need> unmet =
+                needs.stream().filter(need -> need.failsWithout(away)).toList();
+        return unmet.isEmpty() && !Collections.disjoint(away, majority.able())
+                ? amongConnected(away).filter(need -> need.spare() < 0).stream().toList()
+                : unmet;
     }
 
     /** All threshold keys, also those that are not enrolled. */

@@ -9,6 +9,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** The status of a cluster with one threshold key, as its leader a shows it. */
 public final class SampleShares {
@@ -25,7 +26,7 @@ public final class SampleShares {
      * @param members such as {@code a b:old,fra c:down}. A member without traits has a share that fits. The traits are those
      *     in {@link #NOT_FITTING}, {@code deaf} (hears no leader), {@code unfinished}, {@code former} (the share of the
      *     removed member x still fits), {@code refreshed}, {@code released} (an older program), the site {@code fra}, and
-     *     {@code sealed} for the key
+     *     {@code sealed} for the key. With {@code !c}, the member cannot call c over Raft
      */
     public static ClusterReport of(int threshold, String members) {
         Map<String, List<String>> traits = new LinkedHashMap<>();
@@ -79,6 +80,17 @@ public final class SampleShares {
                 .place(place)
                 .follows(is.contains("deaf") ? "" : "a")
                 .build();
+        List<String> unreached = is.stream()
+                .filter(trait -> trait.startsWith("!"))
+                .map(trait -> trait.substring(1))
+                .toList();
+        if (!unreached.isEmpty()) {
+            facts = facts.with(
+                    links -> links,
+                    facts.follows(),
+                    Optional.empty(),
+                    new ReachFacts(1, 1L, Map.of(), List.of(), unreached));
+        }
         boolean down = is.contains("down");
         return new ClusterReport.Member(
                 name,

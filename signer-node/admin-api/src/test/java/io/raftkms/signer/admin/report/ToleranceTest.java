@@ -31,6 +31,14 @@ class ToleranceTest {
             2 | a:whole b:whole c              |  1 | ''  | ''
             2 | a:whole b:whole w:witness      |  1 | ''  | ''
             2 | a:whole v:witness w:witness    |  0 | ''  | a
+            2 | a b:!c c                       |  0 | a   | ''
+            2 | a b c:!a,!b                    |  0 | ab  | ''
+            2 | a b:!a,!c c:!a                 |  0 | abc | ''
+            2 | a:!c b:!c c:down               |  0 | ab  | ''
+            2 | a:!l b c l:listener            |  1 | ''  | ''
+            2 | a b:!c c d e                   |  1 | ''  | ''
+            2 | a b:!c c d:!e e                |  0 | a   | ''
+            4 | a b:!c c d e                   |  0 | ade | ''
             """)
     void countsTheMajorityAndTheShares(int threshold, String members, int mayFail, String now, String always) {
         ClusterReport sent = SampleShares.of(threshold, members);

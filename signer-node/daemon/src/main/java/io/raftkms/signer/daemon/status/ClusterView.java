@@ -106,7 +106,8 @@ public final class ClusterView {
                 reach.facts(
                         member.leadership().role() != RaftRole.STARTING,
                         member.group().members().stream()
-                                .filter(other -> !other.id().equals(member.self()))
+                                .filter(other ->
+                                        !other.id().equals(member.self()) && !member.canCallOverRaft(other.id()))
                                 .toList()));
     }
 
@@ -231,7 +232,10 @@ public final class ClusterView {
         if (said.reach() != null && said.reach().raftOpenMs() == null) {
             return ReachWatch.Symptom.RAFT_CLOSED;
         }
-        return lacksRaft(group, other, said) ? ReachWatch.Symptom.NO_RAFT : ReachWatch.Symptom.NONE;
+        if (lacksRaft(group, other, said)) {
+            return ReachWatch.Symptom.NO_RAFT;
+        }
+        return member.canCallOverRaft(other) ? ReachWatch.Symptom.NONE : ReachWatch.Symptom.NO_RAFT_CALL;
     }
 
     private boolean lacksRaft(GroupStatus group, MemberId other, MemberFacts said) {

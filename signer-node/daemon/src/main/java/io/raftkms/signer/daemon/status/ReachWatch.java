@@ -9,12 +9,10 @@ import io.raftkms.signer.admin.report.ProbedPort;
 import io.raftkms.signer.admin.report.ReachFacts;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -39,11 +37,12 @@ public final class ReachWatch {
     /** What the last call to a member has shown. A change discards the results of earlier probes. */
     enum Symptom {
         /**
-         * The Raft port is probed until it has worked once. Followers do not call each other there, so a missing
-         * firewall rule would otherwise show only when the leader fails. Only a port that has worked before gets the
-         * patience, which keeps probes away from a change of the leader.
+         * The Raft port is probed until it has worked once, because open connections can hide a firewall rule against
+         * new ones. The patience keeps probes away from a change of the leader.
          */
         NONE(Duration.ofSeconds(10)),
+        /** Both have a leader, but the member does not answer on Raft's own channels. The Raft port is probed. */
+        NO_RAFT_CALL(Duration.ZERO),
         /**
          * The member says that it has not opened its Raft port yet. The port is probed, because a firewall that drops
          * packets shows already. A closed port is no fault.
@@ -67,9 +66,6 @@ public final class ReachWatch {
     private final Map<Member, Episode> episodes = new HashMap<>();
     private final Map<MemberId, Long> heardNanos = new HashMap<>();
     private final Map<MemberId, String> failures = new HashMap<>();
-    /** The members whose Raft port has worked at least once. */
-    private final Set<Member> reached = new HashSet<>();
-
     private OptionalLong raftStartedNanos = OptionalLong.empty();
 
     /** @param probe must return at once, and never fail */
@@ -92,10 +88,10 @@ public final class ReachWatch {
         /** Empty unless one of the last probes has failed. */
         List<ConnectionDiagnosis> seen = List.of();
 
-        Episode(Symptom symptom, long now, Duration patience) {
+        Episode(Symptom symptom, long now) {
             this.symptom = symptom;
             this.sinceNanos = now;
-            this.dueNanos = now + patience.toNanos();
+            this.dueNanos = now + symptom.patience.toNanos();
         }
     }
 
@@ -113,14 +109,12 @@ public final class ReachWatch {
         long now = nanoTime.getAsLong();
         List<MemberId> ids = symptoms.keySet().stream().map(Member::id).toList();
         episodes.keySet().retainAll(symptoms.keySet());
-        reached.retainAll(symptoms.keySet());
         heardNanos.keySet().retainAll(ids);
         failures.keySet().retainAll(ids);
         symptoms.forEach((member, symptom) -> {
             Episode episode = episodes.get(member);
             if (episode == null || episode.symptom != symptom) {
-                boolean urgent = symptom == Symptom.NONE && !reached.contains(member);
-                episode = new Episode(symptom, now, urgent ? Duration.ZERO : symptom.patience);
+                episode = new Episode(symptom, now);
                 episodes.put(member, episode);
             }
             if (!episode.resting && now - episode.dueNanos >= 0) {
@@ -151,9 +145,6 @@ public final class ReachWatch {
         boolean works = ports.stream().allMatch(ConnectionDiagnosis::connected);
         boolean expected = episode.symptom == Symptom.RAFT_CLOSED
                 && ports.stream().allMatch(port -> port.stage().looksClosed());
-        if (ports.stream().anyMatch(port -> port.to().raft() && port.connected())) {
-            reached.add(member);
-        }
         episode.repeated = !episode.seen.isEmpty();
         episode.seen = works || expected ? List.of() : ports;
         episode.probedNanos = begunNanos;
@@ -172,9 +163,9 @@ public final class ReachWatch {
 
     /**
      * @param raftRuns whether this member has opened its Raft port
-     * @param others the other members
+     * @param unreached the other members that it cannot call on Raft's own channels
      */
-    synchronized ReachFacts facts(boolean raftRuns, List<Member> others) {
+    synchronized ReachFacts facts(boolean raftRuns, List<Member> unreached) {
         long now = nanoTime.getAsLong();
         if (raftRuns && raftStartedNanos.isEmpty()) {
             raftStartedNanos = OptionalLong.of(now);
@@ -189,10 +180,7 @@ public final class ReachWatch {
                         .filter(entry -> !entry.getValue().seen.isEmpty())
                         .map(entry -> trouble(entry.getKey(), entry.getValue(), now))
                         .toList(),
-                others.stream()
-                        .filter(other -> !reached.contains(other))
-                        .map(other -> other.id().name())
-                        .toList());
+                unreached.stream().map(other -> other.id().name()).toList());
     }
 
     private static ReachFacts.Trouble trouble(Member member, Episode episode, long now) {

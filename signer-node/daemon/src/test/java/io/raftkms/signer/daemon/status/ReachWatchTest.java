@@ -41,32 +41,29 @@ class ReachWatchTest {
         return watch.facts(true, List.of(C)).troubles();
     }
 
-    private List<String> unreached() {
-        return watch.facts(true, List.of(C)).unreached();
-    }
-
     @Test
-    void raftPortIsUnreachedUntilAProbeSucceeds() {
-        assertThat(unreached()).containsExactly("c");
-
+    void failedRaftCallsAreDiagnosedAtOnce() {
         result = CompletableFuture.completedFuture(ConnectionStage.REFUSED);
-        shows(Symptom.NONE, ReachWatch.PAUSE.toSeconds() + 1);
-        assertThat(unreached()).containsExactly("c");
-        assertThat(troubles()).singleElement().matches(Trouble::repeated);
+        shows(Symptom.NO_RAFT_CALL, ReachWatch.PAUSE.toSeconds() + 1);
 
-        result = CompletableFuture.completedFuture(ConnectionStage.CONNECTED);
-        shows(Symptom.NONE, ReachWatch.PAUSE.toSeconds());
-        assertThat(unreached()).isEmpty();
+        assertThat(troubles()).singleElement().matches(Trouble::repeated);
     }
 
     @Test
-    void portThatHasWorkedStaysReachedAndIsNotProbedRightAfterAnElection() {
-        shows(Symptom.NONE, 1);
+    void workingPortDoesNotProveThatRaftCanCallIt() {
+        shows(Symptom.NO_RAFT_CALL, 1);
+
+        assertThat(probed).containsExactly(MemberPort.raftOf(C));
+        assertThat(watch.facts(true, List.of(C)).unreached()).containsExactly("c");
+    }
+
+    @Test
+    void portIsNotProbedRightAfterAnElection() {
+        shows(Symptom.NONE, 20);
         shows(Symptom.NO_RAFT, 1);
         shows(Symptom.NONE, 5);
 
         assertThat(probed).hasSize(1);
-        assertThat(unreached()).isEmpty();
     }
 
     @Test

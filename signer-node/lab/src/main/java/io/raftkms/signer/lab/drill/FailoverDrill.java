@@ -11,6 +11,7 @@ import io.raftkms.signer.admin.calls.AdminClient;
 import io.raftkms.signer.admin.calls.AdminRoute;
 import io.raftkms.signer.admin.calls.Poller;
 import io.raftkms.signer.admin.report.ClusterReport;
+import io.raftkms.signer.admin.report.Overview;
 import io.raftkms.signer.admin.report.Tolerance;
 import io.raftkms.signer.home.OwnProgram;
 import io.raftkms.signer.lab.drill.DrillCommand.DrillLoad;
@@ -31,6 +32,10 @@ import java.util.stream.Collectors;
 /** Takes leadership away in rounds, and measures each round by the answers that members gave to validator nodes. */
 final class FailoverDrill {
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(50);
+
+    /** A member that has just started needs a moment for its first Raft calls. */
+    private static final Duration FIRST_CALLS = Duration.ofSeconds(8);
+
     private static final Duration BY_HAND = Duration.ofMinutes(5);
     private static final Duration USUAL = Duration.ofMinutes(1);
     /**
@@ -98,6 +103,8 @@ final class FailoverDrill {
 
     /** @throws CommandException {@code DRILL_REFUSED} */
     void requireEveryMemberReady() {
+        poller.start(FIRST_CALLS, CHECK_INTERVAL)
+                .until(() -> members.status().filter(Overview::lacksRaftCalls).isEmpty());
         Optional<String> lacking = members.notReady();
         if (lacking.isPresent()) {
             throw new CommandException(MessageCode.DRILL_REFUSED, lacking.get());
