@@ -1461,9 +1461,10 @@ public enum MessageCode {
             3101,
             ExitCode.OUT_OF_MEMORY,
             "Out of memory",
-            "The process ran out of memory and exited.",
+            "The process ran out of memory, or could not start a thread, and exited.",
             "The service manager restarts the member. If this happens again, increase the heap"
-                    + " size, for example with `RAFTKMS_JAVA_OPTS=-Xmx512m`.");
+                    + " size, for example with `RAFTKMS_JAVA_OPTS=-Xmx512m`. If a thread could not start, raise the"
+                    + " limit of threads instead (TasksMax, `ulimit -u`, or the container's limit of processes).");
 
     private final int number;
     private final ExitCode exitCode;

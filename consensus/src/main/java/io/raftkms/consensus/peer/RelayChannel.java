@@ -1,5 +1,6 @@
 package io.raftkms.consensus.peer;
 
+import io.raftkms.consensus.DaemonThreads;
 import io.raftkms.consensus.names.HostPort;
 import io.raftkms.consensus.peer.PeerClients.PeerChannel;
 import io.raftkms.consensus.ratis.CallFailure;
@@ -43,7 +44,14 @@ public interface RelayChannel extends AutoCloseable {
      */
     static RelayChannel open(HostPort port, RelayTls tls, Executor executor, ScheduledExecutorService timer) {
         String address = HostPort.of(port.host(), port.port());
-        EventLoopGroup thread = NettyUtils.newEventLoopGroup("member", 1, true);
+        EventLoopGroup thread;
+        try {
+            thread = NettyUtils.newEventLoopGroup("member", 1, true);
+        } catch (IllegalStateException noDescriptor) {
+            // Each channel is opened only once, so the relay would go on without this member.
+            DaemonThreads.report(Thread.currentThread(), noDescriptor);
+            throw noDescriptor;
+        }
         NettyChannelBuilder target = NettyChannelBuilder.forTarget(address)
                 .eventLoopGroup(thread)
                 .channelType(NettyUtils.getSocketChannelClass(thread));

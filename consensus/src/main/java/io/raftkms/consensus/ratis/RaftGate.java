@@ -160,7 +160,7 @@ public final class RaftGate implements GrpcServices.Customizer, AutoCloseable {
      */
     private static <Q, R> Executor executor(ServerCall<Q, R> call, Metadata headers) {
         String method = call.getMethodDescriptor().getFullMethodName();
-        return method.equals(APPEND_ENTRIES) ? Runnable::run : null;
+        return method.equals(APPEND_ENTRIES) ? DaemonThreads::runHere : null;
     }
 
     @Override

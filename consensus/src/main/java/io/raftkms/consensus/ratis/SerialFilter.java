@@ -6,7 +6,7 @@ import java.util.Set;
 /**
  * Restricts which classes Java deserialization may create in this JVM. Only Ratis uses Java serialization, to send
  * exceptions. The filter allows throwables from the JDK, Ratis and Ratis's copy of gRPC, and the classes that
- * throwables are built from.
+ * throwables are built from. It rejects every {@link Error}, which this process would mistake for an error of its own.
  */
 public final class SerialFilter implements ObjectInputFilter {
     private static final long MAX_DEPTH = 20;
@@ -66,6 +66,7 @@ public final class SerialFilter implements ObjectInputFilter {
             return true;
         }
         return Throwable.class.isAssignableFrom(type)
+                && !Error.class.isAssignableFrom(type)
                 && (type.getName().startsWith("java.") || type.getName().startsWith("org.apache.ratis."));
     }
 }

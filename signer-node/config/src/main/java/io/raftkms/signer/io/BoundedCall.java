@@ -1,5 +1,6 @@
 package io.raftkms.signer.io;
 
+import io.raftkms.consensus.DaemonThreads;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -10,12 +11,17 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
 import java.util.concurrent.Flow;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /** An HTTP call whose limits on size and time cover the whole answer. Java's own timeout ends with the headers. */
 public final class BoundedCall {
+    /** If one of its default threads cannot start, Java's client silently shuts down for good. */
+    private static final Executor THREADS = Executors.newCachedThreadPool(DaemonThreads.named("http-client"));
+
     private BoundedCall() {}
 
     /**
@@ -25,6 +31,7 @@ public final class BoundedCall {
      */
     public static HttpClient.Builder client() {
         return HttpClient.newBuilder()
+                .executor(THREADS)
                 .sslContext(ClientTls.context(ExtraAuthorities.NONE))
                 .version(HttpClient.Version.HTTP_1_1)
                 .followRedirects(HttpClient.Redirect.NEVER);

@@ -5,43 +5,90 @@ import io.raftkms.consensus.FailStop;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.ExitCode;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.storage.DiskFault;
 import io.raftkms.signer.cli.console.FailureText;
 import java.io.PrintWriter;
-import java.util.concurrent.TimeUnit;
+import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Halts the virtual machine at once: no shutdown hooks, no last message to the cluster, nothing that could still sign.
- * The process that reads the log may be stuck, so the halt does not wait for the log line.
+ * The process that reads the log may be stuck, so the halt does not wait for the log line. The halt needs no new
+ * thread or file descriptor, and happens even if there is no memory for the message.
  */
 public final class ProcessFailStop implements FailStop {
     private static final Logger LOG = LoggerFactory.getLogger(ProcessFailStop.class);
     private static final long LAST_WORDS_MILLIS = 500;
 
     private final PrintWriter err;
+    private final Thread deadline;
 
-    public ProcessFailStop(PrintWriter err) {
+    /** Zero until a halt begins. */
+    private volatile int exitCode;
+
+    private ProcessFailStop(PrintWriter err) {
         this.err = err;
+        // Load the classes that choose the exit code while that is certain to work.
+        codeOf(MessageCode.THREAD_DIED, null);
+        this.deadline = DaemonThreads.start("fail-stop", this::haltAfterLastWords);
     }
 
-    /** Handler for the JVM: any thread that dies of an error takes the whole process with it. */
-    public void uncaught(Thread thread, Throwable failure) {
-        MessageCode code = failure instanceof OutOfMemoryError ? MessageCode.OUT_OF_MEMORY : MessageCode.THREAD_DIED;
-        halt(code, "thread " + thread.getName() + " failed with " + failure, failure);
+    /**
+     * From now on, a thread that dies takes the whole process with it, and so do {@link LoggedErrors}. Call this after
+     * {@link LogSetup#apply}.
+     */
+    static ProcessFailStop install(PrintWriter err) {
+        ProcessFailStop failStop = new ProcessFailStop(err);
+        Thread.setDefaultUncaughtExceptionHandler(failStop::uncaught);
+        LoggedErrors.passTo(failStop::uncaught);
+        return failStop;
+    }
+
+    /** Runs a member or relay. If a {@link Shortage} makes its start fail, the exit code allows a restart. */
+    static int restartable(Callable<Integer> process) throws Exception {
+        try {
+            return process.call();
+        } catch (Exception | Error failure) {
+            Optional<MessageCode> shortage = Shortage.behind(failure);
+            if (shortage.isPresent()) {
+                throw new CommandException(
+                        shortage.get(), "the start failed: " + DiskFault.rootReason(failure), failure);
+            }
+            throw failure;
+        }
+    }
+
+    private void uncaught(Thread thread, Throwable failure) {
+        try {
+            halt(MessageCode.THREAD_DIED, "thread " + thread.getName() + " failed with " + failure, failure);
+        } finally {
+            // Reached only if the text could not be built.
+            Runtime.getRuntime().halt(ExitCode.OUT_OF_MEMORY.code());
+        }
     }
 
     @Override
-    public void halt(MessageCode code, String detail, Throwable cause) {
-        haltSoon(code.exitCode().code());
+    public void halt(MessageCode fault, String detail, Throwable cause) {
+        MessageCode code = fault;
         try {
-            LOG.error("{} {}: {}", code, code.title(), detail, isDefect(code) ? cause : null);
-            FailureText.print(new CommandException(code, detail), err, false);
+            code = codeOf(fault, cause);
+            exitCode = code.exitCode().code();
+            LockSupport.unpark(deadline);
+            // The caller's text may advise a repair that a shortage does not need.
+            String text = code == fault || isDefect(fault) ? detail : DiskFault.rootReason(cause);
+            LOG.error("{} {}: {}", code, code.title(), text, isDefect(code) ? cause : null);
+            FailureText.print(new CommandException(code, text), err, false);
             LogSetup.flush();
         } finally {
             Runtime.getRuntime().halt(code.exitCode().code());
         }
+    }
+
+    private static MessageCode codeOf(MessageCode fault, Throwable cause) {
+        return Shortage.behind(cause).orElse(fault);
     }
 
     /** Failures caused by files, disk or settings are explained by their message; a stack trace would only bury it. */
@@ -49,10 +96,16 @@ public final class ProcessFailStop implements FailStop {
         return code.exitCode() == ExitCode.FAIL_STOP || code.exitCode() == ExitCode.OUT_OF_MEMORY;
     }
 
-    private static void haltSoon(int exitCode) {
-        DaemonThreads.start("fail-stop", () -> {
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(LAST_WORDS_MILLIS));
+    private void haltAfterLastWords() {
+        while (exitCode == 0) {
+            LockSupport.park();
+        }
+        try {
+            Thread.sleep(LAST_WORDS_MILLIS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } finally {
             Runtime.getRuntime().halt(exitCode);
-        });
+        }
     }
 }

@@ -72,7 +72,11 @@ public final class RelayCommand extends BaseCommand {
     }
 
     @Override
-    public Integer call() throws MemberFaultException, KeyFaultException, InterruptedException {
+    public Integer call() throws Exception {
+        return ProcessFailStop.restartable(this::serve);
+    }
+
+    private int serve() throws MemberFaultException, KeyFaultException, InterruptedException {
         ConfigurationReading.OfRelay read = read();
         RelayConfiguration configuration = read.configuration();
         LogSetup.apply(configuration.log(), root.verbose());
@@ -82,7 +86,7 @@ public final class RelayCommand extends BaseCommand {
                 VersionCommand.number(),
                 OwnProgram.runtime(),
                 configuration.file());
-        Thread.setDefaultUncaughtExceptionHandler(new ProcessFailStop(err())::uncaught);
+        ProcessFailStop.install(err());
         // Before the start: a closed terminal must not take the node's signer away.
         AtomicReference<RelayProcess> running = new AtomicReference<>();
         Signal.handle(new Signal("HUP"), signal -> reload(running.get()));

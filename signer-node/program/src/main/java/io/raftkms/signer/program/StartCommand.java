@@ -56,7 +56,11 @@ public final class StartCommand extends BaseCommand {
     }
 
     @Override
-    public Integer call() throws MemberFaultException, KeyFaultException, InterruptedException {
+    public Integer call() throws Exception {
+        return ProcessFailStop.restartable(this::serve);
+    }
+
+    private int serve() throws MemberFaultException, KeyFaultException, InterruptedException {
         ConfigurationReading.Valid read = config.load();
         Configuration configuration = read.configuration();
         LogSetup.apply(configuration.log(), root.verbose());
@@ -68,8 +72,7 @@ public final class StartCommand extends BaseCommand {
                 VersionCommand.number(),
                 OwnProgram.runtime(),
                 configuration.file());
-        ProcessFailStop failStop = new ProcessFailStop(err());
-        Thread.setDefaultUncaughtExceptionHandler(failStop::uncaught);
+        ProcessFailStop failStop = ProcessFailStop.install(err());
         AtomicReference<RunningMember> running = new AtomicReference<>();
         // Java offers no other way to receive a signal than this class, which every JDK since 9 exports for that
         // purpose.

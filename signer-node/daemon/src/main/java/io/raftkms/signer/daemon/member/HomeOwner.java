@@ -11,7 +11,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,8 +25,7 @@ final class HomeOwner implements AutoCloseable {
     private static final String ROOT = "root";
 
     private final Path data;
-    private final ScheduledExecutorService checks =
-            Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("owner"));
+    private final ScheduledExecutorService checks = DaemonThreads.timer("owner");
 
     private HomeOwner(Path data) {
         this.data = data;

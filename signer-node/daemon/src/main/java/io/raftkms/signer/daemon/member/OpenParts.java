@@ -4,7 +4,6 @@ import io.raftkms.consensus.DaemonThreads;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,7 +30,7 @@ final class OpenParts implements AutoCloseable {
 
     /** One thread, since each task of the first would wake a second one; no task on it may take long. */
     ScheduledExecutorService addScheduler(String name) {
-        return addThreads(Executors.newSingleThreadScheduledExecutor(DaemonThreads.named(name)));
+        return addThreads(DaemonThreads.timer(name));
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.raftkms.signer.daemon.relay;
 
+import io.raftkms.consensus.DaemonThreads;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.names.SocketAddressText;
@@ -229,8 +230,8 @@ public final class KnownMembers implements RelayTargets, AutoCloseable {
         contact.channel
                 .status(own, ANSWER)
                 .thenApply(reply -> Map.entry(reply.member(), ToRelay.read(reply.bytes())))
-                .whenComplete(
-                        (answer, failure) -> answered(contact, answer, failure, nanoTime.getAsLong() - askedNanos));
+                .whenComplete((answer, failure) -> DaemonThreads.runHere(
+                        () -> answered(contact, answer, failure, nanoTime.getAsLong() - askedNanos)));
     }
 
     /** Asks every member for its report on removed members and renewed certificates. */
@@ -252,6 +253,8 @@ public final class KnownMembers implements RelayTargets, AutoCloseable {
         ToRelay said = failure == null ? answer.getValue() : null;
         Optional<String> trouble =
                 failure != null ? Optional.of(RelayChannel.whyFailed(failure)) : Optional.ofNullable(said.refusal());
+        // This comes first, so that no failure below can end the questions.
+        askAfter(contact, failure == null && (said.hearsLeader() || trouble.isPresent()) ? PAUSE : SHORT_PAUSE);
         if (trouble.isEmpty() && contact.said.isEmpty()) {
             LOG.info("member {} at {} answers", said.member(), contact.address);
         }
@@ -285,7 +288,6 @@ public final class KnownMembers implements RelayTargets, AutoCloseable {
             contact.asksRpc = said.asksRpc();
             learnWhoAsks();
         }
-        askAfter(contact, failure == null && (said.hearsLeader() || trouble.isPresent()) ? PAUSE : SHORT_PAUSE);
     }
 
     private MemberTrouble troubleOf(SocketAddressText address) {

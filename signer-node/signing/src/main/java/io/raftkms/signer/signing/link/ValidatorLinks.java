@@ -2,6 +2,7 @@ package io.raftkms.signer.signing.link;
 
 import io.netty.channel.EventLoopGroup;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.raftkms.consensus.DaemonThreads;
 import io.raftkms.consensus.Silence;
 import io.raftkms.signer.signing.leader.SignatureService;
 import io.raftkms.signer.signing.link.Dialer.Transport;
@@ -65,7 +66,7 @@ public final class ValidatorLinks implements AutoCloseable {
         int threads = Math.min(MAX_LOOPS, Math.max(Runtime.getRuntime().availableProcessors(), validators.size()));
         loops = SilentLink.loops(
                 threads, new DefaultThreadFactory("link", true), transport.ioHandlerFactory(), silence);
-        resolver = Executors.newCachedThreadPool(new DefaultThreadFactory("link-names", true));
+        resolver = Executors.newCachedThreadPool(DaemonThreads.named("link-names"));
         timings = collaborators.timings();
         this.collaborators = collaborators;
         this.random = random;

@@ -144,7 +144,7 @@ public final class ThresholdKeys implements Cosigning, PeerService<Call, Reply>,
             LongSupplier nanoTime,
             SecureRandom random) {
         // Two threads: one for a precommit and one for its extension.
-        ScheduledThreadPoolExecutor signing = new ScheduledThreadPoolExecutor(2, DaemonThreads.named("shares-sign"));
+        ScheduledThreadPoolExecutor signing = DaemonThreads.timer("shares-sign", 2);
         signing.setRemoveOnCancelPolicy(true);
         this.member = member;
         this.keys = keys;
