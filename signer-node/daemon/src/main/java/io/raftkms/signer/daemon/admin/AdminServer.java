@@ -132,6 +132,7 @@ public final class AdminServer implements AutoCloseable {
      * @throws CommandException if the socket cannot be made, or another process listens on it
      */
     public void listenSocket(Path socket) {
+        // deploy/docker/probe finds the socket by this name.
         Path directory = socket.resolveSibling(socket.getFileName() + "~");
         Path bound = directory.resolve("s");
         try {

@@ -7,16 +7,19 @@ import io.raftkms.signer.admin.report.ClusterHealth;
 import io.raftkms.signer.admin.report.ClusterReport;
 import io.raftkms.signer.admin.report.NotReady;
 import io.raftkms.signer.daemon.status.ClusterView;
+import io.vertx.core.Future;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 import java.util.Optional;
 
 /**
- * The two questions of the status, for probes and monitors. They answer at once, from {@link ClusterView#recent}.
+ * The questions of the status, for probes and monitors. They answer at once, from {@link ClusterView#recent}. Only
+ * {@code /healthz/member} asks the other members first, because a restart may depend on its answer.
  *
  * <table>
  * <caption>Routes</caption>
  * <tr><td>GET /healthz/cluster</td><td>200 if the cluster is healthy and no recovery is unfinished, else 503 and the cause</td></tr>
+ * <tr><td>GET /healthz/member</td><td>200 if this member is in service, else 503 and the cause: {@link MemberHealth}</td></tr>
  * <tr><td>GET /healthz/chains/ID</td><td>200 if the chain signs, else 503 with its state and the cause</td></tr>
  * <tr><td>GET /api/chains/ID</td><td>{@link ChainStatus}</td></tr>
  * </table>
@@ -27,19 +30,20 @@ final class StatusRoutes {
     private static final int UNKNOWN_CHAIN = 404;
 
     private final ClusterView view;
+    private final MemberHealth member = new MemberHealth();
 
     StatusRoutes(ClusterView view) {
         this.view = view;
     }
 
     void addTo(Router router) {
-        AdminRoutes.read(router, "/healthz/cluster").handler(context -> {
-            Optional<String> fault = fault(view.recent());
-            answer(
-                    context,
-                    fault.isEmpty(),
-                    fault.map(cause -> "not healthy: " + cause).orElse("healthy"));
-        });
+        AdminRoutes.read(router, "/healthz/cluster").handler(context -> answerHealth(context, fault(view.recent())));
+        AdminRoutes.read(router, "/healthz/member")
+                .handler(context -> Future.fromCompletionStage(
+                                view.report(), context.vertx().getOrCreateContext())
+                        .map(member::fault)
+                        .onSuccess(fault -> answerHealth(context, fault))
+                        .onFailure(context::fail));
         AdminRoutes.read(router, "/healthz/chains/:id")
                 .handler(context -> chain(context)
                         .ifPresent(chain -> answer(
@@ -67,6 +71,13 @@ final class StatusRoutes {
             AdminRoutes.text(context, UNKNOWN_CHAIN, "unknown chain\n");
         }
         return chain;
+    }
+
+    private static void answerHealth(RoutingContext context, Optional<String> fault) {
+        answer(
+                context,
+                fault.isEmpty(),
+                fault.map(cause -> "not healthy: " + cause).orElse("healthy"));
     }
 
     private static void answer(RoutingContext context, boolean good, String line) {

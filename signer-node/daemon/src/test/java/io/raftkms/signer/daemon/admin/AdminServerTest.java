@@ -68,11 +68,13 @@ class AdminServerTest {
         RawHttp notReady = get(port, "/readyz");
         assertThat(notReady.status()).isEqualTo(503);
         assertThat(notReady.text()).contains("not ready: no leader");
+        assertThat(get(port, "/healthz/member").status()).isEqualTo(503);
         assertThat(get(port, "/metrics").text())
                 .contains("text/plain; version=0.0.4", "# TYPE raftkms_leader gauge\nraftkms_leader 1\n");
         assertThat(get(port, "/api/status").text()).contains("application/json", "\"ready\" : false");
 
         admin.member.lead(1);
+        assertThat(get(port, "/healthz/member").status()).isEqualTo(200);
         admin.commands
                 .enrol(new EnrolRequest("chain-1", null, 1L, null, null, null))
                 .join();
