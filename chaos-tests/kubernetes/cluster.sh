@@ -15,23 +15,42 @@ fetch_runtime() {
 
 # Our image under several tags, and its Debian layer alone: as the pause image, and as a release that cannot start.
 make_images() (
-  cd "$place" && mkdir -p release/{bin,native,program} images || exit
-  if [ -z "${RAFTKMS_IMAGE:-}" ]; then
-    cp "$root"/deploy/build/dist/{raftkms,run} release/bin && cp "$program" release/program/raftkms &&
-      touch release/{LICENSE,THIRD-PARTY.txt,sbom.cdx.json} &&
-      SOURCE_DATE_EPOCH=$(date +%s) "$root/deploy/build/image/archive" release 0.1.0 image.tar || exit
+  cd "$place" && mkdir images || exit
+  [ -n "${RAFTKMS_IMAGE:-}" ] || SOURCE_DATE_EPOCH=$(date +%s) "$root/deploy/build/image/archive" "$portable" 0.1.0 image.tar || exit
+  echo '[]' >old.json
+  if [ -n "${RAFTKMS_OLD_IMAGE:-}" ]; then
+    tar -C images -xf "$RAFTKMS_OLD_IMAGE" && jq '.[0].RepoTags = ["raftkms:old"]' images/manifest.json >old.json || exit
   fi
   tar -C images -xf "${RAFTKMS_IMAGE:-image.tar}" && cd images &&
     jq '.rootfs.diff_ids |= .[:1] | .config = {Entrypoint: ["/bin/sleep", "infinity"]}' "$(jq -r '.[0].Config' manifest.json)" >pause.json &&
     jq '.[0] | [.RepoTags = [("", "registry.example.com/") + "raftkms:" + ("0.1.0", "second", "third")],
       {Config: "pause.json", RepoTags: ["pause:0", "raftkms:broken"], Layers: .Layers[:1]}]' manifest.json >tagged.json &&
-    mv tagged.json manifest.json && tar -cf ../images.tar blobs pause.json manifest.json
+    jq -s add tagged.json ../old.json >manifest.json && tar -cf ../images.tar blobs pause.json manifest.json
 )
+
+# ---- memory limits, which the script runc sets ----
+
+# Sets "memory" to a new group of the memory controller, or to nothing on a host that has only cgroup v2.
+make_memory_group() {
+  memory=$(findmnt -n -t cgroup -O memory -o TARGET) || { say "skipped: the memory limits, which need cgroup v1" && return; }
+  memory+=$(sed -n 's/^[0-9]*:memory://p' /proc/self/cgroup)/${place##*/}
+  mkdir "$memory" "$place/memory"
+}
+
+# Prints the peak of each kind of container. Fails if the kernel has killed a process.
+stayed_within_limits() {
+  local group
+  for group in "$place"/memory/*/; do
+    echo "$(basename "${group%.*}") $(cat "$group"/memory.{max_usage,limit}_in_bytes | xargs) $(sed -n 's/^oom_kill //p' "$group/memory.oom_control")"
+  done | sort -k 2,2nr | awk '!seen[$1]++ { printf "%s: at most %d of %d MiB\n", $1, $2 / 2^20, $3 / 2^20 }
+    $4 != "0" { print $1 " ran out of memory"; killed = 1 } END { exit killed || !seen["member"] }'
+}
 
 # ---- the cluster: three hosts in three zones, with local volumes ----
 
 start_cluster() {
   local token number disk
+  [ -z "$memory" ] || { mkdir "$memory/${work##*/}" && mount --bind "$memory/${work##*/}" "$place/memory"; }
   ip link set lo up
   ip link add switch address 02:00:00:00:00:01 up type bridge
   ip addr add 10.0.0.1/24 dev switch
@@ -82,6 +101,7 @@ inside() { kubectl exec -i "$1" -c "$2" -- "${@:3}"; } # POD CONTAINER COMMAND..
 member() { inside "$1" member raftkms "${@:2}"; }
 script() { inside "$1" member sh /scripts/member.sh "$2"; }
 first_start() { "$manifests/first-start" "$@"; }
+apply_image() { kubectl kustomize "$manifests" | sed "s/image: raftkms:.*/image: raftkms:$1/" | kubectl apply -f - >/dev/null; } # TAG
 update() { "$manifests/update" "$@"; }
 
 has() { kubectl get pod "$1" -o json | jq -e "$2" >/dev/null || { kubectl get pods -o wide && return 1; }; } # POD FILTER
@@ -178,6 +198,19 @@ take_over() {
   inside raftkms-0 member sh -c 'cat >/tmp/state.json' <<<'{"height": "5", "round": 0, "step": 3}' &&
     member raftkms-0 chain take-over trial-1 --state /tmp/state.json "$@"
 }
+
+# Creates the StatefulSet of a node, without a pod.
+make_node() {
+  kubectl create -f - >/dev/null <<'END'
+---
+{apiVersion: apps/v1, kind: StatefulSet, metadata: {name: node}, spec: {replicas: 0, serviceName: node, selector: {matchLabels: {app: node}},
+  template: {metadata: {labels: {app: node}}, spec: {terminationGracePeriodSeconds: 5, automountServiceAccountToken: false,
+    securityContext: {runAsNonRoot: true, runAsUser: 1000, seccompProfile: {type: RuntimeDefault}},
+    containers: [{name: node, image: "pause:0", volumeMounts: [], securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}}]}}}}
+END
+}
+
+await_relay() { eventually inside "$1" raftkms-relay /opt/raftkms/bin/probe /readyz; } # POD
 
 # Starts a simulated node beside the pod's relay.
 start_load() { # POD ADDRESS FIRST-HEIGHT

@@ -33,18 +33,13 @@ check "the status names the chain" eventually prints "trial-1 +prepared" member 
 for pod in "${all[@]}"; do check "$pod is ready with the key" eventually script "$pod" ready; done
 check "first-start once more changes nothing" prints "has its home already" first_start "${all[@]}"
 
-kubectl create -f - >/dev/null <<'END'
----
-{apiVersion: apps/v1, kind: StatefulSet, metadata: {name: node}, spec: {replicas: 0, serviceName: node, selector: {matchLabels: {app: node}},
-  template: {metadata: {labels: {app: node}}, spec: {automountServiceAccountToken: false,
-    securityContext: {runAsNonRoot: true, runAsUser: 1000, seccompProfile: {type: RuntimeDefault}},
-    containers: [{name: node, image: "pause:0", volumeMounts: [], securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}}]}}}}
-END
+make_node
 check "the API server takes the relay's patch" kubectl patch statefulset node --warnings-as-errors --patch-file "$manifests/relay-patch.yaml"
 check "strictly, too" kubectl replace --validate=strict --dry-run=server \
   -f <(kubectl get statefulset node -o json | kubectl patch --local -f - -o json --patch-file "$manifests/relay-patch.yaml")
 kubectl scale statefulset node --replicas 1 >/dev/null
 check "the takeover is shown when the relay has connected" eventually prints "above 5/0/precommit" take_over --dry-run
+check "the node starts, although the relay cannot be ready yet" runs node-0
 check "and carried out" eventually take_over --old-signer-stopped --no-wait
 start_load node-0 tcp://127.0.0.1:26658 6
 check "a node signs through the relay in its pod" eventually prints '^SIGNING' member raftkms-0 cluster status
@@ -99,8 +94,7 @@ renew() {
 check "it is renewed in the container" renew
 check "and the member starts" becomes_ready raftkms-0
 
-set_image() { kubectl kustomize "$manifests" | sed "s/image: raftkms:.*/image: raftkms:$1/" | kubectl apply -f - >/dev/null; }
-set_image second
+apply_image second
 signal() { inside raftkms-0 member sh -c "kill -$1 \$(cat /proc/1/task/1/children)"; }
 settles
 signal STOP
@@ -108,19 +102,19 @@ check "update notices a frozen member before Kubernetes does" refuses "raftkms-0
 signal CONT
 kubectl patch pdb raftkms -p '{"spec": {"maxUnavailable": 0}}' >/dev/null
 check "update obeys the disruption budget" update_refuses "disruption budget"
-set_image second
+apply_image second
 first=$(leader)
 check "update restarts one member at a time" update_all
 check "the leader last" prints "^raftkms-. raftkms-. $first\$" xargs -a evicted
 check "all have the new image" prints '^(raftkms:second ?){3}$' kubectl get pods "${all[@]}" -o 'jsonpath={.items[*].spec.containers[0].image}'
 check "a second run has nothing to do" prints '^All 3 pods' update --wait 30
 
-set_image broken
+apply_image broken
 check "an image that does not start: update ends after one pod" eventually refuses evicted update --wait 0
 first=$(sed -n 's/^evicted //p' output)
 check "which the kubelet restarts in vain" eventually has "$first" '.status.containerStatuses[0].restartCount > 0'
 check "update stops no second one when it is run again" update_refuses "$first is not ready"
-set_image second
+apply_image second
 check "with the old image applied, it evicts the pod that hangs" update_all
 check "and no other" prints "^$first\$" xargs -a evicted
 

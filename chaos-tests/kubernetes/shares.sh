@@ -34,7 +34,10 @@ check "no vote was lost" lost_no_vote
 kubectl delete pod cosmos-operator >/dev/null
 
 check "cosmopilot: the relay's container is valid" make_pod cosmopilot \
-  '{metadata, spec: {containers: [.spec.config.sidecars[] | {name, image, command, env, resources, securityContext}]}}'
+  '{metadata, spec: (.spec.config.sidecars | {containers: [{name: "node", image: "pause:0", securityContext: .[0].securityContext}],
+    initContainers: reverse | map({name, image, command, env, resources, securityContext} + if .runBeforeNode then {} else {restartPolicy: "Always"} end)})}'
+runs cosmopilot
+check "the node has waited until the relay was ready" test -z "$(kubectl logs cosmopilot -c await-raftkms-relay 2>&1)"
 start_load cosmopilot "$(fields cosmopilot '.spec.config.override["config.toml"].priv_validator_laddr')" 20000
 check "and the node signs through it" eventually signs_above 20005
 
@@ -62,7 +65,7 @@ has_script() { inside raftkms-3 member cmp /scripts/member.sh - <member.sh; }
 edit_script '2i [ "$1 $PPID" != "ready 0" ] || exit 0'
 check "update waits for it, even if Kubernetes takes it for ready" update_refuses "member d cannot sign"
 # The script of an older release does not notice such a share.
-edit_script '/WARNING: member/d'
+edit_script '2i [ "$1" != ready ] || exit 0'
 check "and even if its probe passes, also with --allow-outage" update_refuses "needs 3 matching shares" --allow-outage
 edit_script ''
 for pod in "${all[@]:0:3}"; do check "$pod consents to the repair" member "$pod" cluster shares repair d "${receivers[3]}"; done

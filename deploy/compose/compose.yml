@@ -68,20 +68,14 @@ services:
   raftkms-a:
     <<: *member
     command: ["start", "-c", "cluster/a/raftkms.toml"]
-    healthcheck:
-      test: ["CMD", "/opt/raftkms/bin/raftkms", "cluster", "status", "-c", "cluster/a/raftkms.toml"]
 
   raftkms-b:
     <<: *member
     command: ["start", "-c", "cluster/b/raftkms.toml"]
-    healthcheck:
-      test: ["CMD", "/opt/raftkms/bin/raftkms", "cluster", "status", "-c", "cluster/b/raftkms.toml"]
 
   raftkms-c:
     <<: *member
     command: ["start", "-c", "cluster/c/raftkms.toml"]
-    healthcheck:
-      test: ["CMD", "/opt/raftkms/bin/raftkms", "cluster", "status", "-c", "cluster/c/raftkms.toml"]
 
   # ---- the validator node ----
   relay:
@@ -92,14 +86,17 @@ services:
     command: ["relay", "-c", "cluster/relay/relay.toml"]
     # The image's health check is for members.
     healthcheck:
-      disable: true
+      test: ["CMD", "/opt/raftkms/bin/probe", "/readyz"]
+      interval: 2s
     # The node's RPC.
     ports: ["127.0.0.1:26657:26657"]
     restart: unless-stopped
 
   node:
     <<: *cometbft
-    depends_on: [relay]
+    depends_on:
+      relay:
+        condition: service_healthy
     # A relay reaches its node on the loopback address.
     network_mode: service:relay
     command: ["node", "--proxy_app=kvstore", "--priv_validator_laddr=tcp://127.0.0.1:26658"]

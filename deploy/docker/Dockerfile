@@ -1,14 +1,14 @@
-# One member of raftkms. See docs/containers.md. The context is the unpacked distribution:
-#   mvn -Pdist package        or, by hand, docker build -f deploy/docker/Dockerfile signer-node/target/dist/raftkms-VERSION
-# deploy/build/image/archive builds the same image without Docker. That script reads its settings from the end of this
-# file.
-# Another base image needs glibc, zlib, sh, groupadd, and CA certificates or apt. BLS keys also need libstdc++.
+# A member or relay of raftkms. See docs/containers.md. The context is the unpacked portable release:
+#   mvn -Pdist package        or, in that release, docker build -t raftkms:VERSION -f deploy/docker/Dockerfile .
+# deploy/build/image/archive builds the same image without Docker, and reads its settings from this file.
+# Another base image needs glibc, sh, groupadd and perl. Without apt, it also needs Java 17 or newer and CA certificates.
 ARG BASE=debian:bookworm-slim
-FROM ${BASE}
+FROM ${BASE} AS java
 
-# Neither raftkms nor Debian's slim image includes CA certificates.
-RUN [ -s /etc/ssl/certs/ca-certificates.crt ] || ! command -v apt-get \
-  || { apt-get update -q && apt-get install -y -q --no-install-recommends ca-certificates && rm -rf /var/lib/apt/lists/*; }
+# Java's package expects the directory of manual pages, which Debian's slim image lacks.
+RUN { command -v java && [ -s /etc/ssl/certs/ca-certificates.crt ]; } || ! command -v apt-get \
+  || { mkdir -p /usr/share/man/man1 && apt-get update -q \
+  && apt-get install -y -q --no-install-recommends ca-certificates default-jre-headless && apt-get clean && rm -rf /var/lib/apt/lists/*; }
 
 # Use an uncommon user id, because this id also owns the volume's files on the host.
 RUN groupadd --gid 26670 raftkms \
@@ -16,10 +16,14 @@ RUN groupadd --gid 26670 raftkms \
   && install -d -o 26670 -g 26670 -m 0700 /var/lib/raftkms \
   && ln -s /opt/raftkms/bin/raftkms /usr/bin/raftkms
 
+FROM java
+
 # The layers that change least often come first.
 COPY native /opt/raftkms/native
 COPY bin /opt/raftkms/bin
-COPY program /opt/raftkms/program
+COPY deploy/docker/probe /opt/raftkms/bin/
+COPY lib /opt/raftkms/lib
+RUN /opt/raftkms/bin/prepare
 
 # The member writes only to its home directory, so run the container with --read-only.
 # VOLUME is omitted on purpose. A member without its home must exit, instead of starting on an empty anonymous volume.
@@ -30,6 +34,6 @@ EXPOSE 26670 26671
 STOPSIGNAL SIGTERM
 # The container is healthy if the member answers on its admin socket, even if the cluster has no majority.
 HEALTHCHECK --interval=30s --timeout=15s --start-period=60s --retries=3 \
-  CMD ["/opt/raftkms/bin/raftkms", "cluster", "status", "-c", "/var/lib/raftkms/raftkms.toml"]
+  CMD ["/opt/raftkms/bin/probe", "/api/status"]
 ENTRYPOINT ["/opt/raftkms/bin/raftkms"]
 CMD ["start", "-c", "/var/lib/raftkms/raftkms.toml"]

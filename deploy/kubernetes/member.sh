@@ -16,6 +16,7 @@ refused=/tmp/refused
 awaits_fix=/tmp/awaits-fix
 caught_up=/tmp/caught-up
 program=/opt/raftkms/bin/raftkms
+probe=/opt/raftkms/bin/probe
 
 fail() {
   echo "$*" >&2
@@ -23,6 +24,10 @@ fail() {
 }
 
 cluster() { "$program" cluster "$@" -c "$home/raftkms.toml"; }
+
+# A command starts a JVM, which is too costly for a probe. An older image has the native program instead, and no probe.
+is_older_image() { [ ! -e "$probe" ]; }
+ask() (cd "$home" && exec "$probe" "$1") # ROUTE
 
 # Reads identity.json from standard input, and prints one field.
 field() { sed -n "s/^ *\"$1\" : \"\(.*\)\",\$/\1/p"; }
@@ -139,51 +144,38 @@ supervise() {
   trap 'kill "$member" 2>/dev/null && wait "$member"; exit "$?"' TERM
   # Do not wait until the cluster is ready. If all members were drained, they would elect no leader.
   while [ -e "$drained" ] && kill -0 "$member" 2>/dev/null; do
-    if cluster undrain >/dev/null 2>&1; then rm "$drained"; else sleep 0.5; fi
+    if { alive && cluster undrain; } >/dev/null 2>&1; then rm "$drained"; else sleep 0.5; fi
   done
   code=0
   wait "$member" || code=$?
 }
 
-# An error in raftkms.toml (exit code 10) prevents the status query. The probe still passes, because a restart would
-# stop a member that is signing.
-alive() { [ -e "$refused" ] || [ -e "$awaits_fix" ] || cluster status >/dev/null || [ "$?" -eq 10 ]; }
+# An error in raftkms.toml (exit code 10) does not fail this probe, because a restart would stop a member that is signing.
+alive() {
+  if [ -e "$refused" ] || [ -e "$awaits_fix" ]; then return; fi
+  if is_older_image; then cluster status >/dev/null || [ "$?" -eq 10 ]; else ask /api/status; fi
+}
 
-# Prints a field of an object at the top level of the status. The image has no JSON parser.
-value() { printf '%s\n' "$json" | sed -n "/^  \"$1\" : {\$/,/^  }/s/^    \"$2\" : //p" | sed 's/,$//'; } # OBJECT FIELD
+# Updates and evictions wait for this probe. It passes if the cluster is healthy, the member's keys work, its shares
+# match, and it has caught up since it started. The state of a single chain does not count.
+ready() {
+  [ ! -e "$refused" ] || fail "the member refused for safety: see its log"
+  [ ! -e "$awaits_fix" ] || fail "the member cannot start: see its log"
+  if is_older_image; then ready_by_status; else ask /healthz/member; fi
+}
 
-# Fails with the line of the status that says why the member is not ready.
-not_ready() { fail "$(cluster status | grep "$1" || echo "$2")"; } # PATTERN OTHERWISE
-
-# An older image says only in sentences whether a member lacks a key. If it prints no health line, its first line counts.
-check_sentences() {
+# After a rollback to an older image, the member cannot decide. If its status has no health line, the first line counts.
+ready_by_status() {
   status=$(cluster status)
   verdict=$(echo "$status" | grep -E '^(NOT )?HEALTHY' || echo "$status" | sed -n 1p)
   case $verdict in
     HEALTHY* | READY) ;;
     *) fail "$verdict" ;;
   esac
-  ! echo "$status" | grep "^WARNING: member $name cannot sign" >&2 || exit 1
-}
-
-# Updates and evictions wait for this probe. It passes if the cluster is healthy, the member's keys work, its shares
-# match, and it has reached the other members since it started. The state of a single chain does not count.
-ready() {
-  [ ! -e "$refused" ] || fail "the member refused for safety: see its log"
-  [ ! -e "$awaits_fix" ] || fail "the member cannot start: see its log"
-  # If the member does not answer, check_sentences prints the error.
-  json=$(cluster status --json 2>/dev/null) || json=
-  name=$(field member <"$home/data/identity.json")
-  case $(value health healthy)/$(value key_gaps cannot_sign) in
-    */) check_sentences ;;
-    true/*"\"$name\""*) not_ready "^WARNING: member $name cannot sign" "member $name lacks a key or share" ;;
-    true/*) ;;
-    *) not_ready '^NOT HEALTHY' 'the cluster is not healthy' ;;
-  esac
+  ! echo "$status" | grep "^WARNING: member $(field member <"$home/data/identity.json") cannot sign" >&2 || exit 1
   [ ! -e "$caught_up" ] || return 0
-  [ -n "$json" ] || json=$(cluster status --json)
   # Only the leader reports BEHIND, but every member knows the applied index of the other members.
-  newest=$(printf '%s\n' "$json" | sed -n 's/^ *"applied_index" : \([0-9]*\),$/\1/p' | sort -n | tail -n 1)
+  newest=$(cluster status --json | sed -n 's/^ *"applied_index" : \([0-9]*\),$/\1/p' | sort -n | tail -n 1)
   own=$(cluster status --json | sed -n 's/^  "applied_index" : \([0-9]*\),$/\1/p')
   [ "$own" -ge "$newest" ] || fail "behind: applied $own of $newest entries"
   touch "$caught_up"
@@ -193,8 +185,8 @@ drain() {
   if [ -e "$refused" ] || [ -e "$awaits_fix" ] || [ -e "$home/data/drained" ]; then return; fi
   touch "$drained"
   # Kubernetes stops the pod even if the drain is refused, so drain the member even if its share is needed. An older
-  # image lacks the option.
-  case $("$program" cluster drain --help) in *--allow-outage*) set -- --allow-outage ;; esac
+  # image may lack the option.
+  if ! is_older_image || "$program" cluster drain --help | grep -q -- --allow-outage; then set -- --allow-outage; fi
   # On a busy machine, the first transfer of leadership can fail (exit code 32). The member stops even if all attempts
   # fail.
   for _ in 1 2 3; do

@@ -8,8 +8,8 @@ spec:
         raftkms-relay: "true"
     spec:
       initContainers:
-        # This sidecar starts before the node and stops after it. The relay has no probes, because a failed probe would
-        # take the node out of service.
+        # This sidecar starts before the node and stops after it. The relay has no readiness probe, because a failed
+        # probe would take the node out of service.
         - name: raftkms-relay
           image: raftkms:0.1.0
           restartPolicy: Always
@@ -24,6 +24,13 @@ spec:
               tar -C /relay/home -xf /original/relay.tar
               chmod -R go= /relay/home
               exec /opt/raftkms/bin/raftkms relay -c /relay/home/relay.toml
+          # A node exits if no signer connects within 3 s, so it waits for the relay. After 30 s it starts anyway,
+          # because the relay is not ready while a chain is paused or has not been taken over.
+          startupProbe:
+            exec:
+              command: [sh, -c, /opt/raftkms/bin/probe --wait 30 /readyz || true]
+            periodSeconds: 1
+            timeoutSeconds: 60
           resources:
             requests: {cpu: 100m, memory: 256Mi}
             limits: {memory: 512Mi}

@@ -16,6 +16,8 @@
   <properties>
     <!-- Where the program is put together: its jar, lib/, native/ and dist/. -->
     <raftkms.program>${project.basedir}/../target</raftkms.program>
+    <!-- The profile dist packs the native program only together with the profile native. -->
+    <raftkms.native.skip>true</raftkms.native.skip>
     <!-- A growing heap causes full collections, which take so long that the members in a test lose their leader. -->
     <raftkms.test.heap>-Xms1280m -XX:MetaspaceSize=256m</raftkms.test.heap>
     <raftkms.javac.fork>true</raftkms.javac.fork>
@@ -289,6 +291,9 @@
     <profile>
       <!-- mvn -Pnative package: the program compiled ahead of time, target/native/raftkms. deploy/build/native/build says with what. -->
       <id>native</id>
+      <properties>
+        <raftkms.native.skip>false</raftkms.native.skip>
+      </properties>
       <build>
         <plugins>
           <plugin>
@@ -315,7 +320,7 @@
       </build>
     </profile>
     <profile>
-      <!-- mvn -Pdist package: a tarball with the native program, and an image from it. docs/containers.md -->
+      <!-- mvn -Pdist package: the portable tarball and its image (docs/containers.md). -Pnative,dist adds the native tarball. -->
       <id>dist</id>
       <build>
         <plugins>
@@ -333,6 +338,22 @@
                 <configuration>
                   <executable>${project.basedir}/../../deploy/build/dist/package</executable>
                   <arguments>
+                    <argument>--portable</argument>
+                    <argument>${raftkms.program}</argument>
+                    <argument>${project.version}</argument>
+                  </arguments>
+                </configuration>
+              </execution>
+              <execution>
+                <id>native-tarball</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>exec</goal>
+                </goals>
+                <configuration>
+                  <skip>${raftkms.native.skip}</skip>
+                  <executable>${project.basedir}/../../deploy/build/dist/package</executable>
+                  <arguments>
                     <argument>${raftkms.program}</argument>
                     <argument>${project.version}</argument>
                   </arguments>
@@ -348,7 +369,7 @@
                   <skip>${raftkms.image.skip}</skip>
                   <executable>${project.basedir}/../../deploy/build/image/build</executable>
                   <arguments>
-                    <argument>${raftkms.program}/dist/raftkms-${project.version}</argument>
+                    <argument>${raftkms.program}/portable/raftkms-${project.version}</argument>
                     <argument>${project.version}</argument>
                   </arguments>
                 </configuration>

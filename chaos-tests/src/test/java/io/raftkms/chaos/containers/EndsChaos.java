@@ -1,7 +1,6 @@
 package io.raftkms.chaos.containers;
 
 import io.raftkms.chaos.containers.Scenario.Trait;
-import io.raftkms.chaos.run.InCi;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -58,7 +57,6 @@ class EndsChaos {
     }
 
     /** The pause is longer than any timeout. */
-    @InCi
     @Test
     void theHolderPausesForTwentySeconds() throws Exception {
         RUNNER.run(Scenario.of("500 20000 freeze holder").gapBelow(LESS_THAN_THAT));

@@ -48,7 +48,7 @@ final class MemberContainer {
     private static void watch(String member, CreateContainerCmd command) {
         HealthCheck check = new HealthCheck();
         if (member.equals(WATCHED)) {
-            String status = LAUNCHER + " cluster status -c " + HOME + "/raftkms.toml";
+            String status = "/opt/raftkms/bin/probe /api/status";
             check.withTest(List.of("CMD-SHELL", "[ ! -e " + HOME + "/" + WATCH + " ] || exec " + status))
                     .withInterval(TimeUnit.SECONDS.toNanos(5))
                     .withTimeout(TimeUnit.SECONDS.toNanos(12))

@@ -3,7 +3,9 @@ package io.raftkms.signer.operator.homes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkms.signer.Project;
+import io.raftkms.signer.admin.api.FailureReport;
 import io.raftkms.signer.admin.report.SampleShares;
+import io.raftkms.signer.program.AdminAnswers;
 import io.raftkms.signer.program.CommandRun;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -11,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -33,23 +36,43 @@ class PodScriptTest {
 
     @ParameterizedTest
     @CsvSource({"a b c, c, 0", "a b c:old, b, 0", "a b c:old, c, 1", "a b c cc:old, c, 0"})
-    void aMemberIsReadyUnlessItLacksItsShare(String members, String name, int exitCode) throws Exception {
+    void aMemberOfAnOlderImageIsReadyUnlessItLacksItsShare(String members, String name, int exitCode) throws Exception {
         StatusOutput status = status(members);
 
-        for (StatusOutput answer : List.of(status, status.ofOlderRelease(), status.reworded())) {
+        for (StatusOutput answer : List.of(status, status.ofOlderRelease())) {
             assertThat(probe(name, answer)).isEqualTo(exitCode);
         }
     }
 
     @Test
-    void noMemberOfAnUnhealthyClusterIsReady() throws Exception {
+    void noMemberOfAnOlderImageIsReadyInAnUnhealthyCluster() throws Exception {
         StatusOutput healthy = status("a b c");
         String json = healthy.json().replace("\"healthy\" : true", "\"healthy\" : false");
         String text = healthy.text().replace("HEALTHY", "NOT HEALTHY");
 
-        assertThat(probe("a", new StatusOutput(healthy.text(), json))).isOne();
+        assertThat(probe("a", new StatusOutput(text, json))).isOne();
         assertThat(probe("a", new StatusOutput(text, healthy.json()).ofOlderRelease()))
                 .isOne();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "ready, /healthz/member, 0",
+        "ready, /healthz/member, 1",
+        "alive, /api/status, 0",
+        "alive, /api/status, 1"
+    })
+    void theMemberDecidesAProbeAndNoCommandRuns(String probe, String route, int exitCode) throws Exception {
+        install(directory);
+        Files.delete(directory.resolve("raftkms"));
+        Files.copy(Project.root().resolve("deploy/docker/probe"), directory.resolve("probe"));
+        Path socket = Files.createDirectories(directory.resolve("home/data")).resolve("admin.sock");
+        Object answer = exitCode == 0 ? "healthy" : new FailureReport(List.of());
+
+        try (AdminAnswers member = new AdminAnswers(socket, Map.of(route, answer))) {
+            assertThat(run(new ProcessBuilder("sh", "member.sh", probe), directory))
+                    .isEqualTo(exitCode);
+        }
     }
 
     @Test
@@ -101,7 +124,7 @@ class PodScriptTest {
         Files.setPosixFilePermissions(
                 Files.writeString(pod.resolve("raftkms"), PROGRAM), PosixFilePermissions.fromString("rwx------"));
         String script = Files.readString(Project.root().resolve("deploy/kubernetes/member.sh"))
-                .replaceAll("=(/tmp|/original|/var/lib/raftkms|/opt/raftkms/bin)", "=.");
+                .replaceAll("=(/tmp|/original|/var/lib/raftkms|/opt/raftkms/bin)", "=\\$PWD");
         Files.writeString(pod.resolve("member.sh"), script);
     }
 
