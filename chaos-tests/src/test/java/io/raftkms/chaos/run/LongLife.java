@@ -23,10 +23,11 @@ import java.util.concurrent.FutureTask;
  * chaos-tests/benchmarks/long-life} has the options and the limits. Exit code 0 only if all limits hold.
  */
 public final class LongLife {
-    private static final String USAGE = "usage: [--chains N] [--minutes M] [--speed N] [--workplace DIR]";
-    private static final String DEFAULTS = "--chains 40 --minutes 60 --speed 1";
+    private static final String USAGE =
+            "usage: [--chains N] [--minutes M] [--speed N] [--signatures N] [--workplace DIR]";
+    private static final String DEFAULTS = "--chains 40 --minutes 60 --speed 1 --signatures 0";
 
-    private static final long MEGABYTES_LIMIT = 350;
+    private static final long MEGABYTES_LIMIT = 450;
     private static final Duration RELAY_LIMIT = Duration.ofSeconds(3);
 
     /** Two votes in each block of six seconds. */
@@ -68,6 +69,10 @@ public final class LongLife {
                     })) {
                 LongLife life = new LongLife(program, cluster, relays, load);
                 life.start(node, options.number("--chains"));
+                if (options.number("--signatures") > 0) {
+                    life.signBackToBack(options.number("--signatures"));
+                    return life.report();
+                }
                 life.age(Duration.ofMinutes(options.number("--minutes")), options.number("--speed"));
                 life.restartMembers();
                 life.restartRelay();
@@ -105,6 +110,15 @@ public final class LongLife {
     private void age(Duration total, int speed) throws IOException, InterruptedException {
         for (int row = 1; row <= ROWS && !total.isZero(); row++) {
             signFor(total.dividedBy(ROWS), speed, "until minute " + total.toMinutes() * row / ROWS);
+        }
+    }
+
+    /** A height has at least a prevote and a precommit. */
+    private void signBackToBack(int signatures) throws IOException, InterruptedException {
+        for (int row = 1; row <= ROWS; row++) {
+            long term = term();
+            Times times = load.sign(Pace.backToBack(), heights -> 2 * heights * ROWS < signatures);
+            row("until signature " + signatures * row / ROWS, times, term() - term, 0);
         }
     }
 

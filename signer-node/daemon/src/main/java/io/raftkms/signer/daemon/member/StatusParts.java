@@ -62,6 +62,7 @@ record StatusParts(ClusterView view, AnswersView answers, LocalFacts facts) {
         ClusterLeaderWatch leaderWatch = parts.links().leaderWatch();
         SignerMetrics metrics = startup.metrics();
         MemberGauges gauges = new MemberGauges(metrics);
+        startup.open().add(startup.metrics().collectorPauses());
         gauges.ofProcess(startup.version(), startup.clock());
         gauges.ofMember(cluster.member());
         gauges.ofFollowers(cluster.member()::status);

@@ -232,6 +232,10 @@ public enum MetricFamily {
             MetricType.GAUGE,
             "process_start_time_seconds",
             "Start time of the process, in seconds since the Unix epoch"),
+    GC_PAUSE_SECONDS(
+            MetricType.SUMMARY,
+            "raftkms_gc_pause_seconds",
+            "Pauses of Java's garbage collector, on members and relays. The quantiles cover the last five minutes"),
     CLOCK(MetricType.GAUGE, "raftkms_time_seconds", "Current time on this member, in seconds since the Unix epoch"),
 
     // Members count the same requests, so a relay has names of its own: a sum over all processes counts nothing twice.

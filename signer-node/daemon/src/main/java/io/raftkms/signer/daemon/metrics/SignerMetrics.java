@@ -133,6 +133,11 @@ public final class SignerMetrics implements LinkEvents {
         registry.gauges(family, source);
     }
 
+    /** Records the pauses of this JVM until the result is closed. */
+    public CollectorPauses collectorPauses() {
+        return new CollectorPauses(registry);
+    }
+
     /** Adds the gauges about these links. */
     public void links(Supplier<List<LinkStatus>> status) {
         links.watch(status);

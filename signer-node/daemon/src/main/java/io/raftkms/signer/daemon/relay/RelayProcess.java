@@ -32,6 +32,7 @@ import io.raftkms.signer.daemon.JavaWatch;
 import io.raftkms.signer.daemon.admin.AdminServer;
 import io.raftkms.signer.daemon.admin.RelayRoutes;
 import io.raftkms.signer.daemon.authority.RelaySuccession;
+import io.raftkms.signer.daemon.metrics.CollectorPauses;
 import io.raftkms.signer.daemon.metrics.LinkMetrics;
 import io.raftkms.signer.daemon.metrics.MetricFamily;
 import io.raftkms.signer.daemon.metrics.MetricRegistry;
@@ -98,6 +99,7 @@ public final class RelayProcess implements AutoCloseable {
     private final JavaWatch javaWatch = JavaWatch.start(timer, files);
     private final ScheduledExecutorService handshakes = DaemonThreads.timer("relay-ca");
     private final MetricRegistry metrics = new MetricRegistry();
+    private final CollectorPauses pauses = new CollectorPauses(metrics);
     private final LinkMetrics linkMetrics = LinkMetrics.ofRelay(metrics);
     private final Counter secondAsks = metrics.counter(MetricFamily.RELAY_SECOND_ASKS.series());
     private final RelayConfiguration configuration;
@@ -392,6 +394,7 @@ public final class RelayProcess implements AutoCloseable {
         trust.close();
         members.close();
         questions.close();
+        pauses.close();
         admin.ifPresent(AdminServer::close);
         // A relay that has moved opens the same ports again at once.
         http.ifPresent(vertx -> vertx.close()
