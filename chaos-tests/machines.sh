@@ -38,6 +38,19 @@ bootstrap_debian() {
   mv "$new" "$bare"
 }
 
+# Copies the bare Debian, and installs a package in the copy: one of the later packages, or a file.
+copy_bare_debian() { # DIRECTORY PACKAGE
+  local new=$1.new package=$2
+  rm -rf "$new"
+  cp -a "$bare" "$new"
+  [[ $package != */* ]] || { cp "$package" "$new/" && package=/${package##*/}; }
+  unshare --pid --fork --mount-proc --root "$new" env -i PATH=/usr/sbin:/usr/bin apt-get install -y "$package" >>"$log" 2>&1 ||
+    fail "$2 could not be installed"
+  # These members exit before the C2 compiler pays off, and all hosts share the processors.
+  printf '[Manager]\nDefaultEnvironment=RAFTKMS_JAVA_OPTS=-XX:TieredStopAtLevel=1\n' | install -D -m 644 /dev/stdin "$new/etc/systemd/system.conf.d/quick.conf"
+  mv "$new" "$1"
+}
+
 # Installs what the hosts need. Inside `isolated`, nothing can be downloaded.
 prepare_hosts() { # SUITE
   [ "$(id -u)" -eq 0 ] || fail "$1: needs root, for namespaces and mounts"

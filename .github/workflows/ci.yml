@@ -24,4 +24,4 @@ jobs:
       - uses: ./.github/actions/java
       # .ci/run needs root: it installs packages, and makes namespaces and containers.
       - name: .ci/run
-        run: sudo env PATH="$PATH" JAVA_HOME="$JAVA_HOME" GRAALVM_HOME="$GRAALVM_HOME" RUSTUP_HOME="$HOME/.rustup" .ci/run
+        run: sudo env PATH="$PATH" JAVA_HOME="$JAVA_HOME" RUSTUP_HOME="$HOME/.rustup" .ci/run

@@ -12,38 +12,28 @@ concurrency:
   group: ${{ github.workflow }}-${{ github.ref }}
 
 jobs:
-  # Compiles the native program once for all other shards.
-  build:
+  list:
     runs-on: ubuntu-24.04
-    timeout-minutes: 70
+    timeout-minutes: 5
     outputs:
       shards: ${{ steps.list.outputs.shards }}
     steps:
       - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - uses: ./.github/actions/java
       - id: list
-        run: echo "shards=$(.ci/slow --list | jq -Rnc '[inputs] - ["build"]')" >>"$GITHUB_OUTPUT"
-      - run: .ci/slow build
-      # A tar file keeps the program executable.
-      - run: tar -C "$HOME" -cf "$RUNNER_TEMP/program.tar" .cache/raftkms/native-programs
-      - uses: actions/upload-artifact@v7
-        with:
-          name: program
-          path: ${{ runner.temp }}/program.tar
-          retention-days: 3
+        run: echo "shards=$(.ci/slow --list | jq -Rnc '[inputs]')" >>"$GITHUB_OUTPUT"
 
   shard:
     name: ${{ matrix.shard }}
-    needs: build
+    needs: list
     runs-on: ubuntu-24.04
-    # .ci/slow stops a shard after an hour, and the guides after two. The rest is for the other steps.
-    timeout-minutes: ${{ matrix.shard == 'guides' && 130 || 70 }}
+    # .ci/slow stops a shard after an hour, and guides and native after two. The rest is for the other steps.
+    timeout-minutes: ${{ (matrix.shard == 'guides' || matrix.shard == 'native') && 130 || 70 }}
     strategy:
       fail-fast: false
       matrix:
-        shard: ${{ fromJSON(needs.build.outputs.shards) }}
+        shard: ${{ fromJSON(needs.list.outputs.shards) }}
     steps:
       - uses: actions/checkout@v7
         with:
@@ -51,11 +41,6 @@ jobs:
           # Some suites use earlier releases.
           fetch-depth: 0
       - uses: ./.github/actions/java
-      - uses: actions/download-artifact@v8
-        with:
-          name: program
-          path: ${{ runner.temp }}
-      - run: sudo tar -C /root --no-same-owner -xf "$RUNNER_TEMP/program.tar"
       - name: Install Kubernetes and the operators' schemas
         if: matrix.shard == 'kubernetes'
         run: |
