@@ -2,7 +2,9 @@ package io.raftkms.signer.program;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftkms.consensus.message.CommandException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URL;
@@ -19,6 +21,23 @@ import org.junit.jupiter.api.io.TempDir;
 class OpenJarsTest {
     @TempDir
     Path directory;
+
+    @Test
+    void noticesAJarThatJavaCouldNotOpenAtFirst(@TempDir Path place) throws Exception {
+        Path late = place.resolve("late [1] 100%.jar");
+        URL[] path = {late.toUri().toURL()};
+        try (URLClassLoader unlucky = new URLClassLoader(path, null);
+                URLClassLoader restarted = new URLClassLoader(path, null)) {
+            assertThat(unlucky.getResource("anything")).isNull();
+            new JarOutputStream(Files.newOutputStream(late), new Manifest()).close();
+
+            assertThatThrownBy(() -> OpenJars.requireAll(unlucky, late.toString()))
+                    .isInstanceOfSatisfying(
+                            CommandException.class,
+                            failed -> assertThat(failed.exitCode().code()).isEqualTo(30));
+            OpenJars.requireAll(restarted, late.toString());
+        }
+    }
 
     @Test
     void readsTheOldContentAfterAnUpgradeHasReplacedOneJarAndDeletedAnother() throws IOException {
