@@ -20,6 +20,7 @@ public final class GroupRecord {
     private final SnapshotInstallation installation;
     private final KnownGroups groups;
     private final FailStop failStop;
+    private volatile Runnable beforeInstallation = () -> {};
 
     public GroupRecord(GroupFile file, SnapshotInstallation installation, KnownGroups groups, FailStop failStop) {
         this.file = file;
@@ -50,11 +51,21 @@ public final class GroupRecord {
      * otherwise the process exits.
      */
     public void arriving(InstallSnapshotRequestProto last) {
+        beforeInstallation.run();
         try {
             installation.begin(last);
         } catch (IOException e) {
             throw halted(last.getLastRaftConfigurationLogEntryProto().getIndex(), installation.path(), e);
         }
+    }
+
+    /** Sets what {@link #arriving} runs first. It may block. */
+    void beforeInstallation(Runnable preparation) {
+        beforeInstallation = preparation;
+    }
+
+    SnapshotInstallation installation() {
+        return installation;
     }
 
     private UncheckedIOException halted(long index, Path target, IOException cause) {

@@ -1,5 +1,7 @@
 package io.raftkms.consensus.ratis;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.raftkms.consensus.FailStop;
 import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.ledger.LedgerState;
@@ -9,15 +11,13 @@ import io.raftkms.consensus.ledger.SnapshotFormatException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.storage.DiskFault;
 import io.raftkms.consensus.storage.DurableFiles;
+import io.raftkms.consensus.storage.SnapshotInstallation;
 import java.io.File;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.stream.Stream;
 import org.apache.ratis.io.MD5Hash;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
@@ -36,15 +36,15 @@ public final class LedgerSnapshots extends SimpleStateMachineStorage {
      */
     private static final int KEPT = 3;
 
-    private volatile Path received;
+    private volatile File discarded;
 
-    /** Whether the directory has had no snapshot since the start, and none is being installed. */
+    /** Whether the directory has had no snapshot since the start. */
     private volatile boolean empty;
 
     @Override
     public void init(RaftStorage storage) throws IOException {
         super.init(storage);
-        received = storage.getStorageDir().getTmpDir().toPath();
+        discarded = new File(storage.getStorageDir().getRoot(), SnapshotInstallation.DISCARDED);
         empty = getLatestSnapshot() == null;
     }
 
@@ -66,9 +66,14 @@ public final class LedgerSnapshots extends SimpleStateMachineStorage {
         return latest;
     }
 
-    /** Records that Ratis may put a received snapshot into the directory from now on. */
-    void expectInstallation() {
-        empty = false;
+    /**
+     * The directory that Ratis replaces with a received one. It is not the real directory, because Ratis does so in two
+     * renames without an fsync, and deletes the old directory if the first rename fails. {@link SnapshotInstallation}
+     * has put the snapshot in place by then.
+     */
+    @Override
+    public File getSnapshotDir() {
+        return discarded;
     }
 
     /** Does nothing. While a snapshot is being written, Ratis calls this after every entry. */
@@ -84,17 +89,6 @@ public final class LedgerSnapshots extends SimpleStateMachineStorage {
         });
     }
 
-    List<Path> received() throws IOException {
-        if (!Files.isDirectory(received)) {
-            return List.of();
-        }
-        try (Stream<Path> files = Files.walk(received)) {
-            return files.filter(Files::isRegularFile).toList();
-        } catch (UncheckedIOException e) {
-            throw e.getCause();
-        }
-    }
-
     /**
      * Reads and writes snapshot files so that they survive a power failure at any moment. Ratis requires the MD5 file
      * next to each snapshot; we rely on the checksum inside the snapshot.
@@ -104,9 +98,13 @@ public final class LedgerSnapshots extends SimpleStateMachineStorage {
 
         public static SingleFileSnapshotInfo write(File target, LedgerState state, TermIndex last) throws IOException {
             Path file = target.toPath();
-            DurableFiles.replace(file, SnapshotCodec.encode(state, last.getTerm(), last.getIndex()));
-            MD5Hash md5 = MD5FileUtil.computeAndSaveMd5ForFile(target);
-            DurableFiles.forceDirectory(file.getParent());
+            byte[] content = SnapshotCodec.encode(state, last.getTerm(), last.getIndex());
+            MD5Hash md5 = MD5Hash.newInstance(MD5FileUtil.newMD5().digest(content));
+            DurableFiles.replace(file, content);
+            // Ratis's own writer would put an empty file in place after a failed write.
+            DurableFiles.replace(
+                    MD5FileUtil.getDigestFileForFile(target).toPath(),
+                    (md5 + " *" + target.getName() + "\n").getBytes(UTF_8));
             return new SingleFileSnapshotInfo(new FileInfo(file, md5), last.getTerm(), last.getIndex());
         }
 
@@ -124,15 +122,6 @@ public final class LedgerSnapshots extends SimpleStateMachineStorage {
             } catch (SnapshotFormatException | IOException e) {
                 throw damaged(file, "cannot be read: " + e.getMessage(), e);
             }
-        }
-
-        /** Makes an installed snapshot durable, because Ratis renames received files without an fsync. */
-        static void forceInstalled(SingleFileSnapshotInfo info) throws IOException {
-            Path file = info.getFile().getPath();
-            DurableFiles.force(file);
-            DurableFiles.force(MD5FileUtil.getDigestFileForFile(file.toFile()).toPath());
-            DurableFiles.forceDirectory(file.getParent());
-            DurableFiles.forceDirectory(file.getParent().getParent());
         }
 
         private static MemberFaultException damaged(Path file, String what, Exception cause) {
@@ -203,8 +192,8 @@ public final class LedgerSnapshots extends SimpleStateMachineStorage {
         }
 
         /**
-         * Waits until no snapshot is being written, and prevents new ones until {@link #resume}, so that Ratis may
-         * rename the directory.
+         * Waits until no snapshot is being written, and prevents new ones until {@link #resume}, so that a received
+         * snapshot can be added.
          */
         void pause() {
             CompletableFuture<Void> last;

@@ -15,15 +15,18 @@ import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.ratis.LedgerSnapshots.SnapshotFiles;
 import io.raftkms.consensus.ratis.LedgerSnapshots.SnapshotWriter;
 import io.raftkms.consensus.storage.DiskFault;
-import io.raftkms.consensus.storage.DurableFiles;
 import io.raftkms.consensus.storage.KnownLog;
+import io.raftkms.consensus.storage.LogDirectory;
+import io.raftkms.consensus.storage.LogPosition;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
@@ -33,6 +36,7 @@ import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
@@ -64,11 +68,13 @@ import org.slf4j.LoggerFactory;
  *       {@link MessageCode#FILE_LIMIT}
  *   <tr><td>the membership file could not be written<td>{@link MessageCode#DISK_WRITE_FAILED} or
  *       {@link MessageCode#FILE_LIMIT}
+ *   <tr><td>Ratis abandons the installation of a snapshot<td>{@link MessageCode#RAFT_CLOSED}
  *   <tr><td>Ratis shuts itself down<td>{@link MessageCode#RAFT_CLOSED}, or {@link MessageCode#MEMBER_REMOVED}
  * </table>
  */
 public final class LedgerStateMachine extends BaseStateMachine {
     private static final Logger LOG = LoggerFactory.getLogger(LedgerStateMachine.class);
+    private static final Duration IDLE_CHECKED_EVERY = Duration.ofMillis(5);
 
     private final MarkGuard guard;
     private final FailStop failStop;
@@ -80,6 +86,11 @@ public final class LedgerStateMachine extends BaseStateMachine {
     private final Runnable beforeRelease;
     private final AppliedObserver observer;
     private final Consumer<String> closed;
+    private final Executor snapshotWriting;
+    private final LogTasks logTasks;
+
+    /** The last entry of the newest received snapshot that this run has put in place. */
+    private volatile long published = RaftLog.INVALID_LOG_INDEX;
 
     /** Written only by Ratis's applying thread. */
     private volatile LedgerState state = LedgerState.EMPTY;
@@ -119,6 +130,8 @@ public final class LedgerStateMachine extends BaseStateMachine {
         this.beforeRelease = beforeRelease;
         this.observer = observer;
         this.closed = closed;
+        this.snapshotWriting = snapshotWriting;
+        this.logTasks = new LogTasks(guard.logDirectory(), failStop);
     }
 
     public LedgerState ledger() {
@@ -148,43 +161,104 @@ public final class LedgerStateMachine extends BaseStateMachine {
     @Override
     public void initialize(RaftServer server, RaftGroupId groupId, RaftStorage raftStorage) throws IOException {
         super.initialize(server, groupId, raftStorage);
+        SerialVoteFile.install(raftStorage);
+        guard.logDirectory().keepFirstVote();
+        RaftTimers.attachToNextLog(logTasks);
+        groups.beforeInstallation(this::awaitIdle);
         storage.init(raftStorage);
-        getLifeCycle().startAndTransition(() -> load(false), IOException.class);
+        getLifeCycle().startAndTransition(this::load, IOException.class);
     }
 
-    /** Called after Ratis has put a newer snapshot in place, while the state machine was paused. */
+    /** Called after a newer snapshot was put in place, while the state machine was paused. */
     @Override
     public synchronized void reinitialize() throws IOException {
-        getLifeCycle().startAndTransition(() -> load(true), IOException.class);
+        getLifeCycle().startAndTransition(this::load, IOException.class);
         snapshots.resume();
         leadershipMoved.run();
     }
 
     /**
+     * Waits until the log is written and applied. An installation discards the log writer's queue and resets its indexes
+     * without a lock, and writes the membership through the same temporary file as the applying thread. No entries
+     * arrive meanwhile.
+     */
+    private void awaitIdle() {
+        requireInstalled();
+        RaftLog log = division().getRaftLog();
+        await(() -> log.getFlushIndex() >= log.getNextIndex() - 1
+                && logTasks.isIdle()
+                && indexed.index() >= log.getLastCommittedIndex());
+    }
+
+    /** Waits until the condition holds or Raft is closed. */
+    private void await(BooleanSupplier condition) {
+        DivisionInfo raft = division().getInfo();
+        while (raft.isAlive() && !condition.getAsBoolean()) {
+            LockSupport.parkNanos(IDLE_CHECKED_EVERY.toNanos());
+        }
+    }
+
+    /**
      * Called before Ratis installs a received snapshot. Ratis asserts that the state machine is paused. Ratis then
-     * replaces the snapshot directory with the received files and purges the log, both before it calls
-     * {@link #reinitialize}. The received files must therefore be made durable here.
+     * purges the log, and may cast a Raft vote, before it calls {@link #reinitialize}. The snapshot must therefore be
+     * durable, and count as the newest one, when this method returns.
      */
     @Override
     public synchronized void pause() {
         snapshots.pause();
-        storage.expectInstallation();
-        forceReceived();
+        publishReceived();
+        snapshotWriting.execute(this::requireInstalled);
         if (getLifeCycleState() == LifeCycle.State.RUNNING) {
             getLifeCycle().transition(LifeCycle.State.PAUSING);
             getLifeCycle().transition(LifeCycle.State.PAUSED);
         }
     }
 
-    private void forceReceived() {
+    private void publishReceived() {
         try {
-            for (Path file : storage.received()) {
-                DurableFiles.force(file);
+            dropConflictingEntries(groups.installation().arrived());
+            published = groups.installation().publish();
+            SingleFileSnapshotInfo newest = storage.loadLatestSnapshot();
+            if (newest == null || newest.getIndex() < published) {
+                throw new IOException("cannot read the snapshot directory");
             }
         } catch (IOException e) {
-            String detail = "The fsync of the received snapshot failed: " + DiskFault.rootReason(e);
+            String detail = "The received snapshot could not be written: " + DiskFault.rootReason(e);
             failStop.halt(DiskFault.kind(e), detail, e);
             throw new UncheckedIOException(detail, e);
+        }
+    }
+
+    /**
+     * Makes the log end before a received snapshot if it has another entry at the snapshot's index, so that Ratis drops
+     * the whole log. Ratis would keep that entry, and the next start would find a log that contradicts its snapshot.
+     */
+    private void dropConflictingEntries(LogPosition snapshot) throws IOException {
+        RaftLog log = division().getRaftLog();
+        TermIndex own = log.getTermIndex(snapshot.index());
+        if (own != null && own.getTerm() != snapshot.term()) {
+            CompletableFuture<Long> truncation = log.truncate(snapshot.index());
+            await(truncation::isDone);
+            if (!truncation.isDone() || truncation.isCompletedExceptionally()) {
+                throw new IOException("cannot truncate the log at entry " + snapshot.index());
+            }
+        }
+    }
+
+    /**
+     * Terminates the process if Ratis gave up after the snapshot was put in place. Ratis reports that only to the
+     * leader, and its log no longer fits the snapshot. The next start finishes the installation.
+     */
+    private void requireInstalled() {
+        RaftServer.Division division = division();
+        // Ratis holds this monitor during an installation.
+        synchronized (division) {
+            if (division.getRaftLog().getSnapshotIndex() < published) {
+                failStop.halt(
+                        MessageCode.RAFT_CLOSED,
+                        "Ratis did not finish the installation of the snapshot up to entry " + published,
+                        null);
+            }
         }
     }
 
@@ -194,15 +268,12 @@ public final class LedgerStateMachine extends BaseStateMachine {
         super.close();
     }
 
-    private void load(boolean installed) throws IOException {
+    private void load() throws IOException {
         SingleFileSnapshotInfo newest = storage.loadLatestSnapshot();
         if (newest == null) {
             return;
         }
         try {
-            if (installed) {
-                SnapshotFiles.forceInstalled(newest);
-            }
             requireNotBehind(newest.getTermIndex());
             Snapshot snapshot = SnapshotFiles.read(newest);
             guard.beforeRestored(snapshot);
@@ -214,9 +285,6 @@ public final class LedgerStateMachine extends BaseStateMachine {
         } catch (MemberFaultException e) {
             failStop.halt(e.fault(), e.getMessage(), e);
             throw new IOException(e.getMessage(), e);
-        } catch (IOException e) {
-            failStop.halt(MessageCode.DISK_WRITE_FAILED, "The fsync of the installed snapshot failed", e);
-            throw e;
         }
     }
 
@@ -249,6 +317,7 @@ public final class LedgerStateMachine extends BaseStateMachine {
             failStop.halt(MessageCode.WATERMARK_REGRESSION, detail, null);
             throw new IllegalStateException(detail);
         }
+        logTasks.expectTruncation(index);
         return CompletableFuture.completedFuture(null);
     }
 
@@ -272,6 +341,9 @@ public final class LedgerStateMachine extends BaseStateMachine {
         LogEntryProto logEntry = transaction.getLogEntry();
         long term = logEntry.getTerm();
         long index = logEntry.getIndex();
+        if (index <= published) {
+            requireInstalled();
+        }
         try {
             Entry entry = CommandCodec.decode(
                     logEntry.getStateMachineLogEntry().getLogData().toByteArray());
@@ -351,13 +423,13 @@ public final class LedgerStateMachine extends BaseStateMachine {
 
     @Override
     public void notifyLeaderChanged(RaftGroupMemberId self, RaftPeerId leader) {
-        leaders.newLeader(leader, currentTerm());
+        leaders.newLeader(leader, division().getInfo().getCurrentTerm());
         leadershipMoved.run();
     }
 
-    private long currentTerm() {
+    private RaftServer.Division division() {
         try {
-            return getServer().join().getDivision(getGroupId()).getInfo().getCurrentTerm();
+            return getServer().join().getDivision(getGroupId());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -433,6 +505,9 @@ public final class LedgerStateMachine extends BaseStateMachine {
 
         /** The highest index that this member had applied before its start; -1 for none. */
         long lastIndexBeforeStart();
+
+        /** The record of changes to the log's segments. */
+        LogDirectory logDirectory();
 
         /**
          * Checks an entry against the records, then updates them. Called before the new state becomes visible.

@@ -17,7 +17,8 @@ import org.apache.ratis.util.TimeDuration;
 
 /**
  * The metrics implementation that Ratis loads as a service. It keeps only one measurement, the fsync of the log. Ratis
- * updates about ten timers for each entry, and its own implementation stores a thousand values for each of them.
+ * updates about ten timers for each entry, and its own implementation stores a thousand values for each of them. The
+ * timers of the log writer's tasks run {@link LogTasks}.
  */
 public final class RaftTimers extends MetricRegistries {
     /** The name of Ratis's timer for the fsync of the log. */
@@ -26,6 +27,14 @@ public final class RaftTimers extends MetricRegistries {
     private static final String LOG = "log_worker";
 
     private static final Map<String, FsyncTimer> FSYNCS = new ConcurrentHashMap<>();
+
+    /** Ratis creates a member's log on the thread that has just initialized its state machine. */
+    private static final ThreadLocal<LogTasks> NEXT_LOG = new ThreadLocal<>();
+
+    /** Attaches the tasks to the next log that this thread creates. */
+    static void attachToNextLog(LogTasks tasks) {
+        NEXT_LOG.set(tasks);
+    }
 
     /**
      * The fsync timer of one member's log.
@@ -38,7 +47,12 @@ public final class RaftTimers extends MetricRegistries {
 
     @Override
     public RatisMetricRegistry create(MetricRegistryInfo info) {
-        return new Registry(info);
+        Optional<LogTasks> tasks = Optional.empty();
+        if (info.getMetricsComponentName().equals(LOG)) {
+            tasks = Optional.ofNullable(NEXT_LOG.get());
+            NEXT_LOG.remove();
+        }
+        return new Registry(info, tasks);
     }
 
     @Override
@@ -81,7 +95,7 @@ public final class RaftTimers extends MetricRegistries {
         // As above.
     }
 
-    private record Registry(MetricRegistryInfo info) implements RatisMetricRegistry {
+    private record Registry(MetricRegistryInfo info, Optional<LogTasks> tasks) implements RatisMetricRegistry {
         private static final Timekeeper NO_TIMER = () -> () -> 0;
 
         private static final LongCounter NO_COUNTER = new LongCounter() {
@@ -103,6 +117,9 @@ public final class RaftTimers extends MetricRegistries {
 
         @Override
         public Timekeeper timer(String name) {
+            if (tasks.isPresent() && name.endsWith(LogTasks.SUFFIX)) {
+                return tasks.get().timer(name);
+            }
             return name.equals(LOG_SYNC) ? fsync(info.getPrefix()) : NO_TIMER;
         }
 

@@ -11,6 +11,7 @@ import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.consensus.rule.Lowering;
 import io.raftkms.consensus.rule.Reservation;
+import io.raftkms.consensus.storage.LogDirectory;
 import io.raftkms.consensus.storage.LogPosition;
 import io.raftkms.consensus.storage.MarkChangeKind;
 import io.raftkms.consensus.storage.MemberStore;
@@ -39,6 +40,11 @@ public final class StoredMarks implements LedgerStateMachine.MarkGuard {
     @Override
     public long lastIndexBeforeStart() {
         return store.known().lastIndex();
+    }
+
+    @Override
+    public LogDirectory logDirectory() {
+        return store.logDirectory();
     }
 
     /** True if the watermark has this key, so the member has applied its enrollment at some time. Thread-safe. */

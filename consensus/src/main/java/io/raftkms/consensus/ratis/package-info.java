@@ -17,6 +17,9 @@
  *       not of {@code RaftServerImpl}, and nothing waits for an election that was shut down. An old election can
  *       overwrite the vote file with an older vote<td>{@code initElection} runs under the monitor of
  *       {@code RaftServerImpl} and checks there that its election is the current one
+ *   <tr><td>{@code SerialVoteFile} *: fields {@code RaftStorageImpl.metaFile} and {@code MetaFile.ref}<td>that election
+ *       and another thread can write {@code raft-meta.tmp} at the same time
+ *       <td>{@code RaftStorageMetadataFileImpl.persist} is synchronized
  *   <tr><td>{@code VoteDirectoryFsync} (consensus.storage), {@code DurableVoteRpc}
  *       <td>{@code AtomicFileOutputStream.close}, with which {@code RaftStorageMetadataFileImpl} writes term and vote,
  *       renames the file without an fsync of its directory. After a power failure the older vote can reappear
@@ -69,9 +72,16 @@
  * <table>
  *   <caption>Disk, network and process</caption>
  *   <tr><th>guard<th>what Ratis 3.3 does<th>what would replace the guard
- *   <tr><td>{@code LedgerStateMachine.pause}, {@code LedgerSnapshots.SnapshotFiles.forceInstalled}
- *       <td>{@code SnapshotManager} renames a received snapshot into place without an fsync, and the log is purged
- *       afterward<td>it fsyncs files and directories before the purge
+ *   <tr><td>{@code LogTasks} *: names of the task timers of {@code SegmentedRaftLogWorker}; {@code LogDirectory}
+ *       (consensus.storage)<td>it never fsyncs the directory of the segments, cuts a closed segment before it renames
+ *       it, and ignores a failed purge or truncation<td>it fsyncs the directory, reports each failure, and opens a log
+ *       whose purge or truncation was interrupted
+ *   <tr><td>{@code LedgerStateMachine.pause}, {@code LedgerSnapshots.getSnapshotDir}<td>{@code SnapshotManager} replaces
+ *       the snapshot directory in two renames without an fsync, and the log is purged afterward<td>it durably adds the
+ *       received files to the directory
+ *   <tr><td>{@code LedgerStateMachine.awaitIdle} and {@code dropConflictingEntries}
+ *       <td>{@code SegmentedRaftLog.onSnapshotInstalled} discards the queued tasks, and keeps entries that contradict
+ *       the snapshot<td>it waits for the tasks, and drops such a log
  *   <tr><td>{@code SnapshotInstallation} (consensus.storage)<td>{@code SnapshotInstallationHandler} saves the
  *       configuration after the snapshot. If the log ends before the snapshot, {@code SegmentedRaftLog.loadLogSegments}
  *       keeps the open segment, and every append fails<td>it saves the configuration first, and drops that segment

@@ -3,7 +3,6 @@ package io.raftkms.consensus.storage;
 import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.storage.DiskFault.Repair;
-import io.raftkms.consensus.storage.LogScan.SegmentScan;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -63,6 +62,14 @@ public final class GroupFile {
         require(group);
     }
 
+    /** Saves the membership of a received snapshot, unless the file has a later one or one from after the snapshot. */
+    void catchUp(LogEntryProto group, long snapshotIndex) throws IOException {
+        long saved = indexIn(file);
+        if (saved < group.getIndex() && saved <= snapshotIndex) {
+            require(group);
+        }
+    }
+
     /**
      * Creates the file's second name (the hard link). Ratis may replace the file at any moment, so this checks the
      * content through a temporary link first.
@@ -94,40 +101,27 @@ public final class GroupFile {
     }
 
     /**
-     * Replaces an empty file with the last durable version, as if the failed write had never been attempted. This is
-     * correct only if the log contains the membership that was to be written, which means that this member applied it
-     * from its own log, after the newest snapshot. Otherwise the empty file stays and {@link #check} refuses it,
-     * because the lost membership may have come with a snapshot and is then unknown here.
+     * Undoes a failed write, which has left an empty file. The files are then as after a kill just before that write:
+     * nothing follows the write until {@link #require} has returned, and the membership is still in the log or in the
+     * record of {@link SnapshotInstallation}. Without a durable version, this is possible only for the very first write.
      *
-     * @param applied the last entry that this member is known to have applied; a later snapshot came from another
-     *     member
+     * @param applied the last entry that this member is known to have applied
      */
-    static void restore(RaftFiles files, int maxRecordBytes, Optional<LogPosition> applied)
-            throws IOException, MemberFaultException {
+    static void restore(RaftFiles files, Optional<LogPosition> applied) throws IOException {
         Path file = files.configurationFile();
         Path forced = files.forcedConfigurationFile();
-        if (!Files.exists(file) || Files.size(file) > 0 || !Files.exists(forced)) {
+        if (!Files.exists(file) || Files.size(file) > 0) {
             return;
         }
-        long snapshot =
-                files.newestSnapshot().map(newest -> newest.last().index()).orElse(-1L);
-        boolean own = snapshot <= applied.map(LogPosition::index).orElse(-1L);
-        if (own && logHasGroupBehind(snapshot, files, maxRecordBytes)) {
+        if (Files.exists(forced)) {
             LOG.warn("{} is empty after a failed write; restored the last durable membership", file);
             DurableFiles.copy(forced, file);
+        } else if (applied.isEmpty()
+                || new SnapshotInstallation(files.current())
+                        .membershipOf(applied.get())
+                        .isPresent()) {
+            Files.delete(file);
         }
-    }
-
-    private static boolean logHasGroupBehind(long index, RaftFiles files, int maxRecordBytes)
-            throws IOException, MemberFaultException {
-        boolean[] found = new boolean[1];
-        for (RaftFiles.Segment segment : files.segments()) {
-            SegmentScan.scan(
-                    segment,
-                    maxRecordBytes,
-                    entry -> found[0] |= entry.hasConfigurationEntry() && entry.getIndex() > index);
-        }
-        return found[0];
     }
 
     /**

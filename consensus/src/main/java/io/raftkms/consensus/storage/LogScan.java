@@ -97,7 +97,7 @@ public record LogScan(
     static Snapshot readSnapshot(RaftFiles.Snapshot snapshot) throws MemberFaultException {
         Snapshot read;
         try {
-            if (Files.exists(snapshot.md5())) {
+            if (snapshot.hasMd5()) {
                 File file = snapshot.file().toFile();
                 MD5FileUtil.verifySavedMD5(file, MD5FileUtil.computeMd5ForFile(file));
             }
@@ -136,8 +136,10 @@ public record LogScan(
         RaftFiles.Segment previous = null;
         for (RaftFiles.Segment segment : files.segments()) {
             long due = last.map(LogPosition::index).orElse(-1L) + 1;
-            boolean bridged = segment.start() > due && due <= snapshotIndex + 1 && segment.start() <= snapshotIndex + 1;
-            if ((segment.start() != due && !bridged) || (previous != null && previous.open())) {
+            boolean continues = segment.start() == due && (previous == null || !previous.open());
+            // Ratis refuses such a log, so LogDirectory.finishPurge deletes the segments before this one.
+            boolean bridged = segment.start() >= due && segment.start() <= snapshotIndex + 1;
+            if (!continues && !bridged) {
                 throw gap(segment, due, previous);
             }
             Optional<LogPosition> end = SegmentScan.scan(segment, maxRecordBytes, entry -> {

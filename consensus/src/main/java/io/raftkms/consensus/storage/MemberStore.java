@@ -47,6 +47,10 @@ public record MemberStore(
         return GroupFile.in(current);
     }
 
+    public LogDirectory logDirectory() {
+        return new LogDirectory(new RaftFiles(current), run.startId());
+    }
+
     public SnapshotInstallation installation() {
         return new SnapshotInstallation(current);
     }

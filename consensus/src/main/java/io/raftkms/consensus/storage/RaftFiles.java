@@ -1,5 +1,6 @@
 package io.raftkms.consensus.storage;
 
+import io.raftkms.consensus.storage.VoteDirectoryFsync.VoteFile;
 import io.raftkms.consensus.storage.VoteDirectoryFsync.VoteNames;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -46,6 +47,11 @@ record RaftFiles(Path current) {
     record Snapshot(Path file, LogPosition last) {
         Path md5() {
             return file.resolveSibling(file.getFileName() + ".md5");
+        }
+
+        /** An empty checksum file does not count, because Ratis leaves one after a failed write. */
+        boolean hasMd5() {
+            return md5().toFile().length() > 0;
         }
     }
 
@@ -109,7 +115,7 @@ record RaftFiles(Path current) {
                 snapshots.add(new Snapshot(file, new LogPosition(number(name, 1), number(name, 2))));
             }
         }
-        Comparator<Snapshot> checked = Comparator.comparing(snapshot -> Files.exists(snapshot.md5()));
+        Comparator<Snapshot> checked = Comparator.comparing(Snapshot::hasMd5);
         return snapshots.stream()
                 .max(checked.thenComparingLong(snapshot -> snapshot.last().index()));
     }
@@ -133,7 +139,7 @@ record RaftFiles(Path current) {
             LOG.warn("{} is empty or stale; restored the last durable Raft vote", voteFile());
         }
         if (Files.exists(votes)) {
-            DurableFiles.copy(votes, voteFile());
+            DurableFiles.replace(voteFile(), VoteFile.lastWrite(votes));
         }
         rewriteIfThere(configurationFile());
         Optional<Snapshot> snapshot = newestSnapshot();
@@ -141,7 +147,7 @@ record RaftFiles(Path current) {
             DurableFiles.rewrite(snapshot.get().file());
             rewriteIfThere(snapshot.get().md5());
         }
-        // Ratis renames closed segments and creates directories without an fsync.
+        // The process may have exited between a change of a directory and its fsync.
         Path group = groupDirectory();
         for (Path directory : List.of(snapshotDirectory(), current, group, group.getParent())) {
             if (Files.isDirectory(directory)) {
@@ -173,7 +179,8 @@ record RaftFiles(Path current) {
         return Long.parseLong(matcher.group(group));
     }
 
-    private static List<Path> list(Path directory) throws IOException {
+    /** The entries of a directory; none if it does not exist. */
+    static List<Path> list(Path directory) throws IOException {
         List<Path> files = new ArrayList<>();
         try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory)) {
             entries.forEach(files::add);

@@ -25,7 +25,7 @@ import java.util.random.RandomGenerator;
  * <ol>
  *   <li>Lock the directory; check the identity; record a new start number and id durably.
  *   <li>Rewrite the files that Raft was writing, then scan them. They must contain every entry that run.json and the
- *       watermark record as applied.
+ *       watermark record as applied. Finish or undo the changes that were interrupted. No repair replaces a check.
  * </ol>
  *
  * @param directory the member's {@code data/}
@@ -72,8 +72,11 @@ public record StartChecks(
         identity.require(directory, clusterId, self);
         RaftFiles files = new RaftFiles(directory.raft().resolve(raftGroup).resolve("current"));
         RunRecord run = nextRun(files);
+        SnapshotInstallation installation = new SnapshotInstallation(files.current());
+        write(files.snapshotDirectory(), installation::restoreDirectory);
         write(files.groupDirectory(), files::rewrite);
-        write(files.configurationFile(), () -> GroupFile.restore(files, maxRecordBytes, run.lastApplied()));
+        write(files.current(), () -> LogDirectory.undoRoll(files, maxRecordBytes));
+        write(files.configurationFile(), () -> GroupFile.restore(files, run.lastApplied()));
         Watermark watermark = Watermark.open(directory, identity, run, failStop);
         try {
             LogScan scan = scan(files, run, watermark);
@@ -85,6 +88,10 @@ public record StartChecks(
             if (!identity.joins()) {
                 GroupFile.requireExists(files);
             }
+            write(files.configurationFile(), installation::restoreMembership);
+            LogScan checked = scan;
+            write(files.current(), () -> LogDirectory.finishPurge(files, checked));
+            write(files.groupDirectory(), installation::cleanUp);
             write(files.voteFile(), files::keepVote);
             RunRecordWriter writer = new RunRecordWriter(directory, run, watermark, files.voteFile(), failStop);
             writer.start(scheduler);
@@ -138,6 +145,7 @@ public record StartChecks(
             if (previous.get().raftMayExist() && !raftHolds) {
                 throw raftGone(files, previous.get());
             }
+            write(files.current(), new LogDirectory(files, previous.get().startId())::finishTruncation);
         }
         byte[] startId = new byte[START_ID_BYTES];
         random.nextBytes(startId);

@@ -12,10 +12,13 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
+import java.util.Arrays;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Makes Raft votes durable by fsyncing the directory of the vote file. Ratis fsyncs the content of the vote file and
@@ -24,8 +27,8 @@ import java.util.function.BooleanSupplier;
  * (a hard link), so that it survives a failed write by Ratis ({@link VoteNames}).
  *
  * <p>A vote may be sent only if the file with the second name contains it, and that name never goes back to an older
- * vote. Ratis holds a lock while it writes votes, except for a candidate's vote for itself. If two threads write at the
- * same time, one of them writes again, even if its vote is the older one (decision 0009).
+ * vote. Ratis holds a lock while it writes votes, except for a candidate's vote for itself. That write can therefore
+ * follow the write of a vote that was cast later (decision 0009).
  *
  * <p>{@code DurableVoteRpc} calls this class before it sends a vote. The state machine calls it from
  * {@code notifyLeaderChanged}, which Ratis invokes after writing the new term and before accepting the first entry of
@@ -247,9 +250,32 @@ public final class VoteDirectoryFsync {
      * @param votedFor the member that it voted for in that term, as name#nonce; empty if it has not voted
      */
     public record VoteFile(long term, String votedFor) {
+        private static final String END_OF_ID = "(?:(?:[\\w=.-]*\\\\)?#[0-9a-f]{16}|[0-9a-f]{0,16})\n";
+        private static final String END_OF_TERM = "(?:(?:term|erm|rm|m)?=)?\\d+\n";
+
+        /** The four lines that Ratis writes, followed by the end of a longer vote. The JDK decides the fields' order. */
+        private static final Pattern OVERLAID =
+                Pattern.compile("(#\n#.*\n.*\n.*\n)(?:" + END_OF_ID + "(?:term=\\d+\n)?|" + END_OF_TERM + ")");
+
         /** @throws DamagedFileException if the file does not have the form that Ratis writes */
         public static VoteFile read(Path file) throws IOException, DamagedFileException {
-            return decode(Files.readAllBytes(file));
+            return decode(lastWrite(file));
+        }
+
+        /**
+         * The content of the file, without the rest of a longer vote that a shorter vote has overwritten. Earlier
+         * releases let two threads write the file at once. The overwritten vote is not needed: it is either an older
+         * vote of this member for itself, or it was not sent because an election was still writing.
+         */
+        static byte[] lastWrite(Path file) throws IOException {
+            byte[] bytes = Files.readAllBytes(file);
+            try {
+                decode(bytes);
+                return bytes;
+            } catch (DamagedFileException e) {
+                Matcher overlaid = OVERLAID.matcher(new String(bytes, StandardCharsets.ISO_8859_1));
+                return overlaid.matches() ? Arrays.copyOf(bytes, overlaid.end(1)) : bytes;
+            }
         }
 
         /** Encodes the vote in the form that Ratis reads. */

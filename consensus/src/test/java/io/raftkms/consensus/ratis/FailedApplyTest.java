@@ -15,6 +15,7 @@ import io.raftkms.consensus.ledger.Transition;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.ratis.LedgerStateMachine.MarkGuard;
 import io.raftkms.consensus.rule.Enrolment;
+import io.raftkms.consensus.storage.LogDirectory;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 import org.apache.ratis.statemachine.TransactionContext;
@@ -80,6 +81,11 @@ class FailedApplyTest {
         @Override
         public long lastIndexBeforeStart() {
             return -1;
+        }
+
+        @Override
+        public LogDirectory logDirectory() {
+            return null;
         }
 
         @Override

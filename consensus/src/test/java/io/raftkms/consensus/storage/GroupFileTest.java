@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.ratis.GroupMessages;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -141,7 +142,7 @@ class GroupFileTest {
         }
 
         private boolean isRestoredWithLastApplied(long index) throws Exception {
-            GroupFile.restore(written, RatisLog.MAX_RECORD_BYTES, Optional.of(new LogPosition(1, index)));
+            GroupFile.restore(written, Optional.of(new LogPosition(1, index)));
             byte[] content = Files.readAllBytes(written.configurationFile());
             assertThat(content).isIn(new byte[0], group(0).toByteArray());
             return content.length > 0;
@@ -160,23 +161,35 @@ class GroupFileTest {
             assertThat(isRestoredWithLastApplied(3)).isTrue();
         }
 
-        /** The snapshot's membership may be one that is not in this log. */
+        /** run.json lags behind the member's own snapshots. */
         @Test
-        void isRefusedWithASnapshotOfAnotherMember() throws Exception {
+        void isReplacedIfTheSnapshotIsLaterThanTheRunRecord() throws Exception {
             RatisLog.snapshot(written, new LogPosition(1, 3));
 
-            assertThat(isRestoredWithLastApplied(2)).isFalse();
-            Members.refuses(
-                    () -> GroupFile.check(written.configurationFile()),
-                    MessageCode.RAFT_GROUP_FILE_DAMAGED,
-                    written.configurationFile());
+            assertThat(isRestoredWithLastApplied(2)).isTrue();
+        }
+
+        /** The snapshot's membership may be one that is not in this log. */
+        @Test
+        void getsTheMembershipOfAReceivedSnapshot() throws Exception {
+            SnapshotInstallation installation = new SnapshotInstallation(written.current());
+            installation.begin(GroupMessages.snapshot(2, 9, 8));
+            RatisLog.snapshot(written, new LogPosition(2, 9));
+
+            assertThat(isRestoredWithLastApplied(2)).isTrue();
+            installation.restoreMembership();
+
+            assertThat(written.configurationFile())
+                    .hasBinaryContent(GroupMessages.groupEntry(8, 0).toByteArray());
         }
 
         @Test
-        void isRefusedIfTheLogHasNoMembershipAfterTheSnapshot() throws Exception {
-            RatisLog.snapshot(written, new LogPosition(2, 9));
+        void isDeletedIfTheFirstWriteFailed() throws Exception {
+            Files.delete(written.forcedConfigurationFile());
 
-            assertThat(isRestoredWithLastApplied(9)).isFalse();
+            GroupFile.restore(written, Optional.empty());
+
+            assertThat(written.configurationFile()).doesNotExist();
         }
 
         @Test
@@ -190,7 +203,7 @@ class GroupFileTest {
         void otherDamageIsNotRepaired() throws Exception {
             Files.writeString(written.configurationFile(), "zzz");
 
-            GroupFile.restore(written, RatisLog.MAX_RECORD_BYTES, Optional.of(new LogPosition(1, 3)));
+            GroupFile.restore(written, Optional.of(new LogPosition(1, 3)));
 
             assertThat(written.configurationFile()).hasContent("zzz");
         }

@@ -1,0 +1,76 @@
+package io.raftkms.consensus.ratis;
+
+import io.raftkms.consensus.FailStop;
+import io.raftkms.consensus.storage.DiskFault;
+import io.raftkms.consensus.storage.LogDirectory;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import org.apache.ratis.metrics.Timekeeper;
+import org.apache.ratis.util.function.CheckedRunnable;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Adds the steps of {@link LogDirectory} to the tasks of Ratis's log writer. Ratis has no callback for these tasks, but
+ * it runs each of them inside a timer that {@link RaftTimers} provides. A failed step terminates the process.
+ */
+@NullMarked
+final class LogTasks {
+    /** The timer of a task has the name of the task's class in Ratis 3.3, with this suffix. */
+    static final String SUFFIX = "ExecutionTime";
+
+    private final LogDirectory directory;
+    private final FailStop failStop;
+    private final Queue<Long> truncations = new ConcurrentLinkedQueue<>();
+    private volatile boolean running;
+
+    LogTasks(LogDirectory directory, FailStop failStop) {
+        this.directory = directory;
+        this.failStop = failStop;
+    }
+
+    /** Called when Ratis queues the removal of the entries from this index on. */
+    void expectTruncation(long index) {
+        truncations.add(index);
+    }
+
+    /** True if no task is running and no truncation is queued. */
+    boolean isIdle() {
+        return !running && truncations.isEmpty();
+    }
+
+    Timekeeper timer(String name) {
+        return switch (name) {
+            case "startlogsegment" + SUFFIX -> around(() -> {}, directory::force);
+            case "truncatelog" + SUFFIX ->
+                around(
+                        () -> directory.beginTruncation(truncations.element()),
+                        () -> directory.endTruncation(truncations.remove()));
+            default -> around(() -> {}, () -> {});
+        };
+    }
+
+    private Timekeeper around(CheckedRunnable<IOException> before, CheckedRunnable<IOException> after) {
+        Timekeeper.Context end = () -> {
+            run(after);
+            running = false;
+            return 0;
+        };
+        return () -> {
+            running = true;
+            run(before);
+            return end;
+        };
+    }
+
+    private void run(CheckedRunnable<IOException> step) {
+        try {
+            step.run();
+        } catch (IOException e) {
+            String detail = "The Raft log could not be written: " + DiskFault.rootReason(e);
+            failStop.halt(DiskFault.kind(e), detail, e);
+            throw new UncheckedIOException(detail, e);
+        }
+    }
+}

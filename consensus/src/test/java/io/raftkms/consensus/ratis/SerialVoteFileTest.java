@@ -1,0 +1,81 @@
+package io.raftkms.consensus.ratis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkms.consensus.cluster.RaftCluster;
+import io.raftkms.consensus.storage.VoteDirectoryFsync.VoteFile;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.FutureTask;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.server.storage.RaftStorageMetadata;
+import org.apache.ratis.server.storage.RaftStorageMetadataFile;
+import org.apache.ratis.util.SizeInBytes;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@NullMarked
+class SerialVoteFileTest {
+    @Test
+    void aSecondWriterWaitsForTheFirst() throws Exception {
+        List<Long> begun = new CopyOnWriteArrayList<>();
+        CompletableFuture<Boolean> disk = new CompletableFuture<>();
+        SerialVoteFile file = new SerialVoteFile(new RaftStorageMetadataFile() {
+            @Override
+            public RaftStorageMetadata getMetadata() {
+                return vote(1);
+            }
+
+            @Override
+            public void persist(RaftStorageMetadata vote) {
+                begun.add(vote.getTerm());
+                disk.join();
+            }
+        });
+        write(file, 2);
+        RaftCluster.patiently().until(() -> !begun.isEmpty());
+
+        Thread second = write(file, 3);
+
+        RaftCluster.patiently().until(() -> second.getState() != Thread.State.RUNNABLE);
+        assertThat(begun).containsExactly(2L);
+        disk.complete(true);
+        second.join();
+        assertThat(begun).containsExactly(2L, 3L);
+    }
+
+    @Test
+    void ratisNeverReplacesATermWithAnOlderOne(@TempDir Path directory) throws Exception {
+        try (RaftStorage storage = RaftStorage.newBuilder()
+                .setDirectory(directory.toFile())
+                .setOption(RaftStorage.StartupOption.FORMAT)
+                .setStorageFreeSpaceMin(SizeInBytes.ZERO)
+                .build()) {
+            storage.initialize();
+            SerialVoteFile.install(storage);
+
+            storage.getMetadataFile().persist(vote(3));
+            storage.getMetadataFile().persist(vote(2));
+
+            assertThat(VoteFile.read(directory.resolve("current/raft-meta")).term())
+                    .isEqualTo(3);
+        }
+    }
+
+    private static Thread write(SerialVoteFile file, long term) {
+        Thread writer = new Thread(new FutureTask<>(() -> {
+            file.persist(vote(term));
+            return term;
+        }));
+        writer.start();
+        return writer;
+    }
+
+    private static RaftStorageMetadata vote(long term) {
+        return RaftStorageMetadata.valueOf(term, RaftPeerId.valueOf("a#0011223344556677"));
+    }
+}
