@@ -38,8 +38,8 @@ check "the API server takes the relay's patch" kubectl patch statefulset node --
 check "strictly, too" kubectl replace --validate=strict --dry-run=server \
   -f <(kubectl get statefulset node -o json | kubectl patch --local -f - -o json --patch-file "$manifests/relay-patch.yaml")
 kubectl scale statefulset node --replicas 1 >/dev/null
+check "the node starts, although its chain is not taken over" runs node-0
 check "the takeover is shown when the relay has connected" eventually prints "above 5/0/precommit" take_over --dry-run
-check "the node starts, although the relay cannot be ready yet" runs node-0
 check "and carried out" eventually take_over --old-signer-stopped --no-wait
 start_load node-0 tcp://127.0.0.1:26658 6
 check "a node signs through the relay in its pod" eventually prints '^SIGNING' member raftkms-0 cluster status
