@@ -188,10 +188,12 @@ drain() {
   # image may lack the option.
   if ! is_older_image || "$program" cluster drain --help | grep -q -- --allow-outage; then set -- --allow-outage; fi
   # On a busy machine, the first transfer of leadership can fail (exit code 32). The member stops even if all attempts
-  # fail.
+  # fail. They share 21 s, because the start of a JVM can take a large part of that time.
+  deadline=$(($(date +%s) + 21))
   for _ in 1 2 3; do
+    left=$((deadline - $(date +%s)))
     code=0
-    timeout 7 "$program" cluster drain "$@" -c "$home/raftkms.toml" || code=$?
+    timeout "$((left > 1 ? left : 1))" "$program" cluster drain "$@" -c "$home/raftkms.toml" || code=$?
     [ "$code" -eq 32 ] || break
   done
   return "$code"
