@@ -11,6 +11,8 @@ final class Limits {
     private static final long MEGABYTE = 1 << 20;
     /** Less memory than the program needs to start. */
     private static final long LITTLE = 48 * MEGABYTE;
+    /** Without further capabilities, only the member's own user can change its limits. */
+    private static final String PRLIMIT = "setpriv --reuid 26670 --regid 26670 --clear-groups prlimit --pid 1";
 
     private final DockerClient docker = DockerClientFactory.instance().client();
     private final ContainerCluster cluster;
@@ -62,15 +64,14 @@ final class Limits {
      * Allows no more open files than the member has now: it can open no new connection and no new segment of the log.
      */
     private void fewFiles(String member) throws IOException, InterruptedException {
-        tools.amongProcessesOf(cluster.id(member), "prlimit --pid 1 --nofile=$(ls /proc/1/fd | wc -l):");
+        tools.amongProcessesOf(cluster.id(member), PRLIMIT + " --nofile=$(ls /proc/1/fd | wc -l):");
     }
 
     /** Restores the limit. If the member ended because of the limit, starting it restores the limit too. */
     private void manyFiles(String member) {
         if (cluster.isAlive(member)) {
             tools.amongProcessesOf(
-                    cluster.id(member),
-                    "prlimit --pid 1 --nofile=$(prlimit --pid 1 --nofile --output HARD --noheadings):");
+                    cluster.id(member), PRLIMIT + " --nofile=$(" + PRLIMIT + " --nofile --output HARD --noheadings):");
         } else {
             cluster.start(member);
         }

@@ -23,18 +23,17 @@ final class Tools {
 
     /** Runs a script in a container's network, with the right to change it. */
     void inNetworkOf(String container, String script) {
-        run(script, host -> host.withNetworkMode("container:" + container).withCapAdd(Capability.NET_ADMIN), "0");
+        run(script, host -> host.withNetworkMode("container:" + container).withCapAdd(Capability.NET_ADMIN));
     }
 
-    /** Runs a script among a container's processes, as their user. */
+    /** Runs a script among a container's processes, as root: a member hides its open files from its own user. */
     void amongProcessesOf(String container, String script) {
-        run(script, host -> host.withNetworkMode("none").withPidMode("container:" + container), "26670:26670");
+        run(script, host -> host.withNetworkMode("none").withPidMode("container:" + container));
     }
 
-    private void run(String script, UnaryOperator<HostConfig> place, String user) {
+    private void run(String script, UnaryOperator<HostConfig> place) {
         CreateContainerCmd create = docker.createContainerCmd(IMAGE)
                 .withCmd("sh", "-ec", script)
-                .withUser(user)
                 .withLabels(label.asMap())
                 .withHostConfig(place.apply(HostConfig.newHostConfig()));
         String id = create.exec().getId();
