@@ -67,6 +67,17 @@ public final class LedgerSnapshots extends SimpleStateMachineStorage {
     }
 
     /**
+     * Requires that the newest known snapshot reaches this index; -1 requires none. Ratis takes a directory that it
+     * cannot read for an empty one, and the ledger would then miss the snapshot's entries.
+     */
+    void requireLoaded(long index) throws IOException {
+        SingleFileSnapshotInfo newest = getLatestSnapshot();
+        if ((newest == null ? RaftLog.INVALID_LOG_INDEX : newest.getIndex()) < index) {
+            throw new IOException("cannot read the directory of the snapshot up to entry " + index);
+        }
+    }
+
+    /**
      * The directory that Ratis replaces with a received one. It is not the real directory, because Ratis does so in two
      * renames without an fsync, and deletes the old directory if the first rename fails. {@link SnapshotInstallation}
      * has put the snapshot in place by then.

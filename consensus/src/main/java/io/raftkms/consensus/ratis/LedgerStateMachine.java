@@ -92,6 +92,8 @@ public final class LedgerStateMachine extends BaseStateMachine {
     /** The last entry of the newest received snapshot that this run has put in place. */
     private volatile long published = RaftLog.INVALID_LOG_INDEX;
 
+    private volatile CompletableFuture<Void> installationCheck = CompletableFuture.completedFuture(null);
+
     /** Written only by Ratis's applying thread. */
     private volatile LedgerState state = LedgerState.EMPTY;
 
@@ -180,10 +182,10 @@ public final class LedgerStateMachine extends BaseStateMachine {
     /**
      * Waits until the log is written and applied. An installation discards the log writer's queue and resets its indexes
      * without a lock, and writes the membership through the same temporary file as the applying thread. No entries
-     * arrive meanwhile.
+     * arrive meanwhile. {@link DivisionWatch} ends the process if the log stays unwritten.
      */
     private void awaitIdle() {
-        requireInstalled();
+        installationCheck.join();
         RaftLog log = division().getRaftLog();
         await(() -> log.getFlushIndex() >= log.getNextIndex() - 1
                 && logTasks.isIdle()
@@ -207,7 +209,7 @@ public final class LedgerStateMachine extends BaseStateMachine {
     public synchronized void pause() {
         snapshots.pause();
         publishReceived();
-        snapshotWriting.execute(this::requireInstalled);
+        installationCheck = CompletableFuture.runAsync(this::requireInstalled, snapshotWriting);
         if (getLifeCycleState() == LifeCycle.State.RUNNING) {
             getLifeCycle().transition(LifeCycle.State.PAUSING);
             getLifeCycle().transition(LifeCycle.State.PAUSED);
@@ -218,14 +220,17 @@ public final class LedgerStateMachine extends BaseStateMachine {
         try {
             dropConflictingEntries(groups.installation().arrived());
             published = groups.installation().publish();
-            SingleFileSnapshotInfo newest = storage.loadLatestSnapshot();
-            if (newest == null || newest.getIndex() < published) {
-                throw new IOException("cannot read the snapshot directory");
-            }
+            storage.loadLatestSnapshot();
         } catch (IOException e) {
             String detail = "The received snapshot could not be written: " + DiskFault.rootReason(e);
             failStop.halt(DiskFault.kind(e), detail, e);
             throw new UncheckedIOException(detail, e);
+        }
+        try {
+            storage.requireLoaded(published);
+        } catch (IOException e) {
+            failStop.halt(MessageCode.RAFT_CLOSED, "The received snapshot was not installed: " + e.getMessage(), e);
+            throw new UncheckedIOException(e);
         }
     }
 
@@ -269,7 +274,8 @@ public final class LedgerStateMachine extends BaseStateMachine {
     }
 
     private void load() throws IOException {
-        SingleFileSnapshotInfo newest = storage.loadLatestSnapshot();
+        storage.requireLoaded(Math.max(published, guard.snapshotAtStart()));
+        SingleFileSnapshotInfo newest = storage.getLatestSnapshot();
         if (newest == null) {
             return;
         }
@@ -505,6 +511,9 @@ public final class LedgerStateMachine extends BaseStateMachine {
 
         /** The highest index that this member had applied before its start; -1 for none. */
         long lastIndexBeforeStart();
+
+        /** The last index of the snapshot that the start checks found; -1 for none. */
+        long snapshotAtStart();
 
         /** The record of changes to the log's segments. */
         LogDirectory logDirectory();

@@ -43,6 +43,11 @@ public final class StoredMarks implements LedgerStateMachine.MarkGuard {
     }
 
     @Override
+    public long snapshotAtStart() {
+        return store.raftData().snapshot().map(LogPosition::index).orElse(-1L);
+    }
+
+    @Override
     public LogDirectory logDirectory() {
         return store.logDirectory();
     }

@@ -109,7 +109,13 @@ public final class LogDirectory {
             return;
         }
         RaftFiles.Segment last = segments.get(segments.size() - 1);
-        if (last.open() && SegmentScan.scan(last, maxRecordBytes, entry -> {}).isEmpty()) {
+        // The name of the new segment proves that all entries before it were durable.
+        boolean reached = SegmentScan.scan(segments.get(segments.size() - 2), maxRecordBytes, entry -> {})
+                .filter(end -> end.index() >= last.start() - 1)
+                .isPresent();
+        if (reached
+                && last.open()
+                && SegmentScan.scan(last, maxRecordBytes, entry -> {}).isEmpty()) {
             Files.delete(last.file());
             DurableFiles.forceDirectory(files.current());
         }

@@ -83,12 +83,12 @@ public record StartChecks(
             if (finishInstallation(files, scan)) {
                 scan = scan(files, run, watermark);
             }
+            write(files.configurationFile(), installation::restoreMembership);
             // A member that joins a running cluster does not start as a voter, so it never counts Raft votes using the
             // wrong membership.
             if (!identity.joins()) {
                 GroupFile.requireExists(files);
             }
-            write(files.configurationFile(), installation::restoreMembership);
             LogScan checked = scan;
             write(files.current(), () -> LogDirectory.finishPurge(files, checked));
             write(files.groupDirectory(), installation::cleanUp);

@@ -138,6 +138,10 @@ class SnapshotTest extends OwnCluster {
                 .map(file -> SimpleStateMachineStorage.getTermIndexFromSnapshotFile(file.toFile()))
                 .max(Comparator.naturalOrder())
                 .orElseThrow();
+        // A member saves the sender's term first. On a busy machine there were elections meanwhile.
+        Path vote = room(to, "current").resolve("raft-meta");
+        Files.delete(vote);
+        Files.writeString(vote, "term=" + newest.getTerm() + "\nvotedFor=\n");
         byte[] membership =
                 Files.readAllBytes(GroupFile.in(room(from, "current")).path());
         new SnapshotInstallation(room(to, "current"))

@@ -16,6 +16,7 @@ import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.ratis.LedgerStateMachine.MarkGuard;
 import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.consensus.storage.LogDirectory;
+import java.io.IOException;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 import org.apache.ratis.statemachine.TransactionContext;
@@ -35,6 +36,13 @@ class FailedApplyTest {
             () -> {},
             AppliedObserver.NONE,
             how -> {});
+
+    @Test
+    void doesNotContinueWithoutASnapshotThatIsKnownToExist() {
+        assertThatThrownBy(stateMachine::reinitialize)
+                .isInstanceOf(IOException.class)
+                .hasMessageContaining("entry 5");
+    }
 
     @Test
     void endsTheMemberAndLeavesTheLedgerAsItWas() {
@@ -81,6 +89,11 @@ class FailedApplyTest {
         @Override
         public long lastIndexBeforeStart() {
             return -1;
+        }
+
+        @Override
+        public long snapshotAtStart() {
+            return 5;
         }
 
         @Override

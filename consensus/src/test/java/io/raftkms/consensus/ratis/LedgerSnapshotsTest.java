@@ -1,10 +1,12 @@
 package io.raftkms.consensus.ratis;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkms.consensus.ledger.LedgerState;
 import io.raftkms.consensus.ratis.LedgerSnapshots.SnapshotFiles;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.RaftStorage;
@@ -67,6 +69,18 @@ class LedgerSnapshotsTest {
         restarted.init(storage);
 
         assertThat(restarted.getLatestSnapshot().getTermIndex()).isEqualTo(LAST);
+    }
+
+    @Test
+    void anUnreadableDirectoryIsNotAnEmptyOne() throws IOException {
+        snapshots.updateLatestSnapshot(writeFile());
+        Files.writeString(Path.of(snapshots.getLatestSnapshot().getFile().getPath() + ".md5"), "unreadable");
+        LedgerSnapshots restarted = new LedgerSnapshots();
+
+        restarted.init(storage);
+
+        assertThatThrownBy(() -> restarted.requireLoaded(LAST.getIndex())).isInstanceOf(IOException.class);
+        snapshots.requireLoaded(LAST.getIndex());
     }
 
     private SingleFileSnapshotInfo writeFile() throws IOException {

@@ -173,6 +173,24 @@ class StartRepairsTest {
     }
 
     @Test
+    void refusesHalfARollAfterLostEntries() throws Exception {
+        Path next = Files.writeString(files.current().resolve("log_inprogress_" + (LAST + 2)), "RaftLog1");
+
+        Members.refuses(this::start, MessageCode.RAFT_LOG_DAMAGED, next);
+    }
+
+    @Test
+    void savesTheFirstMembershipOfASnapshotThatTheLogReaches() throws Exception {
+        Files.delete(files.configurationFile());
+        new SnapshotInstallation(files.current()).begin(GroupMessages.snapshot(1, 200, 180));
+        RatisLog.snapshot(files, new LogPosition(1, 200));
+
+        assertThat(start().highestIndex()).isEqualTo(LAST);
+        assertThat(files.configurationFile())
+                .hasBinaryContent(GroupMessages.groupEntry(180, 0).toByteArray());
+    }
+
+    @Test
     void finishesATruncationOnce() throws Exception {
         log.beginTruncation(160);
 

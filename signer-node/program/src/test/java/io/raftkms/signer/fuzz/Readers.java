@@ -27,6 +27,7 @@ final class Readers {
                     "consensus.storage.SnapshotInstallation",
                     "asks Ratis' own decoder, and ignores a file that it refuses"),
             entry("consensus.storage.GroupFile", "asks Ratis' own decoder for one field; LogInspection reads the rest"),
+            entry("consensus.storage.LogDirectory", "matches one line against a pattern, and ignores any other file"),
             entry("signer.operator.doctor.MachineChecks", "/proc and cgroup files, from the kernel"),
             entry("signer.cli.sudo.Account", "/proc, from the kernel"),
             entry("signer.cli.sudo.CallerFiles", "passes files on, whatever is in them"),
