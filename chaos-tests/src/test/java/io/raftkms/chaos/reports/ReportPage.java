@@ -144,11 +144,16 @@ public final class ReportPage {
                 run.lost(),
                 run.faults().size(),
                 run.checks().size()));
+        if (run.longestWaitMillis() != null) {
+            text.append("\n\nThe longest wait of a node while a majority was up: **"
+                    + seconds(Duration.ofMillis(run.longestWaitMillis()))
+                    + "**. A slow member counts as up, and a restarted member counts from its first answer.");
+        }
         if (!run.brokeOff().isEmpty()) {
             text.append("\n\n**The run broke off:** ").append(run.brokeOff());
         }
         text.append(list("", run.violations()))
-                .append(list("All worked again only:\n\n", run.slow()))
+                .append(list("Every member was ready only:\n\n", run.slow()))
                 .append("\n\n![Signatures a second, waits and faults](" + picture + ")\n\n")
                 .append(byFault(run.faults()))
                 .append('\n')

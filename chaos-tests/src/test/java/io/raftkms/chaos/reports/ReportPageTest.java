@@ -48,7 +48,8 @@ class ReportPageTest {
                 List.of(new SoakResult.Span(120_000, 130_000)),
                 violations,
                 List.of("95 s after KILL of TWO"),
-                "");
+                "",
+                900L);
     }
 
     @Test
@@ -62,6 +63,7 @@ class ReportPageTest {
                 .contains("| kill of one | 2 | 0.60 s | 0.60 s | < 0.30 s | < 0.30 s |")
                 .contains("**0 violations.** 4000 signatures released, 120 conflicts refused")
                 .contains("| honest-0 | 0:10 | 1.40 s | yes | kill of b, cut of a b |")
+                .contains("a majority was up: **0.90 s**")
                 .contains("](pictures/seed-2.svg)");
     }
 

@@ -29,8 +29,10 @@ import java.util.List;
  * @param signed signatures of honest nodes in each second
  * @param checks when all members were killed, and a majority was asked for what it knows
  * @param violations broken promises; empty if all of them held
- * @param slow recoveries of more than half a minute, a line each; they are no violation
+ * @param slow a line for each time that it took over half a minute until every member was ready again. Nodes may have
+ *     been served in the meantime
  * @param brokeOff why the run ended before its time, such as members that did not come back; empty if it did not
+ * @param longestWaitMillis the longest wait of an honest node while a majority was up; null in files of earlier runs
  */
 public record SoakResult(
         String commit,
@@ -55,7 +57,8 @@ public record SoakResult(
         List<Span> checks,
         List<String> violations,
         List<String> slow,
-        String brokeOff) {
+        String brokeOff,
+        Long longestWaitMillis) {
     public SoakResult {
         // Files of earlier runs do not have these.
         slow = slow == null ? List.of() : slow;

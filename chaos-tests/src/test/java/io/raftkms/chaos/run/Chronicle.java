@@ -24,6 +24,8 @@ final class Chronicle {
     /** A recovery that took longer is shown. */
     static final Duration SLOW = Duration.ofSeconds(30);
 
+    final Outages outages = new Outages();
+
     private final long beginNanos;
     private final Predicate<Observation> honest;
     private final Refusals refusals = new Refusals();
@@ -38,6 +40,7 @@ final class Chronicle {
     private long signatures;
     private long lost;
     private long refused;
+    private long longestWithMajorityMillis;
 
     /**
      * Begins empty.
@@ -84,6 +87,7 @@ final class Chronicle {
      */
     void closeChapter(List<PastFault> events, boolean alone) {
         for (PastFault event : events) {
+            outages.note(event);
             Impact impact = chapter.felt(event.beginNanos(), event.healedNanos());
             long from = millis(event.beginNanos());
             long to = millis(event.healedNanos());
@@ -106,6 +110,12 @@ final class Chronicle {
                         wait.node(), millis(wait.fromNanos()), millis(wait.toNanos()), wait.lost()))
                 .filter(wait -> !whenAllWereKilled(wait.fromMillis(), wait.toMillis()))
                 .forEach(waits::add);
+        for (Wait wait : chapter.over()) {
+            if (wait.length().toMillis() > longestWithMajorityMillis) {
+                Duration part = outages.withMajority(wait.fromNanos(), wait.toNanos());
+                longestWithMajorityMillis = Math.max(longestWithMajorityMillis, part.toMillis());
+            }
+        }
         chapter = new Waits();
     }
 
@@ -116,6 +126,7 @@ final class Chronicle {
 
     /** Notes when all members were killed and started again. */
     void checked(long fromNanos, long toNanos) {
+        outages.allDown(fromNanos, toNanos);
         checks.add(new SoakResult.Span(millis(fromNanos), millis(toNanos)));
     }
 
@@ -177,7 +188,8 @@ final class Chronicle {
                 List.copyOf(checks),
                 List.copyOf(violations),
                 List.copyOf(slow),
-                brokeOff.orElse(""));
+                brokeOff.orElse(""),
+                longestWithMajorityMillis);
     }
 
     /**

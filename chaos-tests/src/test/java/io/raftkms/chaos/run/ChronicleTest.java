@@ -111,6 +111,31 @@ class ChronicleTest {
         assertThat(result().passed()).isFalse();
     }
 
+    @Test
+    void longestWaitIncludesFaultsThatLeaveAMajority() {
+        chronicle.see(honest.signed(1, "aa", 1000, 4000));
+        chronicle.closeChapter(
+                List.of(
+                        event(Fault.KILL, 1000, 2000),
+                        event(Fault.CUT, 1500, 3000),
+                        new PastFault(Fault.SLOW, "b c", 0, 9_000_000_000L)),
+                false);
+
+        assertThat(result().longestWaitMillis()).isEqualTo(3000);
+    }
+
+    @Test
+    void longestWaitLeavesOutTheTimeWithoutAMajorityOrWithoutNodes() {
+        chronicle.see(honest.signed(1, "aa", 1000, 9000));
+        chronicle.outages.down("b", 1_500_000_000L, 8_200_000_000L);
+        chronicle.see(honest.signed(2, "bb", 20_000, 30_000));
+        chronicle.see(honest.signed(3, "cc", 40_000, 50_000));
+        chronicle.checked(40_000_000_000L, 50_000_000_000L);
+        chronicle.closeChapter(List.of(event(Fault.CUT, 1000, 10_000), event(Fault.NODES_HANG, 20_000, 29_900)), false);
+
+        assertThat(result().longestWaitMillis()).isEqualTo(800);
+    }
+
     private SoakResult result() {
         return chronicle.result(PLAN, TimeUnit.SECONDS.toNanos(60));
     }

@@ -53,6 +53,7 @@ public final class Soak {
     private static final String DEFAULTS =
             "--minutes 40 --profile lan --honest 2 --hostile 2 --rate 25 --pause 4 --chapter 300 --commit unknown";
     private static final int SIGNATURES_BEFORE = 20;
+    private static final int WATCH_MILLIS = 100;
 
     /** How the faults of a chapter follow one another. Chapters take turns. All of them end with every member killed. */
     private enum ChapterKind {
@@ -142,7 +143,8 @@ public final class Soak {
             result.write(report);
             new ReportPage(List.of(result)).write(report.resolve("report.md"));
             result.violations().forEach(found -> System.out.println("VIOLATION: " + found));
-            result.slow().forEach(slow -> System.out.println("slow: worked again " + slow));
+            result.slow().forEach(slow -> System.out.println("slow: every member was ready only " + slow));
+            System.out.println("longest wait of a node while a majority was up: " + result.longestWaitMillis() + " ms");
             if (!result.brokeOff().isEmpty()) {
                 System.out.println("BROKE OFF: " + result.brokeOff());
             }
@@ -193,10 +195,16 @@ public final class Soak {
     private static SoakResult run(SoakPlan soak, Path directory, Run run, Path bundle)
             throws IOException, InterruptedException {
         Ongoing ongoing = new Ongoing();
+        ScheduledExecutorService watches =
+                Executors.newScheduledThreadPool(run.members().names().size());
         try (Progress progress = new Progress(run.nodes(), ongoing, System.out)) {
             run.begin(SIGNATURES_BEFORE);
             Soak playing = new Soak(soak, directory, run, ongoing, progress);
             Chronicle chronicle = playing.chronicle;
+            for (String member : run.members().names()) {
+                Runnable watch = chronicle.outages.restartWatch(run.members(), member, run.observer()::nowNanos);
+                watches.scheduleWithFixedDelay(watch, 0, WATCH_MILLIS, TimeUnit.MILLISECONDS);
+            }
             try {
                 playing.play();
             } catch (IOException | MalformedException | RuntimeException failed) {
@@ -209,6 +217,8 @@ public final class Soak {
                 new Bundle(bundle, soak.plan(), playing.files(), run.members()).leave(String.join("\n", reasons));
             }
             return result;
+        } finally {
+            watches.shutdownNow();
         }
     }
 
