@@ -45,10 +45,9 @@ public record MemberSettings(
         public static final Timeouts REGION = new Timeouts(Duration.ofMillis(300), Duration.ofMillis(600));
         public static final Timeouts CONTINENT = new Timeouts(Duration.ofMillis(500), Duration.ofMillis(1000));
 
-        public Duration leaderless() {
-            Duration threeTimes = max.multipliedBy(3);
-            Duration floor = Duration.ofMillis(1500);
-            return threeTimes.compareTo(floor) > 0 ? threeTimes : floor;
+        /** The other durations of a failover. */
+        public FailoverBudget budget() {
+            return new FailoverBudget(this);
         }
     }
 }

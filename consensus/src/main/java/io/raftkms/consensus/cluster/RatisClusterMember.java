@@ -160,7 +160,7 @@ public final class RatisClusterMember implements ClusterMember {
                 System::nanoTime,
                 new SecureRandom(),
                 Duration.ofSeconds(30),
-                settings.timeouts().leaderless(),
+                settings.timeouts().budget().leaderless(),
                 RatisTuning.PRODUCTION,
                 observer);
         return start(settings, handler, failStop, production);
@@ -310,7 +310,7 @@ public final class RatisClusterMember implements ClusterMember {
 
     /** True if this member has not heard from a leader for so long that it should ask the other members. */
     boolean isLeaderless() {
-        return contact.since().compareTo(settings.timeouts().leaderless()) > 0;
+        return contact.since().compareTo(settings.timeouts().budget().leaderless()) > 0;
     }
 
     /** Notes the members that have left the committed membership. Does not wait for the disk. */
@@ -649,7 +649,7 @@ public final class RatisClusterMember implements ClusterMember {
     @Override
     public void close() {
         if (closed.compareAndSet(false, true)) {
-            handOverLeadership(settings.timeouts().leaderless());
+            handOverLeadership(settings.timeouts().budget().leaderless());
             closeResources();
         }
     }

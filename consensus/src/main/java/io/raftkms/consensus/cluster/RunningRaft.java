@@ -1,5 +1,7 @@
 package io.raftkms.consensus.cluster;
 
+import io.raftkms.consensus.DaemonThreads;
+import io.raftkms.consensus.FailoverBudget;
 import io.raftkms.consensus.GroupConfiguration;
 import io.raftkms.consensus.Leadership;
 import io.raftkms.consensus.MemberFaultException;
@@ -21,14 +23,17 @@ import io.raftkms.consensus.ratis.FollowerAppender;
 import io.raftkms.consensus.ratis.GroupLayout;
 import io.raftkms.consensus.ratis.GroupLog;
 import io.raftkms.consensus.ratis.GroupRecord;
+import io.raftkms.consensus.ratis.LeaderDisconnect;
 import io.raftkms.consensus.ratis.LedgerStateMachine;
 import io.raftkms.consensus.ratis.MemberThreads;
+import io.raftkms.consensus.ratis.PauseWatch;
 import io.raftkms.consensus.ratis.PortBinding;
 import io.raftkms.consensus.ratis.RaftConnections;
 import io.raftkms.consensus.ratis.RaftGate;
 import io.raftkms.consensus.ratis.RatisProperties;
 import io.raftkms.consensus.ratis.SettingAssertions;
 import io.raftkms.consensus.ratis.StalledLeader;
+import io.raftkms.consensus.ratis.StepDownWait;
 import io.raftkms.consensus.ratis.UnreachableVoters;
 import io.raftkms.consensus.ratis.VoteGracePeriod;
 import io.raftkms.consensus.storage.DataDirectory;
@@ -41,6 +46,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
@@ -49,6 +55,7 @@ import java.util.concurrent.TimeUnit;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.GrpcConfigKeys;
+import org.apache.ratis.grpc.server.GrpcServices;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
@@ -84,6 +91,7 @@ final class RunningRaft {
     final Map<RaftPeerId, FollowerAppender> appenders = new ConcurrentHashMap<>();
 
     private final RatisClusterMember member;
+    private final FailoverBudget budget;
     private final RemovalWatch removal;
     private final MemberThreads threads;
     private final VoteDirectoryFsync votes;
@@ -101,11 +109,12 @@ final class RunningRaft {
     RunningRaft(RatisClusterMember member) throws MemberFaultException {
         this.member = member;
         MemberSettings settings = member.settings;
+        budget = settings.timeouts().budget();
         removal = new RemovalWatch(member);
         stall = new StalledLeader(this::progress, member.leadershipWatch::checkSoon, System::nanoTime);
         threads = new MemberThreads(settings.self(), member.failStop);
         votes = member.store.voteDirectory(member.failStop, threads::otherElectionWrites);
-        patience = new VoteGracePeriod(settings.timeouts().leaderless().multipliedBy(2), System::nanoTime);
+        patience = new VoteGracePeriod(budget.voteGrace(), System::nanoTime);
         GroupRecord groupRecord =
                 new GroupRecord(member.store.groupFile(), member.store.installation(), member.groups, member.failStop);
         stateMachine = new LedgerStateMachine(
@@ -128,7 +137,12 @@ final class RunningRaft {
                 threads,
                 patience,
                 member.silence));
-        server = server(gate);
+        ScheduledExecutorService electionTimer =
+                DaemonThreads.timer("election-" + settings.self().name());
+        member.opened.add(electionTimer::shutdownNow);
+        LeaderDisconnect disconnect = new LeaderDisconnect(
+                budget, voter -> GroupLayout.memberId(voter).isWitness(), electionTimer);
+        server = server((port, types) -> gate.customize(port, types).intercept(disconnect));
         try {
             division = server.getDivision(member.layout.groupId());
         } catch (IOException e) {
@@ -136,6 +150,7 @@ final class RunningRaft {
                     MessageCode.RAFT_START_FAILED, "Cannot find the Raft group: " + e.getMessage(), e);
         }
         purgeBehindSnapshot();
+        StepDownWait.set(division, budget.afterStepDown());
         gate.raftStarted(division);
         member.groups.raftStarted(GroupLog.of(division));
 
@@ -149,9 +164,9 @@ final class RunningRaft {
                         moved));
         acknowledgements = new Acknowledgements(division, this::matchIndexes, member.hello);
         member.hello.acknowledgements(acknowledgements::record);
-        // A member that has not answered for longer than this is considered down.
-        Duration silent = settings.timeouts().max().multipliedBy(2);
+        Duration silent = budget.takeOver();
         connections = new RaftConnections(server, division);
+        disconnect.raftStarted(division, connections::isOpen);
         transfer = new LeadershipTransfer(server, member.layout.groupId(), settings.self(), view, connections, silent);
         submission = new InProcessSubmission(
                 server, division, stateMachine, appenders.values(), member.calls, member.options.submitTimeout());
@@ -193,7 +208,7 @@ final class RunningRaft {
         return matched;
     }
 
-    private RaftServer server(RaftGate gate) throws MemberFaultException {
+    private RaftServer server(GrpcServices.Customizer gate) throws MemberFaultException {
         MemberSettings settings = member.settings;
         GroupLayout layout = member.layout;
         RaftProperties properties = RatisProperties.of(settings, layout.self(), member.options.tuning());
@@ -297,8 +312,9 @@ final class RunningRaft {
     /** Starts all periodic tasks. */
     void watch() throws MemberFaultException {
         MemberSettings.Timeouts timeouts = member.settings.timeouts();
+        PauseWatch pauses = new PauseWatch(budget, this::ledTerm, transfer::steppingDown, System::nanoTime);
         every(RaftConnections.CHECK_INTERVAL, unlessSilent(connections::connect));
-        every(RaftConnections.PROBE, unlessSilent(connections::probe));
+        every(RaftConnections.PROBE, unlessSilent(() -> probe(pauses.isStarved())));
         member.leadershipWatch.checkSoon();
 
         SnapshotInfo snapshot = stateMachine.getLatestSnapshot();
@@ -309,13 +325,17 @@ final class RunningRaft {
                 member.timer.scheduleWithFixedDelay(() -> guard(noteApplied), pause, pause, TimeUnit.NANOSECONDS);
         member.contact.firstCommit().thenRun(() -> look.cancel(false));
         member.contact.firstCommit().thenRun(patience::end);
+
         ElectionBackoff backoff = new ElectionBackoff(
-                timeouts, max -> ElectionTimeoutMax.set(division.properties(), max), System::nanoTime);
+                timeouts,
+                max -> ElectionTimeoutMax.set(division.properties(), max),
+                pauses::isStarved,
+                System::nanoTime);
         backoff.observe(electionProgress());
 
         // LeaderContact needs only one observation per election timeout, but a tick may be late.
         every(
-                timeouts.min().dividedBy(2),
+                budget.heartbeat(),
                 member.leadershipWatch,
                 submission::expireOverdue,
                 () -> view.observe(member.contact),
@@ -328,6 +348,7 @@ final class RunningRaft {
                 FORCED_TOLD_EVERY,
                 new DurabilityWatch(division, acknowledgements, votes::forcedTerm, member.hello));
         every(member.watchdog, StalledLeader.CHECK_INTERVAL, stall);
+        every(member.watchdog, PauseWatch.CHECK_INTERVAL, pauses);
         every(
                 member.watchdog,
                 DISK_AND_RAFT_WATCHED_EVERY,
@@ -354,6 +375,21 @@ final class RunningRaft {
                 stateMachine.getLastAppliedTermIndex().getTerm(),
                 member.contact.since(),
                 !member.contact.firstCommit().isDone());
+    }
+
+    /** The first handshakes of a starved member take many seconds, and a new connection would begin them again. */
+    private void probe(boolean starved) {
+        if (starved && !member.contact.firstCommit().isDone()) {
+            connections.probe(FailoverBudget.probeAnswer(budget.longestBackoff()));
+        } else {
+            connections.probe();
+        }
+    }
+
+    private OptionalLong ledTerm() {
+        return division.getInfo().isLeader()
+                ? OptionalLong.of(division.getInfo().getCurrentTerm())
+                : OptionalLong.empty();
     }
 
     private boolean anyFollowerIsAhead() {
@@ -457,7 +493,7 @@ final class RunningRaft {
     Duration sinceLeaderHeard() {
         Duration since = member.contact.since();
         if (stall.isStalled()) {
-            return since.plus(member.settings.timeouts().leaderless());
+            return since.plus(budget.leaderless());
         }
         if (since.compareTo(FRESH) < 0) {
             return since;

@@ -1,9 +1,11 @@
 package io.raftkms.consensus.ratis;
 
+import io.raftkms.consensus.FailoverBudget;
 import io.raftkms.consensus.MemberSettings.Timeouts;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
@@ -16,18 +18,18 @@ import org.slf4j.LoggerFactory;
  *
  * <table>
  * <caption>The upper bound</caption>
- * <tr><td>a new term begins after two or more terms without a commit<td>doubled, up to {@link #LONGEST}
+ * <tr><td>a new term begins after two or more terms without a commit<td>doubled, up to {@link FailoverBudget#longestBackoff}
  * <tr><td>one leader has lasted for {@link #SETTLED}<td>halved, down to the configured value
  * <tr><td>nothing was committed since this member started, or no leader was heard for {@link #SETTLED}<td>at least
- *     {@link Timeouts#leaderless}, because even a pre-vote may need more time
+ *     {@link FailoverBudget#patientElection}, because even a pre-vote may need more time
+ * <tr><td>this process is {@link PauseWatch#isStarved starved}<td>at least {@link FailoverBudget#starvedElection}
  * </table>
  *
  * <p>A new term needs a majority's pre-votes, so a member that is cut off does not double its timeout. The lower bound
  * never changes, because the leader's lease depends on it. For use by one thread.
  */
 public final class ElectionBackoff {
-    static final Duration LONGEST = Duration.ofSeconds(5);
-    static final Duration SETTLED = Duration.ofSeconds(10);
+    private static final Duration SETTLED = FailoverBudget.SETTLED;
 
     /** One split vote is normal, and the next election should follow it at full speed. */
     private static final int TOLERATED_FAILURES = 1;
@@ -36,6 +38,7 @@ public final class ElectionBackoff {
 
     private final Timeouts configured;
     private final Consumer<Duration> setMax;
+    private final BooleanSupplier starved;
     private final LongSupplier nanoTime;
     private Duration backoff;
     private Duration inEffect;
@@ -55,9 +58,11 @@ public final class ElectionBackoff {
      * @param setMax receives each new upper bound
      * @param nanoTime a monotonic clock
      */
-    public ElectionBackoff(Timeouts configured, Consumer<Duration> setMax, LongSupplier nanoTime) {
+    public ElectionBackoff(
+            Timeouts configured, Consumer<Duration> setMax, BooleanSupplier starved, LongSupplier nanoTime) {
         this.configured = configured;
         this.setMax = setMax;
+        this.starved = starved;
         this.nanoTime = nanoTime;
         backoff = configured.max();
         inEffect = configured.max();
@@ -84,7 +89,10 @@ public final class ElectionBackoff {
             stableSinceNanos = nanos;
         }
         boolean patient = now.starting() || now.sinceLeaderHeard().compareTo(SETTLED) >= 0;
-        Duration wanted = patient ? longer(backoff, configured.leaderless()) : backoff;
+        Duration wanted = patient ? longer(backoff, configured.budget().patientElection()) : backoff;
+        if (starved.getAsBoolean()) {
+            wanted = longer(wanted, configured.budget().starvedElection());
+        }
         if (!wanted.equals(inEffect)) {
             inEffect = wanted;
             setMax.accept(wanted);
@@ -92,7 +100,8 @@ public final class ElectionBackoff {
     }
 
     private void lengthen() {
-        backoff = longer(configured.max(), Collections.min(List.of(inEffect.multipliedBy(2), LONGEST)));
+        backoff = Collections.min(
+                List.of(inEffect.multipliedBy(2), configured.budget().longestBackoff()));
         LOG.warn(
                 "{} elections in a row failed, so the election timeout is now up to {} ms. Check the members' CPU"
                         + " load, disks and network latency",

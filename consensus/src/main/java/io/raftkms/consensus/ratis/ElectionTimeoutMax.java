@@ -20,6 +20,11 @@ public final class ElectionTimeoutMax {
 
     private ElectionTimeoutMax() {}
 
+    /** The upper bound that is in effect. */
+    public static Duration get(DivisionProperties properties) {
+        return Duration.ofMillis(properties.maxRpcTimeoutMs());
+    }
+
     /** Sets the upper bound. It applies from the next wait. */
     public static void set(DivisionProperties properties, Duration max) {
         try {

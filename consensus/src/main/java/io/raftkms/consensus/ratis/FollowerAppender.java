@@ -1,8 +1,10 @@
 package io.raftkms.consensus.ratis;
 
+import io.raftkms.consensus.FailoverBudget;
 import io.raftkms.consensus.ratis.AppendStreams.SnapshotCall;
 import io.raftkms.consensus.ratis.RaftConnections.PeerChannels;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -57,7 +59,6 @@ public final class FollowerAppender extends LogAppenderBase implements AppendStr
 
     private final PeerChannels channels;
     private final BooleanSupplier muted;
-    private final TimeDuration answerLimit;
     private final TimeDuration snapshotLimit;
     private final RetryPolicy pauses;
     private final Unanswered unanswered;
@@ -105,7 +106,6 @@ public final class FollowerAppender extends LogAppenderBase implements AppendStr
         this.muted = muted;
         this.channels = channels;
         RaftProperties properties = server.getRaftServer().getProperties();
-        this.answerLimit = RaftServerConfigKeys.Rpc.requestTimeout(properties);
         this.snapshotLimit = GrpcConfigKeys.Server.installSnapshotRequestTimeout(properties);
         this.pauses = RetryPolicy.parse(
                 RaftServerConfigKeys.Log.Appender.retryPolicy(properties),
@@ -303,6 +303,9 @@ public final class FollowerAppender extends LogAppenderBase implements AppendStr
     }
 
     private void forgetUnanswered() {
+        Duration limit =
+                FailoverBudget.appendAnswer(ElectionTimeoutMax.get(getServer().properties()));
+        TimeDuration answerLimit = TimeDuration.valueOf(limit.toMillis(), TimeUnit.MILLISECONDS);
         if (unanswered.forgetOlderThan(answerLimit)) {
             getFollower().getErrorState().updateErrorCount(true);
             LOG.debug("{} has not answered within {}", getFollowerId(), answerLimit);

@@ -1,5 +1,6 @@
 package io.raftkms.consensus.ratis;
 
+import io.raftkms.consensus.FailoverBudget;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.ratis.DurableVoteRpc.DurableVoteServices;
 import java.io.Closeable;
@@ -55,7 +56,6 @@ public final class RaftConnections {
     /** How often {@link #probe} must be called; the same interval as for the channels to the peer port. */
     public static final Duration PROBE = Duration.ofSeconds(10);
 
-    private static final Duration SILENCE = Duration.ofSeconds(2);
     private static final String NO_ANSWER = "does not answer";
 
     private final RaftServer.Division division;
@@ -97,7 +97,7 @@ public final class RaftConnections {
 
     private void confirm(RaftPeer member, List<ManagedChannel> opened) {
         if (!callable.contains(member.getId()) && areReady(opened)) {
-            CompletableFuture<Void> unused = ask(opened, SILENCE).thenAccept(outcome -> {
+            CompletableFuture<Void> unused = ask(opened, answerLimit()).thenAccept(outcome -> {
                 if (outcome == ProbeOutcome.ANSWERED) {
                     callable.add(member.getId());
                 }
@@ -142,7 +142,7 @@ public final class RaftConnections {
      * trying the old one for a quarter of an hour. Does not block.
      */
     public void probe() {
-        probe(SILENCE);
+        probe(answerLimit());
     }
 
     public void probe(Duration silence) {
@@ -171,6 +171,19 @@ public final class RaftConnections {
             }
             channels.replace(member, probed);
         }
+    }
+
+    /** Whether any of this member's connections to another member is open. */
+    public boolean isOpen(RaftPeerId other) {
+        return others().stream()
+                .filter(member -> member.getId().equals(other))
+                .flatMap(member -> channelsTo(member).stream())
+                .anyMatch(channel -> channel.getState(false) == ConnectivityState.READY);
+    }
+
+    /** Grows with the election timeout, so that overloaded members do not also have to repeat their handshakes. */
+    private Duration answerLimit() {
+        return FailoverBudget.probeAnswer(ElectionTimeoutMax.get(division.properties()));
     }
 
     private static boolean areReady(List<ManagedChannel> probed) {

@@ -1,5 +1,6 @@
 package io.raftkms.consensus.ratis;
 
+import io.raftkms.consensus.FailoverBudget;
 import io.raftkms.consensus.MemberSettings;
 import io.raftkms.consensus.storage.DataDirectory;
 import java.time.Duration;
@@ -84,6 +85,7 @@ public final class RatisProperties {
     }
 
     private static void elections(RaftProperties properties, MemberSettings.Timeouts timeouts, boolean alone) {
+        FailoverBudget budget = timeouts.budget();
         TimeDuration min = of(timeouts.min());
         TimeDuration max = of(timeouts.max());
         RaftServerConfigKeys.Rpc.setTimeoutMin(properties, min);
@@ -91,14 +93,13 @@ public final class RatisProperties {
         // Members that have just started take longer to cast Raft votes. Ratis uses this timeout only until the first
         // leader or vote.
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(properties, min);
-        RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, alone ? max : of(timeouts.leaderless()));
-        RaftServerConfigKeys.Rpc.setRequestTimeout(properties, TimeDuration.ONE_SECOND);
+        RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, alone ? max : of(budget.patientElection()));
+        RaftServerConfigKeys.Rpc.setRequestTimeout(properties, of(budget.voteCall()));
         RaftServerConfigKeys.Rpc.setSlownessTimeout(properties, seconds(5));
         RaftServerConfigKeys.LeaderElection.setPreVote(properties, true);
-        // By default, a leader that lost its majority does not stand for election again for 10 s, even if no other
-        // member has a complete log.
-        RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, max);
-        RaftServerConfigKeys.setSleepDeviationThreshold(properties, max);
+        // Only the limit for a pause comes from this setting; see StepDownWait.
+        RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, of(budget.longestPause()));
+        RaftServerConfigKeys.setSleepDeviationThreshold(properties, of(budget.lateTimer()));
         RaftServerConfigKeys.Notification.setNoLeaderTimeout(properties, seconds(2));
         RaftServerConfigKeys.setStagingTimeout(properties, seconds(30));
     }

@@ -1,5 +1,6 @@
 package io.raftkms.consensus.ratis;
 
+import io.raftkms.consensus.FailoverBudget;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -34,7 +35,7 @@ public final class StalledLeader implements Runnable {
      * How long the leader waits for its disk. Even with the election that follows, a vote is signed well before the
      * validator node gives up after 5 s.
      */
-    static final Duration LIMIT = Duration.ofSeconds(1);
+    static final Duration LIMIT = FailoverBudget.DISK_STALL;
 
     /**
      * A longer time between two checks means that the whole process was suspended, which says nothing about the disk.

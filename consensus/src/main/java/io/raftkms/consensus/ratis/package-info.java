@@ -41,6 +41,11 @@
  *       grow when elections fail, and the longer first timeout ends before members that have just started can commit an
  *       entry ({@code RaftServerImpl.setFirstElection})<td>Ratis backs off by itself, or
  *       {@code raft.server.rpc.timeout.max} can be changed while the server runs
+ *   <tr><td>{@code LeaderDisconnect} *: {@code RaftServerImpl.changeToCandidate}<td>{@code FollowerState} ignores a
+ *       closed connection, and sleeps for a whole new timeout if a message arrived during its last sleep<td>it sleeps
+ *       only until one timeout after the last message
+ *   <tr><td>{@code StepDownWait} *: field {@code RaftServerImpl.leaderStepDownWaitTime}<td>one setting is both the
+ *       longest pause of a leader, and its wait after it has lost its majority<td>two settings
  * </table>
  *
  * <table>

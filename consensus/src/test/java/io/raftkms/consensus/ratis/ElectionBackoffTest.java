@@ -12,10 +12,11 @@ import org.junit.jupiter.api.Test;
 class ElectionBackoffTest {
     private final List<Long> bounds = new ArrayList<>();
     private long nanos;
+    private boolean starved;
     private ElectionBackoff backoff = with(Timeouts.LAN);
 
     private ElectionBackoff with(Timeouts timeouts) {
-        return new ElectionBackoff(timeouts, max -> bounds.add(max.toMillis()), () -> nanos);
+        return new ElectionBackoff(timeouts, max -> bounds.add(max.toMillis()), () -> starved, () -> nanos);
     }
 
     private void leads(long term, int seconds) {
@@ -90,6 +91,16 @@ class ElectionBackoffTest {
         leads(1, 1);
 
         assertThat(bounds).containsExactly(1500L, 300L);
+    }
+
+    @Test
+    void waitsLongerOnlyWhileTheProcessIsStarved() {
+        starved = true;
+        leads(1, 60);
+        starved = false;
+        leads(1, 1);
+
+        assertThat(bounds).containsExactly(750L, 300L);
     }
 
     @Test

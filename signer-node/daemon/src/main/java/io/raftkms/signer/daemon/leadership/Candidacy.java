@@ -1,5 +1,6 @@
 package io.raftkms.signer.daemon.leadership;
 
+import io.raftkms.consensus.FailoverBudget;
 import io.raftkms.consensus.Leadership;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.RaftRole;
@@ -23,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * <caption>Does this member stand for election? The first row that matches decides</caption>
  * <tr><td>nothing speaks against it</td><td>yes</td></tr>
  * <tr><td>it can create no files, so it could not record its vote</td><td>no</td></tr>
- * <tr><td>no leader was heard for {@value #PATIENCE} times the leaderless limit ({@value #PATIENCE_AT_START} times
+ * <tr><td>no leader was heard for {@link FailoverBudget#unfitStands} ({@link FailoverBudget#unfitStandsAtStart}
  *     before the first leader since the start)</td><td>yes: no better member was elected, for example because this one
  *     alone has the newest entries</td></tr>
  * <tr><td>the leader signs with fewer of the enrolled keys, and no member against which nothing speaks signs with as
@@ -35,21 +36,18 @@ import org.slf4j.LoggerFactory;
  * never gets as far as Raft. {@link LeadershipPolicy} says what a member does that leads against a reason.
  *
  * <p>Nothing is signed while a witness alone has the newest entries. So it hurries: after the first leader it stands when
- * none was heard for half the leaderless limit.
+ * none was heard for {@link FailoverBudget#witnessStands}.
  */
 public final class Candidacy {
 
     /** Other members are asked at every fourth look. */
     private static final int CHECKS_PER_QUESTION = 4;
 
-    private static final int PATIENCE = 2;
-    private static final int PATIENCE_AT_START = 6;
-
     private static final Logger LOG = LoggerFactory.getLogger(Candidacy.class);
 
     private final ClusterMember member;
     private final Successors successors;
-    private final Duration leaderless;
+    private final FailoverBudget budget;
     private final LongSupplier nanoTime;
     private final CompletableFuture<Void> firstLeader;
     private final Set<Handicap> against = EnumSet.noneOf(Handicap.class);
@@ -60,11 +58,10 @@ public final class Candidacy {
     private int checks;
     private volatile String whyLeader;
 
-    /** @param leaderless once no leader was heard for this long, the cluster counts as leaderless */
-    public Candidacy(ClusterMember member, Successors successors, Duration leaderless, LongSupplier nanoTime) {
+    public Candidacy(ClusterMember member, Successors successors, FailoverBudget budget, LongSupplier nanoTime) {
         this.member = member;
         this.successors = successors;
-        this.leaderless = leaderless;
+        this.budget = budget;
         this.nanoTime = nanoTime;
         this.firstLeader = member.firstLeaderCommit();
         this.raftSinceNanos = nanoTime.getAsLong();
@@ -101,9 +98,9 @@ public final class Candidacy {
     synchronized boolean isLeaderless() {
         // Before Raft runs, nobody could have been elected.
         Duration runs = Duration.ofNanos(nanoTime.getAsLong() - raftSinceNanos);
-        Duration limit = leaderless.multipliedBy(firstLeader.isDone() ? PATIENCE : PATIENCE_AT_START);
+        Duration limit = firstLeader.isDone() ? budget.unfitStands() : budget.unfitStandsAtStart();
         if (against.contains(Handicap.WITNESS) && firstLeader.isDone()) {
-            limit = leaderless.dividedBy(2);
+            limit = budget.witnessStands();
         }
         return runs.compareTo(limit) >= 0 && member.sinceLeaderHeard().compareTo(limit) >= 0;
     }

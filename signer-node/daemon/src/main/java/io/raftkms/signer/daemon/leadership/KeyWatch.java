@@ -1,5 +1,6 @@
 package io.raftkms.signer.daemon.leadership;
 
+import io.raftkms.consensus.FailoverBudget;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.RaftRole;
 import io.raftkms.consensus.cluster.ClusterMember;
@@ -12,15 +13,15 @@ import io.raftkms.signer.daemon.PeriodicCheck;
 import io.raftkms.signer.daemon.status.Successors;
 import io.raftkms.signer.signing.keys.VerifiedKey;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -41,14 +42,13 @@ import org.slf4j.LoggerFactory;
  *
  * A key counts as unusable when it has not signed for a second. After one signature that did not verify, it counts as
  * unusable for good. Only keys count that are enrolled and not sealed, so the key of a prepared chain or of a pending
- * rotation moves nothing. {@link JointTests} limits the self-tests of threshold keys, and {@link KeyHandovers} keeps
- * leadership from moving in a circle.
+ * rotation moves nothing. {@link JointTests} limits the self-tests of threshold keys.
  */
 public final class KeyWatch {
     private static final Logger LOG = LoggerFactory.getLogger(KeyWatch.class);
-    private static final Duration PATIENCE = Duration.ofSeconds(1);
-    private static final Duration SELF_TEST = Duration.ofMillis(900);
-    private static final Duration CHECK_INTERVAL = Duration.ofMillis(500);
+    private static final Duration PATIENCE = FailoverBudget.KEY_FAILURE;
+    private static final Duration SELF_TEST = FailoverBudget.KEY_SELF_TEST;
+    private static final Duration CHECK_INTERVAL = FailoverBudget.KEY_CHECK;
     /** A validator misses votes while its leader cannot sign. */
     private static final Duration FAILURE_CHECK_INTERVAL = Duration.ofMillis(100);
     /** Operators reload members one after another. Until then, the others still have a key that this one has lost. */
@@ -60,11 +60,10 @@ public final class KeyWatch {
     private final Candidacy candidacy;
     private final Supplier<Map<KeyId, VerifiedKey>> configured;
     private final Successors successors;
-    private final Consumer<MemberId> moreKeys;
+    private final BiConsumer<MemberId, Supplier<KeyConditions>> moreKeys;
     private final LongSupplier nanoTime;
 
     private final JointTests jointTests;
-    private final KeyHandovers handovers;
     private final AtomicBoolean asking = new AtomicBoolean();
     private String trouble = "";
     private boolean othersHaveMore = true;
@@ -87,7 +86,7 @@ public final class KeyWatch {
             Candidacy candidacy,
             Supplier<Map<KeyId, VerifiedKey>> configured,
             Successors successors,
-            Consumer<MemberId> moreKeys,
+            BiConsumer<MemberId, Supplier<KeyConditions>> moreKeys,
             LongSupplier nanoTime) {
         this.member = member;
         this.candidacy = candidacy;
@@ -96,12 +95,9 @@ public final class KeyWatch {
         this.moreKeys = moreKeys;
         this.nanoTime = nanoTime;
         this.jointTests = new JointTests(nanoTime);
-        this.handovers = new KeyHandovers(nanoTime);
     }
 
     public void start(ScheduledExecutorService scheduler) {
-        member.onLeadership(handovers::observe);
-        handovers.observe(member.leadership());
         PeriodicCheck.startNow(scheduler, CHECK_INTERVAL, "the key check", this::check);
         PeriodicCheck.start(scheduler, FAILURE_CHECK_INTERVAL, "the key check", this::checkForFailure);
     }
@@ -191,44 +187,18 @@ public final class KeyWatch {
             return;
         }
         if (better.isPresent()) {
-            if (!waitsForReloadOfOthers()) {
-                handOver(better.get());
-            }
+            moreKeys.accept(better.get(), this::conditions);
         } else if (compared++ % SEARCH_EVERY == 0) {
             successors.keysOnlyOnOthers().thenAccept(this::lacking);
         }
     }
 
-    /** Asks who signs with which key only if a key may have to wait, because that needs the answers of all members. */
-    private void handOver(MemberId better) {
-        handovers.observe(member.leadership());
+    private KeyConditions conditions() {
         Map<KeyId, VerifiedKey> keys = configured.get();
-        Set<KeyId> failing = enrolled(key ->
-                keys.containsKey(key) && keys.get(key).trouble(Duration.ZERO).isPresent());
-        boolean signsOthers = !failing.containsAll(enrolled(keys::containsKey));
-        Runnable move = () -> {
-            if (!failing.isEmpty()) {
-                handovers.begin();
-            }
-            moreKeys.accept(better);
-        };
-        if (failing.stream().noneMatch(key -> handovers.waitsFor(keys.get(key), other -> true, signsOthers))) {
-            move.run();
-            return;
-        }
-        long term = member.leadership().term();
-        CompletableFuture<Void> unused = successors.keysOnlyOnOthers().thenAccept(elsewhere -> {
-            boolean helps = elsewhere.entrySet().stream()
-                    .filter(one -> one.getValue().contains(better.name()))
-                    .anyMatch(one -> !keys.containsKey(one.getKey())
-                            || !handovers.waitsFor(
-                                    keys.get(one.getKey()),
-                                    other -> one.getValue().contains(other.name()),
-                                    signsOthers));
-            if (helps && member.leadership().term() == term) {
-                move.run();
-            }
-        });
+        Set<KeyId> own = enrolled(keys::containsKey);
+        Map<KeyId, KeyConditions.Failure> failing = new HashMap<>();
+        own.forEach(key -> KeyConditions.Failure.of(keys.get(key)).ifPresent(failure -> failing.put(key, failure)));
+        return new KeyConditions(own, failing, lacksOnlyRemovedKeys());
     }
 
     private synchronized void noteRemoved(Map<KeyId, VerifiedKey> keys) {
@@ -244,7 +214,7 @@ public final class KeyWatch {
     }
 
     /** Whether this member signs with every enrolled key, except those that a reload has just taken away. */
-    private synchronized boolean waitsForReloadOfOthers() {
+    private synchronized boolean lacksOnlyRemovedKeys() {
         Map<KeyId, VerifiedKey> keys = configured.get();
         noteRemoved(keys);
         return removed.containsAll(enrolled(

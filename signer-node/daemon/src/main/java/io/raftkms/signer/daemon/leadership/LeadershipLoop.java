@@ -1,5 +1,6 @@
 package io.raftkms.signer.daemon.leadership;
 
+import io.raftkms.consensus.Leadership;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.RaftRole;
 import io.raftkms.consensus.cluster.ClusterMember;
@@ -16,6 +17,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,6 +42,7 @@ public final class LeadershipLoop {
     private final Successors successors;
     private final TransferAttempts transfers;
     private final LongSupplier nanoTime;
+    private final LeadershipHistory history;
 
     private final Map<Cause, Long> askedNanos = new EnumMap<>(Cause.class);
     /** The successor in the last answer for {@link Cause#UNFIT}, if it was up to date. */
@@ -63,10 +66,13 @@ public final class LeadershipLoop {
         this.successors = successors;
         this.transfers = transfers;
         this.nanoTime = nanoTime;
+        this.history = new LeadershipHistory(nanoTime);
     }
 
     /** @param scheduler has one thread */
     public void start(ScheduledExecutorService scheduler) {
+        member.onLeadership(this::observe);
+        observe(member.leadership());
         placement.onPrecommitAnswered(() -> {
             if (awaited.isPresent()) {
                 scheduler.execute(() -> handle(new Event.Precommit()));
@@ -76,8 +82,19 @@ public final class LeadershipLoop {
     }
 
     /** Another member signs with more of the enrolled keys than this one. */
-    public void foundMoreKeys(MemberId better) {
-        answered(Cause.KEYS, Optional.of(better));
+    public void foundMoreKeys(MemberId better, Supplier<KeyConditions> own) {
+        long term = member.leadership().term();
+        if (handle(new Event.MoreKeys(better, own.get(), Optional.empty())) instanceof Decision.AskWhoSigns) {
+            CompletableFuture<Void> unused = successors.keysOnlyOnOthers().thenAccept(elsewhere -> {
+                if (member.leadership().term() == term) {
+                    handle(new Event.MoreKeys(better, own.get(), Optional.of(elsewhere)));
+                }
+            });
+        }
+    }
+
+    private synchronized void observe(Leadership now) {
+        history.observe(now);
     }
 
     private void tick() {
@@ -117,9 +134,25 @@ public final class LeadershipLoop {
         // A tick can come a little early, and must not leave the question to the next one.
         Duration slack = TICK.dividedBy(2);
         askedNanos.forEach((cause, nanos) -> sinceAsked.put(cause, slack.plusNanos(now - nanos)));
+        Leadership leadership = member.leadership();
+        history.observe(leadership);
+        if (event instanceof Event.MoreKeys more) {
+            history.observe(more.own());
+        }
         Facts facts = new Facts(
-                member.self(), member.leadership(), candidacy.against(), sinceAsked, placement.withoutNode(), awaited);
+                member.self(),
+                leadership,
+                candidacy.against(),
+                sinceAsked,
+                placement.withoutNode(),
+                awaited,
+                history.tenure());
         Decision decision = LeadershipPolicy.decide(facts, event);
+        if (decision instanceof Decision.Move
+                && event instanceof Event.MoreKeys more
+                && !more.own().failing().isEmpty()) {
+            history.handsOver();
+        }
         if (decision instanceof Decision.Ask ask) {
             askedNanos.put(ask.cause(), now);
         }
@@ -184,6 +217,6 @@ public final class LeadershipLoop {
                     move.to().name());
             placement.followsRequests();
         }
-        transfers.to(move.to());
+        transfers.to(move.to(), () -> successors.didNotTakeOver(move.to()));
     }
 }

@@ -1,12 +1,16 @@
 package io.raftkms.signer.daemon.leadership;
 
+import io.raftkms.consensus.FailoverBudget;
 import io.raftkms.consensus.Leadership;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.RaftRole;
+import io.raftkms.consensus.rule.KeyId;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * Decides whether a leader transfers leadership by itself, and to whom: a pure function of the facts. A member that does
@@ -16,10 +20,10 @@ import java.util.Set;
  * <table>
  * <caption>The policy. If several rows are due, they ask in this order. No row waits for the answer to another.</caption>
  * <tr><th>#<th>cause<th>applies if<th>asks<th>successor<th>moves
- * <tr><td>1<td>{@link Cause#KEYS}<td>an enrolled key is missing here, or does not sign<td>never: {@link KeyWatch} compares
+ * <tr><td>1<td>{@link Cause#KEYS}<td>an enrolled key is missing here, or does not sign<td>{@link KeyWatch} compares
  *     keys on every member, at once and then every 500 ms<td>signs with more keys, even if it should not lead<td>at once;
  *     but not for 2 s after a reload has taken an enrolled key away, because the other members may be next, and a new
- *     leader first waits as {@link KeyHandovers} says
+ *     leader first waits as the second table says
  * <tr><td>2<td>{@link Cause#WITNESS}<td>this member is a witness, so nothing is signed<td>every 250 ms<td>signs with more
  *     keys, or else could lead<td>if the successor is up to date
  * <tr><td>3<td>{@link Cause#UNFIT}<td>its disk is full or slow, it is drained, or it has {@code never_leader}; unless row 2
@@ -44,6 +48,22 @@ import java.util.Set;
  * between. Row 4 is slow because the successor may be no better off. In row 5 only a leader can find out whether it reaches
  * a node, and the nodes themselves may be down. Row 6 saves forwarding to another site; after a precommit, the node asks
  * for nothing until the next height.
+ *
+ * <p>Row 1 must not move leadership in a circle. Only the leader's keys are under load, so under too much load the keys of
+ * every follower look better. A new leader therefore suspects that a fault has come with the leadership. It counts as new
+ * for 15 s after it took over from another member, doubled for each of its own recent handovers, up to 60 s.
+ *
+ * <table>
+ * <caption>When a new leader hands over because of a key. The first row that matches decides</caption>
+ * <tr><td>the key is missing, has produced an invalid signature, or was failing before this member led<td>at once
+ * <tr><td>a threshold key is late<td>when it is no longer new: the next leader would work with the same busy members
+ * <tr><td>the previous leader cannot sign with the key either, and this member has not handed over lately<td>at once: the
+ *     fault has stayed behind, so it is not caused by leading
+ * <tr><td>a device has worked for the first 3 s of this leadership, so the last handover has helped<td>at once, unless this
+ *     member has handed over twice lately and still signs with other keys
+ * <tr><td>otherwise<td>when the key has failed without interruption for {@link FailoverBudget#KEY_PROOF}, doubled likewise.
+ *     A device passes a self-test in that time if it was only overloaded
+ * </table>
  */
 final class LeadershipPolicy {
     static final Duration WITNESS_INTERVAL = Duration.ofMillis(250);
@@ -51,9 +71,18 @@ final class LeadershipPolicy {
     static final Duration NOT_CALLED_INTERVAL = Duration.ofMinutes(1);
     static final Duration FIRST_TURN = Duration.ofSeconds(10);
     static final Duration LONGEST_TURN = Duration.ofMinutes(5);
-    static final Duration SETTLED = Duration.ofSeconds(10);
+    static final Duration SETTLED = FailoverBudget.SETTLED;
     static final Duration CALM = Duration.ofMinutes(5);
     static final int LEAST = 3;
+
+    /** After this time without a handover for a key, counting starts again. Longer than the slowest circle. */
+    static final Duration FORGOTTEN = Duration.ofMinutes(5);
+
+    /** A failure that begins this soon after a change of the leader may have come with the load. */
+    private static final Duration ARRIVAL = Duration.ofSeconds(3);
+
+    private static final Duration NEW_LEADER = Duration.ofSeconds(15);
+    private static final int MOST_DOUBLINGS = 2;
 
     private static final Decision STAY = new Decision.Stay();
 
@@ -80,7 +109,23 @@ final class LeadershipPolicy {
             Set<Handicap> against,
             Map<Cause, Duration> sinceAsked,
             WithoutNode withoutNode,
-            Optional<MemberId> awaited) {}
+            Optional<MemberId> awaited,
+            Tenure tenure) {}
+
+    /**
+     * The present leadership.
+     *
+     * @param previous the member that led before
+     * @param firstFailure how long after the change of the leader a whole key first failed here
+     * @param handovers how often this member has lately handed over because a key failed
+     * @param leaving whether it has already tried that in this term
+     */
+    record Tenure(
+            Optional<MemberId> previous,
+            Duration led,
+            Optional<Duration> firstFailure,
+            int handovers,
+            boolean leaving) {}
 
     /**
      * @param time how long this member has dialed in vain in its present turn as leader
@@ -121,6 +166,15 @@ final class LeadershipPolicy {
          * @param repeated whether the answer before named it too, and it was up to date then
          */
         record Found(Cause cause, MemberId successor, boolean upToDate, boolean repeated) implements Event {}
+
+        /**
+         * Another member signs with more keys.
+         *
+         * @param elsewhere the keys that work only on other members, with their names. That needs the answers of all members,
+         *     so it is empty until {@link Decision.AskWhoSigns}
+         */
+        record MoreKeys(MemberId successor, KeyConditions own, Optional<Map<KeyId, List<String>>> elsewhere)
+                implements Event {}
     }
 
     /** What the member does next. */
@@ -137,6 +191,9 @@ final class LeadershipPolicy {
          */
         record Ask(Cause cause, Optional<MemberId> only) implements Decision {}
 
+        /** Stay, and find out which member signs with which key. */
+        record AskWhoSigns() implements Decision {}
+
         record Move(MemberId to, Cause cause) implements Decision {}
     }
 
@@ -148,6 +205,9 @@ final class LeadershipPolicy {
         }
         if (event instanceof Event.Found found) {
             return moves(facts, found) ? new Decision.Move(found.successor(), found.cause()) : STAY;
+        }
+        if (event instanceof Event.MoreKeys more) {
+            return followKeys(facts.tenure(), more);
         }
         if (event instanceof Event.Tick) {
             for (Cause cause : Cause.values()) {
@@ -173,7 +233,56 @@ final class LeadershipPolicy {
         };
     }
 
-    /** The same columns for row 6, after a count or a precommit. */
+    /** Row 1. */
+    private static Decision followKeys(Tenure tenure, Event.MoreKeys more) {
+        KeyConditions own = more.own();
+        Decision move = new Decision.Move(more.successor(), Cause.KEYS);
+        if (own.justRemoved()) {
+            return STAY;
+        }
+        if (more.elsewhere().isEmpty()) {
+            boolean mayWait =
+                    own.failing().keySet().stream().anyMatch(key -> waitsFor(key, own, tenure, other -> true));
+            return mayWait ? new Decision.AskWhoSigns() : move;
+        }
+        boolean helps = more.elsewhere().get().entrySet().stream()
+                .filter(signers -> signers.getValue().contains(more.successor().name()))
+                .anyMatch(signers -> !waitsFor(
+                        signers.getKey(),
+                        own,
+                        tenure,
+                        other -> signers.getValue().contains(other.name())));
+        return helps ? move : STAY;
+    }
+
+    /** The second table. */
+    private static boolean waitsFor(KeyId key, KeyConditions own, Tenure tenure, Predicate<MemberId> worksOn) {
+        long factor = 1L << Math.min(tenure.handovers(), MOST_DOUBLINGS);
+        boolean isNew = tenure.previous().isPresent() && tenure.led().compareTo(NEW_LEADER.multipliedBy(factor)) < 0;
+        if (!isNew || tenure.leaving() || !own.held().contains(key)) {
+            return false;
+        }
+        KeyConditions.Failure failure = own.failing().get(key);
+        if (failure == null) {
+            // It has recovered while the other members were asked.
+            return true;
+        }
+        if (failure.invalid() || failure.known().compareTo(tenure.led()) > 0) {
+            return false;
+        }
+        if (failure.shared() && failure.late()) {
+            return true;
+        }
+        if (tenure.handovers() == 0 && tenure.previous().filter(worksOn).isEmpty()) {
+            return false;
+        }
+        boolean failedOnArrival = tenure.firstFailure().orElse(ARRIVAL).compareTo(ARRIVAL) < 0;
+        boolean suspect =
+                failedOnArrival || failure.shared() || (own.anyWorks() && tenure.handovers() >= MOST_DOUBLINGS);
+        return suspect && failure.known().compareTo(FailoverBudget.KEY_PROOF.multipliedBy(factor)) < 0;
+    }
+
+    /** The columns "applies if" and "asks" for row 6, after a count or a precommit. */
     private static Decision followRequests(Facts facts, Event event) {
         if (!facts.leadership().ready() || facts.against().contains(Handicap.WITNESS)) {
             return STAY;

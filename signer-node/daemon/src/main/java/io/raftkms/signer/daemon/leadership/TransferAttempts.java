@@ -1,5 +1,6 @@
 package io.raftkms.signer.daemon.leadership;
 
+import io.raftkms.consensus.FailoverBudget;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.RaftRole;
 import io.raftkms.consensus.cluster.ClusterMember;
@@ -24,7 +25,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class TransferAttempts {
     private static final Logger LOG = LoggerFactory.getLogger(TransferAttempts.class);
-    private static final Duration LIMIT = Duration.ofSeconds(3);
+    private static final Duration LIMIT = FailoverBudget.HANDOVER;
     static final Duration FIRST_PAUSE = Duration.ofSeconds(1);
     static final Duration LONGEST_PAUSE = Duration.ofSeconds(64);
     /** A failure that is older than this does not lengthen the pause after the next one. */
@@ -43,7 +44,7 @@ public final class TransferAttempts {
     }
 
     /** Transfers leadership to this member, unless an attempt has just failed. Returns at once. */
-    void to(MemberId successor) {
+    void to(MemberId successor, Runnable ifFailed) {
         if (isPaused() || !underWay.compareAndSet(false, true)) {
             return;
         }
@@ -54,6 +55,9 @@ public final class TransferAttempts {
             moved = CompletableFuture.failedFuture(failed);
         }
         moved.whenComplete((leader, failure) -> {
+            if (failure != null) {
+                ifFailed.run();
+            }
             ended(leader, failure);
             underWay.set(false);
         });

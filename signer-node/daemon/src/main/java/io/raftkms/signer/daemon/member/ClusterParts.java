@@ -92,7 +92,7 @@ record ClusterParts(
 
     /** How long the cluster may be without a leader before requests and links give up. */
     Duration leaderless() {
-        return settings.timeouts().leaderless();
+        return settings.timeouts().budget().leaderless();
     }
 
     /** Writes to the audit that another member has passed on an operator's command. */

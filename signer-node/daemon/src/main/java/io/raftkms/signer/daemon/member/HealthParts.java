@@ -28,7 +28,8 @@ record HealthParts(
         Configuration configuration = startup.configuration();
         RatisClusterMember member = cluster.member();
         Successors successors = new Successors(member, keys::facts);
-        Candidacy candidacy = new Candidacy(member, successors, cluster.leaderless(), System::nanoTime);
+        Candidacy candidacy =
+                new Candidacy(member, successors, cluster.settings().timeouts().budget(), System::nanoTime);
         candidacy.setReason(Handicap.CONFIGURED, configuration.neverLeader());
         candidacy.setReason(Handicap.WITNESS, configuration.isWitness());
 

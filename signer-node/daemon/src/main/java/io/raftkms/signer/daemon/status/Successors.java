@@ -1,5 +1,6 @@
 package io.raftkms.signer.daemon.status;
 
+import io.raftkms.consensus.FailoverBudget;
 import io.raftkms.consensus.GroupStatus;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.RaftRole;
@@ -10,12 +11,15 @@ import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.signer.admin.report.MemberFacts;
 import io.raftkms.signer.daemon.calls.PeerCalls;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -27,15 +31,24 @@ import java.util.stream.Collectors;
  * the number of enrolled keys with which they can sign. So a key that no member has keeps no member from leading.
  *
  * <p>Members are preferred that have disk space left, and that are kept from leading neither by an operator nor by their
- * configuration. Only {@link #withMoreKeys} falls back on others.
+ * configuration. Only {@link #withMoreKeys} falls back on others. A member can also refuse for reasons that its facts do not
+ * show, such as a slow disk. So a member that has failed to take over comes last for the rest of the term.
  */
 public final class Successors {
-    private static final Duration ANSWER = Duration.ofSeconds(1);
+    private static final Duration ANSWER = FailoverBudget.SUCCESSOR_ANSWER;
     private static final int MOST_BEHIND = 100;
     private static final int MOST_UNAPPLIED = 1000;
 
     private final ClusterMember member;
     private final Supplier<List<MemberFacts.Key>> ownKeys;
+
+    /** The members that have failed to take over in {@link #failedTerm}; the latest comes last. */
+    private final List<MemberId> failed = new ArrayList<>();
+
+    private long failedTerm = -1;
+
+    /** The members that answered the last question. */
+    private final Set<MemberId> answering = ConcurrentHashMap.newKeySet();
 
     public Successors(ClusterMember member, Supplier<List<MemberFacts.Key>> ownKeys) {
         this.member = member;
@@ -81,7 +94,8 @@ public final class Successors {
                         .filter(one -> fits.test(one.getValue()))
                         .map(Map.Entry::getKey)
                         // False comes first: the members after this one, then those before it.
-                        .min(Comparator.comparing((MemberId id) -> id.toString().compareTo(self) < 0)
+                        .min(Comparator.<MemberId>comparingInt(answers.failed()::indexOf)
+                                .thenComparing(id -> id.toString().compareTo(self) < 0)
                                 .thenComparing(MemberId::toString)));
     }
 
@@ -116,6 +130,27 @@ public final class Successors {
                         .filter(key -> !own.contains(MemberFacts.Key.of(key, true)))
                         .filter(key -> !answers.signingWith(key).isEmpty())
                         .collect(Collectors.toMap(Function.identity(), answers::signingWith)));
+    }
+
+    /** Notes that a handover to this member has failed. */
+    public void didNotTakeOver(MemberId successor) {
+        long term = member.leadership().term();
+        synchronized (failed) {
+            if (term != failedTerm) {
+                failed.clear();
+                failedTerm = term;
+            }
+            failed.remove(successor);
+            failed.add(successor);
+        }
+    }
+
+    /** Empty unless there is a choice, so that no attempt waits for a member that is down. */
+    private List<MemberId> failedInThisTerm() {
+        long term = member.leadership().term();
+        synchronized (failed) {
+            return term == failedTerm && answering.size() > 1 ? List.copyOf(failed) : List.of();
+        }
     }
 
     private long ownCount() {
@@ -161,22 +196,34 @@ public final class Successors {
                 .map(GroupStatus.Member::id)
                 .filter(id -> !id.equals(member.self()) && !id.isWitness())
                 .forEach(id -> asked.put(id, PeerCalls.askFacts(member, id, ANSWER)));
-        return new Answers(asked);
+        asked.forEach((id, answer) -> answer.whenComplete((facts, failure) -> {
+            if (failure == null) {
+                answering.add(id);
+            } else {
+                answering.remove(id);
+            }
+        }));
+        return new Answers(asked, failedInThisTerm());
     }
 
     /** What the other voters answer; those that time out or answer nonsense are left out. */
-    private record Answers(Map<MemberId, CompletableFuture<MemberFacts>> asked) {
+    private record Answers(Map<MemberId, CompletableFuture<MemberFacts>> asked, List<MemberId> failed) {
         /** The first member whose answer fits; empty if none did once all have answered or timed out. */
         CompletableFuture<Optional<MemberId>> first(Predicate<MemberFacts> fits) {
             CompletableFuture<Optional<MemberId>> found = new CompletableFuture<>();
             CompletableFuture<?>[] compared = asked.entrySet().stream()
                     .map(one -> one.getValue().thenAccept(facts -> {
-                        if (fits.test(facts)) {
+                        if (fits.test(facts) && !failed.contains(one.getKey())) {
                             found.complete(Optional.of(one.getKey()));
                         }
                     }))
                     .toArray(CompletableFuture<?>[]::new);
-            CompletableFuture.allOf(compared).whenComplete((all, unreachable) -> found.complete(Optional.empty()));
+            CompletableFuture.allOf(compared).whenComplete((all, unreachable) -> {
+                Map<MemberId, MemberFacts> answered = all();
+                found.complete(failed.stream()
+                        .filter(id -> answered.containsKey(id) && fits.test(answered.get(id)))
+                        .findFirst());
+            });
             return found;
         }
 

@@ -3,6 +3,7 @@ package io.raftkms.signer.daemon.leadership;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkms.consensus.MemberId;
+import io.raftkms.consensus.MemberSettings.Timeouts;
 import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.consensus.rule.KeyId;
@@ -25,7 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class CandidacyTest {
-    private static final Duration LEADERLESS = Duration.ofSeconds(1);
+    private static final Duration LEADERLESS = Duration.ofMillis(1500);
 
     private final FakeMember member = new FakeMember();
     private final ManualScheduler scheduler = new ManualScheduler();
@@ -33,7 +34,7 @@ class CandidacyTest {
     private final KeyId key = new KeyId("chain-1", new RecordedKey(1).publicKey());
     private boolean hasKey = true;
     private final Successors successors = new Successors(member, () -> List.of(MemberFacts.Key.of(key, hasKey)));
-    private final Candidacy candidacy = new Candidacy(member, successors, LEADERLESS, nanos::get);
+    private final Candidacy candidacy = new Candidacy(member, successors, Timeouts.LAN.budget(), nanos::get);
 
     @BeforeEach
     void followB() {
@@ -124,7 +125,7 @@ class CandidacyTest {
     void timeBeforeRaftRunsDoesNotCount() {
         FakeMember fresh = new FakeMember();
         Successors ofFresh = new Successors(fresh, List::of);
-        Candidacy young = new Candidacy(fresh, ofFresh, LEADERLESS, nanos::get);
+        Candidacy young = new Candidacy(fresh, ofFresh, Timeouts.LAN.budget(), nanos::get);
         LeadershipParts.loop(fresh, young, ofFresh, nanos::get).start(scheduler);
         young.setReason(Handicap.CONFIGURED, true);
         fresh.heardLeader(Duration.ofHours(1));

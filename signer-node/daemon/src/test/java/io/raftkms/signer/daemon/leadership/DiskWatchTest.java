@@ -3,6 +3,7 @@ package io.raftkms.signer.daemon.leadership;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkms.consensus.MemberFaultException;
+import io.raftkms.consensus.MemberSettings.Timeouts;
 import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.rule.Enrolment;
@@ -37,7 +38,7 @@ class DiskWatchTest {
     private final KeyId key = new KeyId("chain-1", new RecordedKey(1).publicKey());
     private final AtomicLong nanos = new AtomicLong(7);
     private final Successors successors = new Successors(member, () -> List.of(MemberFacts.Key.of(key, true)));
-    private final Candidacy candidacy = new Candidacy(member, successors, Duration.ofMillis(2500), nanos::get);
+    private final Candidacy candidacy = new Candidacy(member, successors, Timeouts.LAN.budget(), nanos::get);
     private final List<MessageCode> halts = new ArrayList<>();
     private SpaceSource source = () -> PLENTY;
     private Duration underWay = Duration.ZERO;
@@ -123,10 +124,10 @@ class DiskWatchTest {
         watch();
         see(FULL);
 
-        member.heardLeader(Duration.ofMillis(4999));
+        member.heardLeader(Duration.ofMillis(2999));
         scheduler.tick();
         assertThat(member.candidacies).containsExactly(false);
-        member.heardLeader(Duration.ofSeconds(5));
+        member.heardLeader(Duration.ofSeconds(3));
         scheduler.tick();
 
         assertThat(member.candidacies).containsExactly(false, true);

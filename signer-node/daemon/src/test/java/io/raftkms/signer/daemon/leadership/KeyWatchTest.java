@@ -7,6 +7,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import com.google.protobuf.ByteString;
+import io.raftkms.consensus.MemberSettings.Timeouts;
 import io.raftkms.consensus.cluster.TransferException;
 import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.peer.PeerCallException;
@@ -411,7 +412,7 @@ class KeyWatchTest {
 
     private void watch() {
         Successors successors = successors();
-        Candidacy candidacy = new Candidacy(member, successors, Duration.ofSeconds(1), nanos::get);
+        Candidacy candidacy = new Candidacy(member, successors, Timeouts.LAN.budget(), nanos::get);
         // The loop's timer does not run: a move for keys must not wait for it.
         LeadershipLoop loop = LeadershipParts.loop(member, candidacy, successors, nanos::get);
         watch = new KeyWatch(

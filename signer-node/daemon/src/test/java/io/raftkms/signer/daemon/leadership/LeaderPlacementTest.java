@@ -3,6 +3,7 @@ package io.raftkms.signer.daemon.leadership;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkms.consensus.MemberId;
+import io.raftkms.consensus.MemberSettings.Timeouts;
 import io.raftkms.signer.FakeMember;
 import io.raftkms.signer.ManualScheduler;
 import io.raftkms.signer.admin.api.AdminJson;
@@ -42,7 +43,7 @@ class LeaderPlacementTest {
         member.answerStatus(FakeMember.B, facts(false, false));
         new LeadershipLoop(
                         member,
-                        new Candidacy(member, successors, Duration.ofSeconds(1), nanos::get),
+                        new Candidacy(member, successors, Timeouts.LAN.budget(), nanos::get),
                         new PeerPortWatch(member, notCalled -> {}),
                         placement,
                         successors,
@@ -237,7 +238,7 @@ class LeaderPlacementTest {
         return member.transfers.stream().flatMap(one -> one.to().stream()).toList();
     }
 
-    private static LinkStatus link(LinkMode mode, LinkState state) {
+    static LinkStatus link(LinkMode mode, LinkState state) {
         return new LinkStatus(
                 new LinkId("chain-1", "unix:///node"),
                 new ValidatorAddress.Unix(Path.of("/node")),

@@ -12,6 +12,7 @@ import io.raftkms.signer.daemon.leadership.LeadershipPolicy.Cause;
 import io.raftkms.signer.daemon.leadership.LeadershipPolicy.Decision;
 import io.raftkms.signer.daemon.leadership.LeadershipPolicy.Event;
 import io.raftkms.signer.daemon.leadership.LeadershipPolicy.Facts;
+import io.raftkms.signer.daemon.leadership.LeadershipPolicy.Tenure;
 import io.raftkms.signer.daemon.leadership.LeadershipPolicy.WithoutNode;
 import java.time.Duration;
 import java.util.EnumMap;
@@ -202,6 +203,8 @@ class LeadershipPolicyTest {
     }
 
     private Decision decide(Event event) {
-        return LeadershipPolicy.decide(new Facts(SELF, leadership, against, sinceAsked, withoutNode, awaited), event);
+        Tenure first = new Tenure(Optional.empty(), HOUR, Optional.empty(), 0, false);
+        return LeadershipPolicy.decide(
+                new Facts(SELF, leadership, against, sinceAsked, withoutNode, awaited, first), event);
     }
 }

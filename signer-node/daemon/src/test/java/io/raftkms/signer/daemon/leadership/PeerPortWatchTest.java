@@ -2,12 +2,12 @@ package io.raftkms.signer.daemon.leadership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkms.consensus.MemberSettings.Timeouts;
 import io.raftkms.signer.FakeMember;
 import io.raftkms.signer.ManualScheduler;
 import io.raftkms.signer.admin.api.AdminJson;
 import io.raftkms.signer.admin.report.MemberFactsBuilder;
 import io.raftkms.signer.daemon.status.Successors;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -25,7 +25,7 @@ class PeerPortWatchTest {
     @BeforeEach
     void watch() {
         Successors successors = new Successors(member, List::of);
-        Candidacy candidacy = new Candidacy(member, successors, Duration.ofSeconds(1), () -> now);
+        Candidacy candidacy = new Candidacy(member, successors, Timeouts.LAN.budget(), () -> now);
         PeerPortWatch watch = new PeerPortWatch(member, notCalled -> {
             reported.add(notCalled);
             candidacy.setReason(Handicap.NOT_CALLED, notCalled);

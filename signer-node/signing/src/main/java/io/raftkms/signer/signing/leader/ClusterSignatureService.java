@@ -1,5 +1,6 @@
 package io.raftkms.signer.signing.leader;
 
+import io.raftkms.consensus.FailoverBudget;
 import io.raftkms.consensus.Leadership;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.PlainCause;
@@ -69,8 +70,7 @@ public final class ClusterSignatureService implements SignatureService {
      * @param nanoTime a monotonic clock
      */
     public record HoldLimits(Duration hold, Duration leaderless, LongSupplier nanoTime) {
-        /** Ends one whole second before the node's read deadline of 5 s, which leaves time for the node's retry. */
-        public static final Duration HOLD = Duration.ofSeconds(4);
+        public static final Duration HOLD = FailoverBudget.HOLD;
     }
 
     /**

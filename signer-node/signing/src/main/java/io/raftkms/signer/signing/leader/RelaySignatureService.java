@@ -1,5 +1,6 @@
 package io.raftkms.signer.signing.leader;
 
+import io.raftkms.consensus.FailoverBudget;
 import io.raftkms.consensus.PlainCause;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.ConsensusPublicKey;
@@ -56,9 +57,9 @@ public final class RelaySignatureService implements SignatureService {
      * The upper bound, which ensures that a second member has the request by the time an election ends. It also applies
      * until the first latency has been measured.
      */
-    private static final Duration LATEST = Duration.ofMillis(400);
+    private static final Duration LATEST = FailoverBudget.RELAY_PATIENCE;
     /** Pause before a member that gave no answer is asked again. */
-    private static final Duration AGAIN = Duration.ofMillis(100);
+    private static final Duration AGAIN = FailoverBudget.RELAY_RETRY;
 
     private final RelayTargets members;
     private final LinkKeys keys;

@@ -1,5 +1,6 @@
 package io.raftkms.signer.signing.link;
 
+import io.raftkms.consensus.FailoverBudget;
 import java.time.Duration;
 
 /**
@@ -37,7 +38,7 @@ public record LinkTimings(
     /**
      * Returns the timings that suit unmodified validator nodes.
      *
-     * @param leaderless 1.5 s, or three times the largest election timeout if that is longer
+     * @param leaderless see {@link FailoverBudget#leaderless}
      */
     public static LinkTimings standard(Duration leaderless) {
         return new LinkTimings(
@@ -48,7 +49,7 @@ public record LinkTimings(
                 Duration.ofSeconds(5),
                 Duration.ofSeconds(10),
                 leaderless,
-                Duration.ofMillis(4_500),
+                FailoverBudget.DRAIN,
                 Duration.ofMillis(100));
     }
 }

@@ -3,6 +3,10 @@ package io.raftkms.signer.daemon.leadership;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.raftkms.consensus.FailoverBudget;
+import io.raftkms.consensus.MemberId;
+import io.raftkms.consensus.MemberSettings.Timeouts;
+import io.raftkms.consensus.cluster.TransferException;
 import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.consensus.rule.KeyId;
@@ -13,6 +17,9 @@ import io.raftkms.signer.RecordedKey;
 import io.raftkms.signer.admin.api.AdminJson;
 import io.raftkms.signer.admin.report.MemberFacts;
 import io.raftkms.signer.admin.report.MemberFactsBuilder;
+import io.raftkms.signer.admin.report.MemberPlace;
+import io.raftkms.signer.admin.report.MemberPlaceBuilder;
+import io.raftkms.signer.daemon.leadership.LeadershipPolicy.Cause;
 import io.raftkms.signer.daemon.member.MemberKeys;
 import io.raftkms.signer.daemon.status.Successors;
 import io.raftkms.signer.signing.keys.ConsensusKey;
@@ -21,24 +28,38 @@ import io.raftkms.signer.signing.keys.KeyUnusableException;
 import io.raftkms.signer.signing.keys.ShareKeyFile;
 import io.raftkms.signer.signing.keys.ThresholdKey;
 import io.raftkms.signer.signing.keys.VerifiedKey;
+import io.raftkms.signer.signing.leader.RequestOrigins;
+import io.raftkms.signer.signing.link.LinkMode;
+import io.raftkms.signer.signing.link.LinkState;
+import io.raftkms.signer.signing.link.LinkStatus;
+import io.raftkms.testing.Effort;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Three members with real keys and watches on a fake clock. A node asks the leader for one signature after another. */
-class KeyHandoversTest {
+/**
+ * Three members with real keys, watches and policy on a fake clock. A node asks the leader for one signature after another.
+ * Raft is not simulated: a handover succeeds at once, unless the successor refuses it or is lost.
+ */
+class LeadershipSimulationTest {
     private static final long STEP_MILLIS = 100;
     private static final ByteString REQUEST = ByteString.copyFromUtf8("a large request");
-    private static final Duration HOLD = Duration.ofSeconds(4);
+    private static final FailoverBudget BUDGET = Timeouts.LAN.budget();
     private static final Duration DEVICE_DEADLINE = Duration.ofSeconds(1);
     private static final RecordedKey SIGNER = new RecordedKey(1);
     private static final KeyId KEY = new KeyId("chain-1", SIGNER.publicKey());
@@ -50,13 +71,99 @@ class KeyHandoversTest {
     /** The times of the handovers. */
     private final List<Long> moves = new ArrayList<>();
 
-    private final Map<List<MemberFacts.Key>, byte[]> reports = new HashMap<>();
+    private final Map<MemberFacts, byte[]> reports = new HashMap<>();
     private long millis;
     private long term;
     private Site leader;
 
     /** Which messages the key of whichever member leads does not sign in time. */
     private Predicate<ByteString> lateOnLeader = bytes -> false;
+
+    /** The member whose links bring the requests; empty for the leader. */
+    private Optional<Site> busiest = Optional.empty();
+
+    private boolean losesNextHandover;
+    private long handoverEnds;
+
+    static LongStream seeds() {
+        return LongStream.range(0, Effort.count(2, 20));
+    }
+
+    /** In each episode, up to three causes overlap on two members. The third member could always lead. */
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
+    void mixedCausesMoveLeadershipRarelyAndPauseSigningBriefly(long seed) {
+        SplittableRandom random = new SplittableRandom(seed);
+        start(false, true);
+        for (int episode = 0; episode < 5; episode++) {
+            List<Site> victims = List.of(leader, leader.other(1 + random.nextInt(2)));
+            List<Cause> causes = random.ints(1 + random.nextInt(3), 0, Cause.values().length)
+                    .mapToObj(number -> Cause.values()[number])
+                    .toList();
+            losesNextHandover = random.nextInt(4) == 0;
+            String story =
+                    "seed " + seed + ", episode " + episode + ", " + causes + ", lost handover: " + losesNextHandover;
+            int failures = (losesNextHandover ? 1 : 0) + (causes.contains(Cause.NOT_CALLED) ? 1 : 0);
+            long allowed = causes.stream()
+                            .mapToLong(cause -> allowedPauseMillis(cause, failures))
+                            .sum()
+                    + failures
+                            * BUDGET.takeOver()
+                                    .plus(TransferAttempts.FIRST_PAUSE)
+                                    .toMillis();
+            for (Cause cause : causes) {
+                Site victim = victims.get(random.nextInt(2));
+                after(random.nextInt(5000), () -> victim.suffer(cause));
+            }
+            moves.clear();
+
+            assertThat(longestPauseWithin(80_000)).as("pause in %s", story).isLessThanOrEqualTo(allowed);
+            assertThat(moves).as("moves in %s", story).hasSizeLessThanOrEqualTo(causes.size());
+
+            sites.forEach(Site::heal);
+            pass(15_000);
+            moves.clear();
+            assertThat(longestPauseWithin(50_000)).as("pause after %s", story).isZero();
+            assertThat(moves).as("moves after %s", story).isEmpty();
+        }
+    }
+
+    @Test
+    void successorThatRefusesDoesNotKeepAHungDeviceInTheLead() {
+        start(false, true);
+        sites.get(1).candidacy.setReason(Handicap.DISK_SPEED, true);
+
+        assertThat(millisToLeaveHungDevice()).isLessThanOrEqualTo(1600);
+        assertThat(leader).isSameAs(sites.get(2));
+    }
+
+    /** @param failures how many handovers may fail. Each of them gives a leader without a node another, doubled turn */
+    private static long allowedPauseMillis(Cause cause, int failures) {
+        Duration pause = switch (cause) {
+            case KEYS -> FailoverBudget.HOLD;
+            case WITNESS -> LeadershipPolicy.WITNESS_INTERVAL.plus(LeadershipLoop.TICK);
+            case NO_NODE ->
+                LeadershipPolicy.FIRST_TURN.multipliedBy((2L << failures) - 1).plusSeconds(1);
+            case UNFIT, NOT_CALLED, REQUESTS -> Duration.ZERO;
+        };
+        return pause.toMillis();
+    }
+
+    private long longestPauseWithin(long time) {
+        long longest = 0;
+        long pause = 0;
+        for (long end = millis + time; millis < end; ) {
+            pass(STEP_MILLIS);
+            boolean signs = !leader.hangs && leader.reachesNode && !leader.isWitness() && millis >= handoverEnds;
+            pause = signs ? 0 : pause + STEP_MILLIS;
+            longest = Math.max(longest, pause);
+        }
+        return longest;
+    }
+
+    private void after(long delayMillis, Runnable task) {
+        due.computeIfAbsent(millis + delayMillis, any -> new ArrayList<>()).add(task);
+    }
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
@@ -164,7 +271,7 @@ class KeyHandoversTest {
         assertThat(millisToLeaveHungDevice()).isLessThanOrEqualTo(1100);
         hung.hangs = false;
 
-        pass(KeyHandovers.FORGOTTEN.toMillis());
+        pass(LeadershipPolicy.FORGOTTEN.toMillis());
         lead(hung);
         pass(1000);
         assertThat(millisToLeaveHungDevice()).isLessThanOrEqualTo(3100);
@@ -290,31 +397,87 @@ class KeyHandoversTest {
         boolean hangs;
         boolean refuses;
         boolean cutOff;
+        boolean reachesNode = true;
+        private final Candidacy candidacy;
+        private final RequestOrigins origins = new RequestOrigins(LeadershipSimulationTest.this::nanos);
+        private final ManualScheduler loopTimer = new ManualScheduler();
 
         private final ManualScheduler scheduler = new ManualScheduler();
         private CompletableFuture<?> request = CompletableFuture.completedFuture(null);
 
         Site(boolean shares, boolean withHealthyChain) {
             VerifiedKey key = new VerifiedKey(
-                    shares ? new ThresholdKey(null) : this, KEY.publicKey(), KeyHandoversTest.this::nanos);
+                    shares ? new ThresholdKey(null) : this, KEY.publicKey(), LeadershipSimulationTest.this::nanos);
             key.cosignWith(this);
             keys.put(KEY, key);
             if (withHealthyChain) {
-                keys.put(HEALTHY, new VerifiedKey(SIGNER, HEALTHY.publicKey(), KeyHandoversTest.this::nanos));
+                keys.put(HEALTHY, new VerifiedKey(SIGNER, HEALTHY.publicKey(), LeadershipSimulationTest.this::nanos));
             }
             keys.keySet().forEach(this::enrol);
             Successors successors = new Successors(member, this::facts);
-            new KeyWatch(
-                            member,
-                            new Candidacy(member, successors, Duration.ofSeconds(1), KeyHandoversTest.this::nanos),
-                            () -> Map.copyOf(keys),
-                            successors,
-                            better -> {
-                                moves.add(millis);
-                                lead(other(better.equals(FakeMember.B) ? 1 : 2));
-                            },
-                            KeyHandoversTest.this::nanos)
+            LongSupplier clock = LeadershipSimulationTest.this::nanos;
+            member.othersAreBehind(0);
+            candidacy = new Candidacy(member, successors, BUDGET, clock);
+            LeadershipLoop loop = new LeadershipLoop(
+                    member,
+                    candidacy,
+                    new PeerPortWatch(member, uncalled -> candidacy.setReason(Handicap.NOT_CALLED, uncalled)),
+                    new LeaderPlacement(member, this::links, origins, clock),
+                    successors,
+                    new TransferAttempts(member, clock),
+                    clock);
+            loop.start(loopTimer);
+            new KeyWatch(member, candidacy, () -> Map.copyOf(keys), successors, loop::foundMoreKeys, clock)
                     .start(scheduler);
+        }
+
+        void suffer(Cause cause) {
+            switch (cause) {
+                case KEYS -> hangs = true;
+                case WITNESS -> candidacy.setReason(Handicap.WITNESS, true);
+                case UNFIT -> candidacy.setReason(Handicap.DRAINED, true);
+                case NOT_CALLED -> member.notCalledBy = Set.of(FakeMember.B);
+                case NO_NODE -> reachesNode = false;
+                case REQUESTS -> busiest = Optional.of(this);
+            }
+        }
+
+        void heal() {
+            hangs = false;
+            candidacy.setReason(Handicap.WITNESS, false);
+            candidacy.setReason(Handicap.DRAINED, false);
+            member.notCalledBy = Set.of();
+            reachesNode = true;
+            busiest = Optional.empty();
+        }
+
+        boolean isWitness() {
+            return candidacy.hasReason(Handicap.WITNESS);
+        }
+
+        private List<LinkStatus> links() {
+            return List.of(LeaderPlacementTest.link(
+                    LinkMode.LEADER, reachesNode && this == leader ? LinkState.ADMITTED : LinkState.DIALING));
+        }
+
+        private void carryOut(FakeMember.Transfer transfer) {
+            MemberId to = transfer.to().orElseThrow();
+            Site next = other(to.equals(FakeMember.B) ? 1 : 2);
+            List<Boolean> stands = next.member.candidacies;
+            if (!stands.isEmpty() && !stands.get(stands.size() - 1)) {
+                transfer.moved()
+                        .completeExceptionally(new TransferException("does not stand for election", null, false));
+            } else if (losesNextHandover) {
+                losesNextHandover = false;
+                handoverEnds = millis + BUDGET.takeOver().toMillis();
+                after(
+                        BUDGET.takeOver().toMillis(),
+                        () -> transfer.moved().completeExceptionally(new TransferException("timed out", null, true)));
+            } else {
+                moves.add(millis);
+                lead(next);
+                transfer.moved().complete(to);
+            }
         }
 
         void enrol(KeyId id) {
@@ -326,9 +489,14 @@ class KeyHandoversTest {
         }
 
         void request() {
+            Site origin = busiest.orElse(this);
+            if (origin.reachesNode) {
+                origins.asked(origin == this ? FakeMember.SELF : origin == other(1) ? FakeMember.B : FakeMember.C);
+                origins.answeredPrecommit();
+            }
             VerifiedKey key = keys.get(KEY);
             if (request.isDone() && (key.isShared() || key.takesRequests()) && isFaulty(REQUEST)) {
-                request = key.sign(REQUEST, HOLD);
+                request = key.sign(REQUEST, FailoverBudget.HOLD);
             }
         }
 
@@ -336,18 +504,26 @@ class KeyHandoversTest {
             member.answerStatus(FakeMember.B, other(1).report());
             member.answerStatus(FakeMember.C, other(2).report());
             scheduler.tick();
+            if (millis % LeadershipLoop.TICK.toMillis() < STEP_MILLIS) {
+                loopTimer.tick();
+            }
+            member.transfers.forEach(this::carryOut);
+            member.transfers.clear();
             member.statusCalls.clear();
         }
 
         private byte[] report() {
+            MemberPlace place = new MemberPlaceBuilder()
+                    .drained(candidacy.hasReason(Handicap.DRAINED))
+                    .neverLeader(isWitness())
+                    .build();
             return reports.computeIfAbsent(
-                    facts(),
-                    facts -> AdminJson.bytes(
-                            new MemberFactsBuilder("1").keys(facts).build()));
+                    new MemberFactsBuilder("1").keys(facts()).place(place).build(), AdminJson::bytes);
         }
 
         private List<MemberFacts.Key> facts() {
             return keys.entrySet().stream()
+                    .filter(key -> !isWitness())
                     .map(one -> MemberFacts.Key.of(one.getKey(), MemberKeys.usable(one.getValue())))
                     .toList();
         }
@@ -364,8 +540,7 @@ class KeyHandoversTest {
                 return SIGNER.sign(bytes, deadline);
             }
             CompletableFuture<ByteString> late = new CompletableFuture<>();
-            due.computeIfAbsent(millis + deadline.toMillis(), any -> new ArrayList<>())
-                    .add(() -> late.completeExceptionally(new TimeoutException()));
+            after(deadline.toMillis(), () -> late.completeExceptionally(new TimeoutException()));
             return late;
         }
 
