@@ -171,7 +171,12 @@ final class TestValidator implements BeforeAllCallback, BeforeEachCallback, Afte
 
     /** Three members with links to several nodes of the one key. */
     ProcessCluster cluster(Program build, List<String> nodes) throws IOException, InterruptedException {
-        ProcessCluster cluster = ProcessCluster.create(build, place(), chainId, nodes, key.file());
+        return cluster(build, nodes, ProcessCluster.Place.onLoopback());
+    }
+
+    ProcessCluster cluster(Program build, List<String> nodes, List<ProcessCluster.Place> members)
+            throws IOException, InterruptedException {
+        ProcessCluster cluster = ProcessCluster.create(build, place(), chainId, nodes, key.file(), members);
         clusters.add(cluster);
         return cluster;
     }
