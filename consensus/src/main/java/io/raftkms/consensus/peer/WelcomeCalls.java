@@ -13,7 +13,6 @@ import io.raftkms.consensus.reach.MemberPort;
 import io.raftkms.consensus.tls.InvitedTls;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicReference;
 import javax.net.ssl.SSLException;
@@ -27,8 +26,7 @@ public final class WelcomeCalls implements AutoCloseable {
 
     private final InvitedTls tls;
     private final Duration limit;
-    private final ScheduledExecutorService timer =
-            Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("welcome"));
+    private final ScheduledExecutorService timer = DaemonThreads.timer("welcome");
 
     /** @param limit for each call, including its handshake */
     public WelcomeCalls(InvitedTls tls, Duration limit) {

@@ -39,8 +39,6 @@ public final class PeerMethods {
     public static final MethodDescriptor<byte[], byte[]> WELCOME = method("Welcome");
     /** Asks which members were removed, and which certificates the members use. Older releases do not offer it. */
     public static final MethodDescriptor<byte[], byte[]> TRUST = method("Trust");
-    /** A method that no version offers: see {@code ConnectionProbe}. */
-    public static final MethodDescriptor<byte[], byte[]> PROBE = method("Probe");
 
     /** A relay asks for a signature. */
     public static final MethodDescriptor<byte[], byte[]> RELAY_SIGN = method("RelaySign");

@@ -35,8 +35,6 @@ import org.apache.ratis.thirdparty.io.grpc.ConnectivityState;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.Status;
-import org.apache.ratis.thirdparty.io.grpc.stub.ClientCalls;
-import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
 import org.apache.ratis.util.PeerProxyMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -89,7 +87,7 @@ public final class RaftConnections {
 
     /**
      * Whether the member has answered a call on each of Raft's channels to it, and none of them has failed since. A
-     * closed connection shows within {@link #CHECK_INTERVAL}, and a silent one at the next {@link #probe}.
+     * refused connection shows within {@link #CHECK_INTERVAL}, and a silent one at the next {@link #probe}.
      */
     public boolean canCall(MemberId other) {
         return callable.contains(GroupLayout.peerId(other));
@@ -314,15 +312,16 @@ public final class RaftConnections {
     /** How a probe ended, from best to worst. */
     enum ProbeOutcome {
         ANSWERED,
-        /** gRPC knows of the failure, and connects again. */
+        /** The call was refused, or gRPC knows that the connection has failed. */
         FAILED,
         /** There was no reply within the limit. */
         SILENT
     }
 
     /**
-     * Checks whether the other end of a gRPC channel still responds. Calls a method that no server offers; the error
-     * reply proves that the server is there. The call also prevents gRPC from closing an idle connection.
+     * Checks whether the other end of a gRPC channel accepts Raft calls. Makes a call without a request, which
+     * {@link CallerInterceptor} checks, and which gRPC then ends before Ratis sees it. The call takes no lock, and members
+     * of every version answer it. It also prevents gRPC from closing an idle connection.
      */
     static final class ConnectionProbe {
         private ConnectionProbe() {}
@@ -331,28 +330,24 @@ public final class RaftConnections {
         static CompletableFuture<ProbeOutcome> call(Channel channel, Duration limit) {
             CompletableFuture<ProbeOutcome> answered = new CompletableFuture<>();
             CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(limit.toNanos(), TimeUnit.NANOSECONDS);
-            ClientCalls.asyncUnaryCall(
-                    channel.newCall(PeerMethods.PROBE, options), new byte[0], new StreamObserver<byte[]>() {
+            var call = channel.newCall(RaftServerProtocolServiceGrpc.getReadIndexMethod(), options);
+            call.start(
+                    new ClientCall.Listener<>() {
                         @Override
-                        public void onNext(byte[] reply) {
-                            answered.complete(ProbeOutcome.ANSWERED);
-                        }
-
-                        @Override
-                        public void onError(Throwable failure) {
+                        public void onClose(Status status, Metadata trailers) {
                             answered.complete(
-                                    switch (Status.fromThrowable(failure).getCode()) {
-                                        case UNIMPLEMENTED -> ProbeOutcome.ANSWERED;
+                                    switch (status.getCode()) {
+                                        // The server misses the request. A failure at this end has a cause.
+                                        case INTERNAL ->
+                                            status.getCause() == null ? ProbeOutcome.ANSWERED : ProbeOutcome.FAILED;
                                         case DEADLINE_EXCEEDED -> ProbeOutcome.SILENT;
                                         default -> ProbeOutcome.FAILED;
                                     });
                         }
-
-                        @Override
-                        public void onCompleted() {
-                            answered.complete(ProbeOutcome.ANSWERED);
-                        }
-                    });
+                    },
+                    new Metadata());
+            call.request(1);
+            call.halfClose();
             return answered;
         }
     }

@@ -22,12 +22,12 @@ class ConnectionProbeTest {
     private static final Duration LONG = Duration.ofSeconds(50);
 
     @Test
-    void aRefusedCallCountsAsAnAnswer() throws IOException {
+    void aRefusedCallIsAFailureButNoSilence() throws IOException {
         Server port = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
                 .build()
                 .start();
 
-        assertThat(answers(port.getPort(), LONG)).isEqualTo(ProbeOutcome.ANSWERED);
+        assertThat(answers(port.getPort(), LONG)).isEqualTo(ProbeOutcome.FAILED);
 
         port.shutdownNow();
     }

@@ -121,7 +121,7 @@ class MemberNamesTest {
         try {
             ClientCalls.blockingUnaryCall(
                     channel,
-                    PeerMethods.PROBE,
+                    PeerMethods.STATUS,
                     CallOptions.DEFAULT.withDeadlineAfter(20, TimeUnit.SECONDS),
                     new byte[0]);
             return Status.Code.OK;

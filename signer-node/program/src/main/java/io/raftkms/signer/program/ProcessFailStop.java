@@ -70,7 +70,7 @@ public final class ProcessFailStop implements FailStop {
             halt(MessageCode.THREAD_DIED, "thread " + thread.getName() + " failed with " + failure, failure);
         } finally {
             // Reached only if the text could not be built.
-            Runtime.getRuntime().halt(ExitCode.OUT_OF_MEMORY.code());
+            Runtime.getRuntime().halt(settle(ExitCode.OUT_OF_MEMORY));
         }
     }
 
@@ -79,7 +79,7 @@ public final class ProcessFailStop implements FailStop {
         MessageCode code = fault;
         try {
             code = codeOf(fault, cause);
-            exitCode = code.exitCode().code();
+            settle(code.exitCode());
             LockSupport.unpark(deadline);
             // The caller's text may advise a repair that a shortage does not need.
             String text = code == fault || isDefect(fault) ? detail : DiskFault.rootReason(cause);
@@ -87,8 +87,16 @@ public final class ProcessFailStop implements FailStop {
             FailureText.print(new CommandException(code, text), err, false);
             LogSetup.flush();
         } finally {
-            Runtime.getRuntime().halt(code.exitCode().code());
+            Runtime.getRuntime().halt(settle(code.exitCode()));
         }
+    }
+
+    /** Several threads can fail together. An exit code that forbids a restart is never replaced. */
+    private synchronized int settle(ExitCode wanted) {
+        if (exitCode < ExitCode.STATE.code() || exitCode >= ExitCode.FAIL_STOP.code()) {
+            exitCode = wanted.code();
+        }
+        return exitCode;
     }
 
     private static MessageCode codeOf(MessageCode fault, Throwable cause) {

@@ -48,7 +48,16 @@ class UncaughtErrorTest {
 
     /** Each case runs with the quietest log level. Exit code 0 means that the process went on. */
     @ParameterizedTest
-    @CsvSource({"timer, 30", "event loop, 30", "panic, 30", "warning, 31", "disk, 31", "stuck log, 23", "harmless, 0"})
+    @CsvSource({
+        "timer, 30",
+        "event loop, 30",
+        "panic, 30",
+        "warning, 31",
+        "disk, 31",
+        "stuck log, 23",
+        "second failure, 23",
+        "harmless, 0"
+    })
     void swallowedFailureEndsTheProcessUnlessItIsHarmless(String failure, int exitCode) throws Exception {
         Process process = java(
                 "-XX:TieredStopAtLevel=1",
@@ -114,6 +123,10 @@ class UncaughtErrorTest {
             PrintWriter err = new PrintWriter(System.err, true, StandardCharsets.UTF_8) {
                 @Override
                 public void flush() {
+                    if (arguments[0].equals("second failure")) {
+                        arguments[0] = "";
+                        DaemonThreads.report(Thread.currentThread(), new OutOfMemoryError());
+                    }
                     while (arguments[0].equals("stuck log")) {
                         LockSupport.park();
                     }
@@ -148,6 +161,7 @@ class UncaughtErrorTest {
                             .build()
                             .getState(true);
                 case "warning" -> GrpcUtil.warn(ratis, () -> "failed", new IOException(new OutOfMemoryError()));
+                case "second failure" -> failStop.halt(MessageCode.DISK_WRITE_FAILED, "run.json", null);
                 case "disk" -> failStop.halt(MessageCode.DISK_WRITE_FAILED, "run.json", new OutOfMemoryError());
                 case "stuck log" -> failStop.halt(MessageCode.DISK_WRITE_FAILED, "run.json", new IOException());
                 default -> {

@@ -102,7 +102,7 @@ public final class Connections {
     Set<List<String>> raftGroups(List<String> names) {
         Set<List<String>> groups = new LinkedHashSet<>(List.of(names));
         for (Member caller : members) {
-            for (String target : reach(caller).map(ReachFacts::unreached).orElse(List.of())) {
+            for (String target : unreachedBy(caller)) {
                 List<String> ends = List.of(caller.name(), target);
                 for (List<String> group : List.copyOf(groups)) {
                     if (group.containsAll(ends)) {
@@ -114,6 +114,19 @@ public final class Connections {
             }
         }
         return groups;
+    }
+
+    /** Only a probe of the port shows that another member answers there, or that an older release cannot connect. */
+    private List<String> unreachedBy(Member caller) {
+        List<String> reported = reach(caller).map(ReachFacts::unreached).orElse(List.of());
+        return members.stream()
+                .filter(target -> reported.contains(target.name())
+                        || seen(target).stream()
+                                .anyMatch(one -> one.from().equals(caller.name())
+                                        && one.to().raft()
+                                        && !one.connected()))
+                .map(Member::name)
+                .toList();
     }
 
     /** The faults of the connections to one member. */

@@ -74,6 +74,17 @@ class ConnectionsTest {
     }
 
     @Test
+    void raftAddressThatLeadsToAnotherMemberLeavesNoMemberToSpare() {
+        ProbedPort wrong = new ProbedPort("10.0.0.13", 26670, true, "other_member", "a");
+        cluster.reach(
+                "b",
+                new ReachFacts(
+                        LONG, LONG, Map.of(), List.of(new Trouble("c", 9000, 100, true, List.of(wrong))), List.of()));
+
+        assertThat(cluster.report().tolerance().mayFail()).isZero();
+    }
+
+    @Test
     void memberThatOnlyCallsRuns() {
         cluster.lose("c").hang().reach("a", failing(900, peer(ConnectionStage.REFUSED), raft(ConnectionStage.REFUSED)));
 
