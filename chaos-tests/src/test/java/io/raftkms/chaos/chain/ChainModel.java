@@ -51,7 +51,7 @@ public final class ChainModel {
     private Duration age;
     private Instant lastDecided;
     private String publicKey;
-    private String nodeKey;
+
     /** Our key in the set of the open height. */
     private Optional<String> activeKey;
 
@@ -70,7 +70,7 @@ public final class ChainModel {
         this.random = random;
         age = settings.age();
         publicKey = publicKeyHex.toLowerCase(Locale.ROOT);
-        nodeKey = publicKey;
+
         blocks = new BlockStore(settings.blockTime());
         open(settings.initialHeight());
         for (int node = 0; node < settings.nodes(); node++) {
@@ -166,7 +166,7 @@ public final class ChainModel {
         Request request = asking.finish();
         boolean valid = false;
         if (request instanceof Request.PublicKey && answer instanceof Answer.PublicKey key) {
-            nodeKey = key.hex();
+
             asking.learnKey(key.hex());
         } else if (request instanceof Request.Sign sign && answer instanceof Answer.Signed signed) {
             valid = receive(asking, sign, signed);
@@ -416,6 +416,16 @@ public final class ChainModel {
         return blocks.newest();
     }
 
+    /** The height that the chain is deciding. Before the first block, that is its {@code initial_height}. */
+    public long openHeight() {
+        return round().height;
+    }
+
+    /** The last block as an operator knows it. Before the first block, that is the height of the export. */
+    public long closedHeight() {
+        return openHeight() - 1;
+    }
+
     /** The newest commit since the last reset that has our precommit, for the block or for nil; 0 if there is none. */
     public long lastVotedHeight() {
         return blocks.lastVoted();
@@ -465,16 +475,15 @@ public final class ChainModel {
         return new View(blocks, rounds, activeKey, halted ? Optional.of(round().step) : Optional.empty());
     }
 
+    int numberOf(NodeModel node) {
+        return nodes.indexOf(node);
+    }
+
     NodeModel node(int node) {
         return nodes.get(node);
     }
 
     LiveChain.Settings settings() {
         return settings;
-    }
-
-    /** The key that a node last got from its signer. */
-    String nodeKey() {
-        return nodeKey;
     }
 }

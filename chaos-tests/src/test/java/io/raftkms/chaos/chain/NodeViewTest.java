@@ -39,7 +39,7 @@ class NodeViewTest {
     }
 
     private String address() throws IOException {
-        return chain.rpc("/status").at("/validator_info/address").asText();
+        return chain.rpc(0, "/status").at("/validator_info/address").asText();
     }
 
     @Test

@@ -118,11 +118,15 @@ public final class RpcAnswers {
 
     private ObjectNode status() {
         ObjectNode result = object();
-        result.putObject("node_info").put("network", chain.settings().id()).put("version", "0.38.26");
+        String id = BlockStore.hash("node " + node.map(chain::numberOf).orElse(-1));
+        result.putObject("node_info")
+                .put("id", id.substring(0, 2 * ADDRESS_BYTES))
+                .put("network", chain.settings().id())
+                .put("version", "0.38.26");
         ObjectNode sync = result.putObject("sync_info").put("catching_up", isSyncing());
         putBlock(sync, "latest", newest());
         putBlock(sync, "earliest", view().blocks().earliest());
-        String key = node.map(NodeModel::key).orElseGet(chain::nodeKey);
+        String key = node.map(NodeModel::key).orElse(id);
         boolean active = view().activeKey().filter(key::equals).isPresent();
         putValidator(result.putObject("validator_info"), new Validator(0, key, active ? ourPower() : 0));
         return result;

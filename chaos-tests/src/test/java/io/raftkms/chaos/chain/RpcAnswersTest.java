@@ -61,7 +61,7 @@ class RpcAnswersTest {
         chain.model.halt();
         chain.runSeconds(5);
         JsonNode state = chain.rpc("/consensus_state").path("round_state");
-        String address = chain.rpc("/status").at("/validator_info/address").asText();
+        String address = chain.rpc(0, "/status").at("/validator_info/address").asText();
 
         assertThat(state.path("height/round/step").asText()).isEqualTo("11/0/4");
         assertThat(state.at("/height_vote_set/0/prevotes/0").asText())

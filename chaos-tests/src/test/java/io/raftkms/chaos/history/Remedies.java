@@ -1,6 +1,7 @@
 package io.raftkms.chaos.history;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.raftkms.chaos.chain.LiveChain;
 import io.raftkms.chaos.cluster.Cluster;
 import io.raftkms.chaos.cluster.Member;
 import io.raftkms.chaos.judge.Canonical.Position;
@@ -60,6 +61,9 @@ final class Remedies {
                 + (printed.matches("cluster shares (repair|reshare) .*") ? operator.comparedHosts() : "");
         for (Member member : hosts(operator.site(), remedy)) {
             Reply reply = operator.shell().run(member, line);
+            if (validator.isPresent() && line.contains("--chain-waits") && lacksNode(reply)) {
+                reply = withEveryNode(operator, validator.get(), member, line);
+            }
             for (String lacking : reply.all("(?<=cluster shares repair )m\\d+")) {
                 ShareWork.repair(operator, operator.site().cluster().member(lacking));
             }
@@ -68,6 +72,27 @@ final class Remedies {
             }
         }
         return true;
+    }
+
+    private static boolean lacksNode(Reply reply) {
+        return !reply.ok() && reply.text().contains("RPC did not reach");
+    }
+
+    /** Names the RPC of each node, as the refusal advises. An old bundle can also have links that lead to no node any more. */
+    private static Reply withEveryNode(Operator operator, Validator validator, Member member, String line)
+            throws Exception {
+        LiveChain chain = validator.chain;
+        String named = line
+                + chain.nodes().stream()
+                        .map(node -> " --rpc http://127.0.0.1:" + chain.rpcPort(node))
+                        .collect(Collectors.joining());
+        Reply reply = operator.shell().run(member, named);
+        if (!lacksNode(reply)
+                || !line.startsWith("state recover")
+                || chain.nodes().stream().anyMatch(chain::holdsVote)) {
+            return reply;
+        }
+        return operator.shell().run(member, named + " --height " + validator.id() + "=" + chain.height());
     }
 
     private static List<Member> hosts(Site site, JsonNode remedy) {

@@ -36,9 +36,13 @@ final class WaysIn {
      */
     static Result takeOver(Operator operator, Validator validator) throws Exception {
         String command = "chain take-over " + validator.id() + " --yes --no-wait";
-        if (!operator.shell()
-                .run(operator.site().leader(), command + " --dry-run")
-                .ok()) {
+        Reply dryRun = operator.shell().run(operator.site().leader(), command + " --dry-run");
+        // To an independent node, a wrong key looks like that of a jailed validator, so the command can only warn.
+        boolean warned = !validator.given.equals(validator.key)
+                && !validator.chain.jailed()
+                && !operator.site().has(Trait.OWN_RPC)
+                && dryRun.text().contains(validator.given.address() + " is not an active validator");
+        if (!dryRun.ok() || warned) {
             return validator.isNeeded() ? takeOverWithState(operator, validator) : Result.REFUSED;
         }
         if (!validator.given.equals(validator.key) && !validator.chain.jailed()) {

@@ -39,7 +39,7 @@ record Healing(World world, Operator operator) {
             } else if (inCluster) {
                 world.nodes.stopped().forEach(node -> world.nodes.start(node, false));
             }
-            long before = world.chain.height();
+            long before = world.chain.closedHeight();
             world.run(8 + 2 * round);
             if (world.nodes.answered()
                     && world.chain.lastVotedHeight() > before
@@ -86,12 +86,12 @@ record Healing(World world, Operator operator) {
                 || key.seal().filter(seal -> file.compareTo(seal.at()) <= 0).isPresent();
         boolean recoverable = key.seal().isEmpty()
                 && world.leader.lost.filter(old -> !old.lackedStateFile()).isPresent();
-        boolean reset = key.mark().height() > world.chain.height() + 1;
+        boolean reset = key.mark().height() > world.chain.openHeight();
         return (key.sealed() || key.lacksStateFile()) && unusable && !recoverable && !reset;
     }
 
     private boolean isFromBeforeReset(HeightRoundStep file) {
-        return file.height() > world.chain.height() + 1;
+        return file.height() > world.chain.openHeight();
     }
 
     private List<Remedy> status(boolean stalled) {
@@ -105,7 +105,7 @@ record Healing(World world, Operator operator) {
 
     /** A lowering is optional, because only the operator can know that the chain was reset. */
     private List<Remedy> required(Advice advice) {
-        if (world.leader.mark().nextHeight() > world.chain.height() + 1
+        if (world.leader.mark().nextHeight() > world.chain.openHeight()
                 && advice.remedies().stream()
                         .anyMatch(remedy -> remedy.command().contains("lower"))) {
             return advice.remedies();
@@ -199,7 +199,10 @@ record Healing(World world, Operator operator) {
             world.rpc.useIndependentNode();
         }
         return switch (name) {
-            case "chain take-over" -> takeOver(arguments.contains("--state"), waits);
+            case "chain take-over" ->
+                arguments.contains("--ignore-rpc")
+                        ? operator.giveFile(world.file(), true, true, Statement.IGNORE_RPC)
+                        : takeOver(arguments.contains("--state"), waits);
             case "state import" -> operator.giveFile(world.file(), false, waits);
             case "state raise" ->
                 waits ? raiseOrImport(height.map(Long::valueOf), arguments.contains("--ignore-rpc")) : operator.raise();

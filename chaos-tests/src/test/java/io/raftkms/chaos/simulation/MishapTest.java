@@ -10,6 +10,7 @@ import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.marks.plan.Plan;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
@@ -112,6 +113,45 @@ class MishapTest {
         assertThat(Submissions.failure(recoverWaitingChain()).map(Failure::code))
                 .contains(MessageCode.WATCH_NOT_DONE);
         assertThat(world.leader.is(KeyState::pausedForRecovery)).isTrue();
+        restartAndHeal();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, 1, false", "1, 0, false", "2, 2, true"})
+    void recoveryNeedsTheRpcOfEveryNodeOnADirectLink(int nodes, int addressed, boolean recovers) throws IOException {
+        Position prevote = signThroughCluster(Layout.direct(nodes, addressed));
+        holdPrevote(nodes - 1, prevote);
+
+        Plan end = recoverWaitingChain();
+        restartAndHeal();
+
+        assertThat(end).isInstanceOf(recovers ? Plan.Done.class : Plan.Wait.class);
+    }
+
+    @Test
+    void voteBeforeTheFirstBlockRefusesTheStateFileOfTheExport() throws IOException {
+        startOldSigner(Layout.ONLY_INDEPENDENT_RPC.beforeFirstBlock(), true);
+        String exported = "{\"height\":\"" + world.chain.closedHeight() + "\",\"round\":0,\"step\":3}";
+
+        Plan end = operator.giveFile(exported.getBytes(StandardCharsets.UTF_8), true, true);
+        world.startNodes(World.Signer.CLUSTER, true);
+        world.run(8);
+
+        assertThat(Submissions.failure(end).map(Failure::code)).contains(MessageCode.MARK_BELOW_SIGNATURE);
+        restartAndHeal();
+    }
+
+    @Test
+    void recoveryBeforeTheFirstBlockSignsAboveTheLastVote() throws IOException {
+        startOldSigner(Layout.TWO_NODES.beforeFirstBlock(), true);
+        assertThat(operator.giveFile(world.file(), true, true)).isInstanceOf(Plan.Done.class);
+        bundle = world.leader.ledger;
+        world.startNodes(World.Signer.CLUSTER, false);
+        world.run(8);
+
+        assertThat(recoverWaitingChain()).isInstanceOf(Plan.Done.class);
+
+        assertThat(world.leader.mark()).isEqualTo(world.highestSigned());
         restartAndHeal();
     }
 

@@ -29,7 +29,10 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The RPC of the validator's nodes and of an independent node. The program's own readers choose among the nodes, and parse
@@ -38,8 +41,9 @@ import java.util.stream.IntStream;
 final class ModelRpc {
     private static final int LAG_TICKS = 24;
     private static final String VOTES = "/consensus_state";
+    private static final Pattern OWN_NODE = Pattern.compile("/node-([0-9])(/.*)");
 
-    /** A fault of the independent node if the chain has one, and otherwise of the RPC behind every relay. */
+    /** A fault of the chain's RPC addresses if it has any, and otherwise of the RPC behind every relay. */
     enum Mode {
         CURRENT,
         /** The chain has no RPC at all. */
@@ -57,26 +61,32 @@ final class ModelRpc {
     private final Clock clock;
     private final List<RelayPort> relays;
     private final URI address;
+    private final Layout layout;
     private final Deque<Moment> delayed = new ArrayDeque<>();
     private boolean independent;
     private Mode mode = Mode.CURRENT;
 
     ModelRpc(ChainModel chain, Layout layout, IndependentNode server, InstantSource time) {
         this.chain = chain;
+        this.layout = layout;
         this.clock = time.withZone(ZoneOffset.UTC);
         this.relays = IntStream.range(0, layout.relayedRpc() ? layout.nodes() : 0)
                 .mapToObj(node -> new RelayPort("val-" + node, 1))
                 .toList();
         this.independent = layout.independentRpc();
-        this.address = server.serve(this::answerIndependently);
+        this.address = server.serve(this::answer);
     }
 
     Mode mode() {
         return mode;
     }
 
+    boolean isIndependent() {
+        return independent;
+    }
+
     void set(Mode next) {
-        mode = next == Mode.LAGGING && !independent ? Mode.CURRENT : next;
+        mode = next == Mode.LAGGING && (!independent || layout.addressed() > 0) ? Mode.CURRENT : next;
         delayed.clear();
         tick();
     }
@@ -101,7 +111,7 @@ final class ModelRpc {
     boolean answers() {
         return mode != Mode.ABSENT
                 && mode != Mode.UNREADABLE
-                && (independent || relayed().anyMatch(chain::isUp));
+                && (independent || withRpc().anyMatch(chain::isUp));
     }
 
     /** The newest block of these nodes. */
@@ -109,44 +119,47 @@ final class ModelRpc {
         if (independent) {
             return delayed.isEmpty() ? chain.height() : delayed.element().height();
         }
-        return relayed().filter(chain::isUp).mapToLong(chain::height).max().orElse(0);
+        return withRpc().filter(chain::isUp).mapToLong(chain::height).max().orElse(0);
     }
 
     /** Whether one of them follows the chain, and shows its votes. */
     boolean isCurrent() {
         return mode == Mode.CURRENT
-                && (independent || relayed().anyMatch(node -> chain.isUp(node) && chain.hasPeers(node)));
+                && (independent || withRpc().anyMatch(node -> chain.isUp(node) && chain.hasPeers(node)));
     }
 
     /** Whether a node that the cluster knows has this vote, even if that node cannot be read now. */
     boolean hasWitness(Position at) {
-        return shows(at) || (isVote(at) && mode != Mode.ABSENT && relayed().anyMatch(node -> chain.nodeHas(node, at)));
+        return shows(at)
+                || (isVote(at)
+                        && mode != Mode.ABSENT
+                        && IntStream.range(0, layout.nodes()).anyMatch(node -> chain.nodeHas(node, at)));
     }
 
     /** Whether a node that the cluster can read now shows this vote. */
     boolean shows(Position at) {
-        boolean viaRelays = mode != Mode.ABSENT && (independent || mode == Mode.CURRENT);
+        boolean readsOwnNodes = mode != Mode.ABSENT && ((independent && layout.relayedRpc()) || mode == Mode.CURRENT);
         return isVote(at)
                 && ((independent && mode == Mode.CURRENT && chain.networkHas(at))
-                        || (viaRelays
-                                && relayed().anyMatch(node -> chain.isInConsensus(node) && chain.nodeHas(node, at))));
+                        || (readsOwnNodes
+                                && withRpc().anyMatch(node -> chain.isInConsensus(node) && chain.nodeHas(node, at))));
     }
 
-    /** No call shows a proposal, and before the first block nothing proves that a vote belongs to this chain. */
-    private boolean isVote(Position at) {
-        return at.step() != Position.PROPOSAL && chain.height() > 0;
+    /** No call shows a proposal. */
+    private static boolean isVote(Position at) {
+        return at.step() != Position.PROPOSAL;
     }
 
     /** Whether a known node is stopped, or still waits for its signer. */
     boolean hasStoppedNode() {
-        return mode != Mode.ABSENT && !relayed().allMatch(chain::isUp);
+        return mode != Mode.ABSENT && !withRpc().allMatch(chain::isUp);
     }
 
     /** Whether two known nodes would give different votes or heights. */
     boolean nodesDisagree() {
         return mode != Mode.ABSENT
-                && relayed().filter(chain::isUp).count() + (independent ? 1 : 0) > 1
-                && relayed()
+                && withRpc().filter(chain::isUp).count() + (independent ? 1 : 0) > 1
+                && withRpc()
                         .filter(chain::isUp)
                         .anyMatch(node -> chain.height(node) < chain.height()
                                 || chain.highestSigned()
@@ -154,8 +167,8 @@ final class ModelRpc {
                                         .isPresent());
     }
 
-    private IntStream relayed() {
-        return IntStream.range(0, relays.size());
+    private IntStream withRpc() {
+        return IntStream.range(0, relays.size() + layout.addressed());
     }
 
     ChainRpc reader() {
@@ -174,13 +187,14 @@ final class ModelRpc {
         return (ChainProbe) Proxy.newProxyInstance(
                 ChainProbe.class.getClassLoader(),
                 new Class<?>[] {ChainProbe.class},
-                (proxy, method, arguments) ->
-                        method.getName().equals("halt") ? halt(real, quiet) : method.invoke(real, arguments));
+                (proxy, method, arguments) -> method.getName().equals("halt") && height() > 0
+                        ? halt(real, quiet)
+                        : method.invoke(real, arguments));
     }
 
     /** A node without peers looks like a halted chain. */
     boolean seesNoBlock(boolean stalled) {
-        boolean cutOff = !independent && relayed().filter(chain::isUp).noneMatch(chain::hasPeers);
+        boolean cutOff = !independent && withRpc().filter(chain::isUp).noneMatch(chain::hasPeers);
         return height() > 0 && (cutOff || (stalled && height() == chain.height()));
     }
 
@@ -206,7 +220,7 @@ final class ModelRpc {
         boolean known = mode != Mode.ABSENT;
         return new RpcSources(
                 Fixtures.CHAIN,
-                known && independent ? List.of(address) : List.of(),
+                known ? addresses() : List.of(),
                 ExtraAuthorities.NONE,
                 known ? relays : List.of(),
                 true);
@@ -227,6 +241,24 @@ final class ModelRpc {
                         new RpcReply(response.status(), response.body().getBytes(StandardCharsets.UTF_8))))
                 .orElseGet(() -> CompletableFuture.failedFuture(
                         new IOException("the node of " + chainId + " is silent for " + limit)));
+    }
+
+    private List<URI> addresses() {
+        return Stream.concat(
+                        Stream.of(address).filter(any -> independent),
+                        IntStream.range(0, layout.addressed()).mapToObj(node -> address.resolve("/node-" + node)))
+                .toList();
+    }
+
+    private RpcAnswers.Response answer(URI uri) {
+        Matcher own = OWN_NODE.matcher(uri.toString());
+        if (!own.matches()) {
+            return answerIndependently(uri);
+        }
+        URI call = URI.create(own.group(2));
+        return RpcAnswers.ofNode(chain, Integer.parseInt(own.group(1)), call)
+                .filter(any -> !fails(call))
+                .orElse(IndependentNode.UNAVAILABLE);
     }
 
     private RpcAnswers.Response answerIndependently(URI uri) {

@@ -8,6 +8,7 @@ import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.consensus.rule.KnownVersions;
 import io.raftkms.consensus.rule.Pause;
+import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.admin.api.SignerFile;
 import io.raftkms.signer.admin.api.Stage;
@@ -18,7 +19,9 @@ import io.raftkms.signer.marks.plan.ChainProbe;
 import io.raftkms.signer.marks.plan.Claim;
 import io.raftkms.signer.marks.plan.Facts;
 import io.raftkms.signer.marks.plan.Intent;
+import io.raftkms.signer.marks.plan.LinkedNodes;
 import io.raftkms.signer.marks.plan.Plan;
+import io.raftkms.signer.marks.plan.Planned;
 import io.raftkms.signer.marks.plan.Planner;
 import io.raftkms.signer.marks.plan.RecoveryRule;
 import java.util.Collections;
@@ -69,27 +72,33 @@ final class Operator {
         world.stopFileSigner();
         return run(
                 "take-over --new-chain",
-                Intent.takeOver(key, new Claim.FirstMark(new Enrolment.NewChain(1))),
+                Intent.takeOver(
+                        key,
+                        new Claim.FirstMark(
+                                new Enrolment.NewChain(world.chain.height() == 0 ? world.chain.openHeight() : 1))),
                 world.watchForStall());
     }
 
-    /** The old signer still runs, so the plan must end before the question that stops it. */
+    /** The old signer still runs, so the plan must object before the question that stops it. */
     void takeOverWrongKey() {
         KeyId wrong = world.fixtures.wrongKey;
-        Plan plan = Planner.plan(
-                        Intent.takeOver(wrong, new Claim.ChainHeight(Optional.empty())),
-                        facts(world.rpc.probe(wrong, false)))
-                .plan();
-        Violation.require(plan instanceof Plan.Refuse, "a wrong key is refused while the old signer runs");
+        Planned planned = Planner.plan(
+                Intent.takeOver(wrong, new Claim.ChainHeight(Optional.empty())), facts(world.rpc.probe(wrong, false)));
+        // To an independent node, a wrong key looks like that of a jailed validator.
+        String address = ConsensusAddress.of(wrong.publicKey()).hex();
+        boolean warned = world.rpc.isIndependent()
+                && planned.notes().stream().anyMatch(note -> note.sentence().contains(address));
+        Violation.require(
+                warned || planned.plan() instanceof Plan.Refuse, "a wrong key is reported while the old signer runs");
     }
 
     /** {@code chain take-over --state}, or {@code state import --raise}. */
-    Plan giveFile(byte[] file, boolean takeOver, boolean chainWaits) {
+    Plan giveFile(byte[] file, boolean takeOver, boolean chainWaits, Statement... further) {
         world.stopFileSigner();
         boolean stalled = world.watchForStall();
         HeightRoundStep at = World.positionOf(file);
         world.note("the file is at " + at + (chainWaits ? ", with --chain-waits" : ""));
-        Set<Statement> stated = EnumSet.of(Statement.OLD_SIGNER_STOPPED);
+        Set<Statement> stated = EnumSet.of(Statement.OLD_SIGNER_STOPPED, further);
         if (chainWaits) {
             if (!stalled || !mayStateChainWaits(at, true)) {
                 return new Plan.Ask(Statement.CHAIN_WAITS);
@@ -180,14 +189,15 @@ final class Operator {
         if (chainWaits && !(stalled && mayStateChainWaits(old.lowerBound(), givesHeight))) {
             return new Plan.Ask(Statement.CHAIN_WAITS);
         }
-        OptionalLong newest = OptionalLong.of(world.chain.height());
+        OptionalLong newest = OptionalLong.of(world.chain.closedHeight());
         Function<OptionalLong, Plan> rule = confirmed -> RecoveryRule.plan(
                 new RecoveryRule.Facts(
                         old,
                         world.leader.state(),
                         true,
                         Optional.empty(),
-                        new RecoveryRule.Claims(chainWaits, givesHeight ? newest : OptionalLong.empty(), confirmed)),
+                        new RecoveryRule.Claims(chainWaits, givesHeight ? newest : OptionalLong.empty(), confirmed),
+                        this::linkedNodes),
                 probe);
         String name = "state recover" + (chainWaits ? " --chain-waits" : "") + (givesHeight ? " --height" : "");
         if (interruptedAt > 0) {
@@ -199,7 +209,8 @@ final class Operator {
         return submissions.run(name, true, repeated -> {
             Plan plan = rule.apply(OptionalLong.empty());
             // An explorer cannot show that the RPC node of a running chain is a few blocks behind.
-            return plan instanceof Plan.Ask ask && (!stalled || ask.height() == newest.getAsLong())
+            return plan instanceof Plan.Ask ask
+                            && (!stalled || ask.height() == newest.getAsLong() || ask.height() == world.chain.height())
                     ? rule.apply(OptionalLong.of(ask.height()))
                     : plan;
         });
@@ -213,7 +224,6 @@ final class Operator {
 
     private boolean rpcShowsEveryVote() {
         return world.rpc.isCurrent()
-                && world.chain.height() > 0
                 && world.openSignatures()
                         .filter(at -> at.step() != Position.PROPOSAL)
                         .allMatch(world.rpc::shows);
@@ -224,7 +234,7 @@ final class Operator {
     }
 
     private HeightRoundStep endOfNewest() {
-        return HeightRoundStep.endOf(world.chain.height());
+        return HeightRoundStep.endOf(world.chain.closedHeight());
     }
 
     private Plan submit(String name, Command command) {
@@ -306,8 +316,8 @@ final class Operator {
                 yield Optional.of("yes");
             }
             case ALREADY_STOPPED -> Optional.of(world.signer == World.Signer.FILE ? "no" : Statement.STOPPED);
-            case CHAIN_HEIGHT -> Optional.of(String.valueOf(world.chain.height()));
-            case HALTED_HEIGHT -> Optional.of(String.valueOf(world.chain.height() + 1));
+            case CHAIN_HEIGHT -> Optional.of(String.valueOf(world.chain.closedHeight()));
+            case HALTED_HEIGHT -> Optional.of(String.valueOf(world.chain.openHeight()));
             default -> Optional.empty();
         };
     }
@@ -337,9 +347,19 @@ final class Operator {
         }
     }
 
+    private LinkedNodes linkedNodes() {
+        return new LinkedNodes(List.of(), world.layout.nodes());
+    }
+
     private Facts facts(ChainProbe probe) {
         Holders holders = new Holders(Optional.empty(), Optional.empty(), List.of(), world.nodes.refusedHeights());
         return new Facts(
-                world.leader.ledger, () -> world.leader.firstMarks, () -> holders, probe, Optional.empty(), world.now);
+                world.leader.ledger,
+                () -> world.leader.firstMarks,
+                () -> holders,
+                this::linkedNodes,
+                probe,
+                Optional.empty(),
+                world.now);
     }
 }

@@ -47,10 +47,13 @@ final class Simulation {
             Random random = scrambled(Long.reverse(seed) + 1);
             Layout layout = Layout.pick(random);
             List<Move> moves = new ArrayList<>();
-            // These two need an old signer that runs, which is rare later in a history.
+            // These need an old signer that runs, or a halt with an unconfirmed mark. Both are rare later in a history.
             switch (random.nextInt(8)) {
                 case 0 -> moves.add(new Move(Action.TAKE_OVER_BESIDE_OLD_SIGNER, random.nextLong(), 0));
                 case 1, 2 -> moves.add(new Move(Action.INTERRUPT_TAKE_OVER, random.nextLong(), 0));
+                case 3 ->
+                    Stream.of(Action.HALT, Action.IMPORT, Action.START_NODE, Action.RAISE_FOR_WAITING_CHAIN)
+                            .forEach(action -> moves.add(new Move(action, random.nextLong(), 0)));
                 default -> {}
             }
             for (Move move : plain(seed).moves()) {
@@ -166,7 +169,7 @@ final class Simulation {
             case TAKE_OVER_WRONG_KEY, TAKE_OVER_BESIDE_OLD_SIGNER -> seenVoting;
             case RAISE, RAISE_FOR_WAITING_CHAIN, PAUSE, GROW, RESTORE -> inCluster;
             case RESUME -> leader.is(KeyState::paused);
-            case LOWER -> inCluster && leader.mark().height() > world.chain.height() + 1;
+            case LOWER -> inCluster && leader.mark().height() > world.chain.openHeight();
             case REMOVE, REMOVE_WITH_FILE, LOSE_CLUSTER -> leader.state().isPresent();
             case REMOVE_UNCONFIRMED -> inCluster && world.isAboveAllSignatures(leader.mark());
             case RECOVER, RECOVER_WITH_HEIGHT, RECOVER_WAITING_CHAIN -> leader.lost.isPresent();

@@ -75,7 +75,7 @@ record Status(World world) {
                         "raftkms.toml",
                         new Situation.Holder(HolderKind.THIS_MEMBER, "a"),
                         rpc ? RpcSituation.CONFIRMS : RpcSituation.NONE,
-                        halted ? OptionalLong.of(world.chain.height() + 1) : OptionalLong.empty())
+                        halted ? OptionalLong.of(world.chain.openHeight()) : OptionalLong.empty())
                 .about(world.nodes
                         .refusal()
                         .filter(last -> !key.paused())
@@ -88,7 +88,8 @@ record Status(World world) {
         return new NextStep(
                 KeyReport.of(key),
                 situation,
-                Optional.of(world.chain.height()).filter(height -> rpc && (halted || height > 0)),
+                Optional.of(halted ? world.chain.closedHeight() : world.chain.height())
+                        .filter(height -> rpc && (halted || height > 0)),
                 world.leader.home().recovered()
                         && key.lacksStateFile()
                         && key.seal().isEmpty(),

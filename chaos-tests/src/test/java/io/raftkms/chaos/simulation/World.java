@@ -102,7 +102,7 @@ final class World {
         this.needsValidator = needsValidator;
         int power = needsValidator ? 40 : 10;
         int version = 4 + random.nextInt(2);
-        long first = random.nextInt(6) == 0 ? 1 : OLD_CHAIN_HEIGHT;
+        long first = random.nextInt(6) == 0 && !layout.fromExport() ? 1 : OLD_CHAIN_HEIGHT;
         LiveChain.Settings settings = new LiveChain.Settings(
                 Fixtures.CHAIN, Duration.ofSeconds(1), power, first, layout.nodes(), Duration.ZERO, random.nextLong());
         chain = new ChainModel(settings, fixtures.key.publicKey().hex(), book, () -> now, new Random(settings.seed()));
@@ -116,7 +116,11 @@ final class World {
         if (random.nextBoolean()) {
             rpc.set(ModelRpc.Mode.values()[random.nextInt(ModelRpc.Mode.values().length)]);
         }
-        if (first > 1) {
+        if (layout.fromExport()) {
+            setHalted(true);
+            startNodes(Signer.FILE, false);
+            run(WATCH_TICKS);
+        } else if (first > 1) {
             startNodes(Signer.FILE, false);
             while (chain.height() < first + 2) {
                 run(1);
@@ -173,7 +177,7 @@ final class World {
     }
 
     boolean waitsForLostVote() {
-        return chain.waitsForUs() && lost.stream().anyMatch(at -> at.height() == chain.height() + 1);
+        return chain.waitsForUs() && lost.stream().anyMatch(at -> at.height() == chain.openHeight());
     }
 
     void stopFileSigner() {
@@ -340,7 +344,7 @@ final class World {
 
     /** The key's signatures at the open height, the last one first. */
     Stream<Position> openSignatures() {
-        return signed.tailSet(new Position(chain.height() + 1, 0, 0), true).descendingSet().stream();
+        return signed.tailSet(new Position(chain.openHeight(), 0, 0), true).descendingSet().stream();
     }
 
     /** Whether all surviving nodes use the cluster, and follow the chain. */

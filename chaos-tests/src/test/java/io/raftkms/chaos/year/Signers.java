@@ -132,9 +132,9 @@ final class Signers implements AutoCloseable {
     /**
      * Runs the command that the status advises, exactly as it is printed.
      *
-     * @param consent {@code --yes}, if the command would ask the operator
+     * @param options what the operator adds, such as {@code --yes}
      */
-    void follow(Line line, String... consent) throws IOException, InterruptedException {
+    void follow(Line line, String... options) throws IOException, InterruptedException {
         int command = line.next().lastIndexOf(PROGRAM);
         if (command < 0) {
             throw new IllegalStateException("the status advises no command: " + line);
@@ -143,7 +143,7 @@ final class Signers implements AutoCloseable {
         List<String> words = new ArrayList<>(List.of("env", "--chdir=" + directory));
         words.addAll(program.serving(
                 line.next().substring(command + PROGRAM.length()).split(" ")));
-        words.addAll(List.of(consent));
+        words.addAll(List.of(options));
         try (ChildProcess advised = ChildProcess.start("the advised command", words, directory.resolve("advice.log"))) {
             if (advised.awaitExit(Waiting.LIMIT) != 0) {
                 throw new IllegalStateException("the advice failed: " + line + "\n" + advised.logTail(10));

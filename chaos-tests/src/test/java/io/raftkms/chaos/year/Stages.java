@@ -172,7 +172,9 @@ final class Stages {
         long halted = chain.height();
         node.start();
         // Until the halt is certain, the status advises waiting for the next blocks.
-        signers.follow(signers.await(chain.id(), UNCONFIRMED, "--chain-waits"));
+        Signers.Line halt = signers.await(chain.id(), UNCONFIRMED, "--chain-waits");
+        // The chain's rpc is another validator's node, and only our own node can show that it holds no vote.
+        signers.follow(halt, "--rpc", node.rpc());
         node.restart();
         return "halted after height " + halted + ", continued as advised: " + signsAgain();
     }

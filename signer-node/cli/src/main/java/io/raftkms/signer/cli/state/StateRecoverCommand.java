@@ -89,7 +89,7 @@ final class StateRecoverCommand extends BaseCommand {
     @Option(
             names = "--rpc",
             paramLabel = "URL",
-            description = "Let the leader read the selected chain from this RPC address.")
+            description = "Let the leader read the selected chain from this RPC address. Repeat for several nodes.")
     private List<URI> rpc = List.of();
 
     @Mixin

@@ -14,6 +14,8 @@ import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.consensus.rule.Pause;
 import io.raftkms.signer.admin.api.Arguments;
+import io.raftkms.signer.admin.api.ChainDefinition;
+import io.raftkms.signer.admin.api.ChainSelection;
 import io.raftkms.signer.admin.api.EnrolRequest;
 import io.raftkms.signer.admin.api.EnrolmentReport;
 import io.raftkms.signer.admin.api.ImportRequest;
@@ -32,6 +34,7 @@ import io.raftkms.signer.daemon.admin.UpgradeCommands.LedgerUpgrade;
 import io.raftkms.signer.daemon.status.ClusterView;
 import io.raftkms.signer.marks.plan.Claim;
 import io.raftkms.signer.marks.plan.Intent;
+import io.raftkms.signer.marks.plan.LinkedNodes;
 import io.raftkms.signer.marks.plan.Plan;
 import io.raftkms.signer.marks.plan.Planner;
 import io.raftkms.signer.marks.plan.RecoveryRule;
@@ -40,6 +43,7 @@ import io.vertx.ext.web.Router;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -265,6 +269,15 @@ public final class LedgerCommands implements RouteGroup {
 
     Planning planning() {
         return planning;
+    }
+
+    /** Asks the members for their links, and blocks meanwhile. See {@link LinkedNodes}. */
+    LinkedNodes nodes(String chainId, List<ChainDefinition> earlier) {
+        return planning.readers()
+                .nodes(
+                        chainId,
+                        earlier,
+                        view.members(new ChainSelection(Set.of(chainId))).join());
     }
 
     /**

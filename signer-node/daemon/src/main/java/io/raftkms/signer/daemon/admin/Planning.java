@@ -17,6 +17,7 @@ import io.raftkms.signer.marks.plan.ChainProbe;
 import io.raftkms.signer.marks.plan.Claim;
 import io.raftkms.signer.marks.plan.Facts;
 import io.raftkms.signer.marks.plan.Intent;
+import io.raftkms.signer.marks.plan.LinkedNodes;
 import io.raftkms.signer.marks.plan.Plan;
 import io.raftkms.signer.marks.plan.Planned;
 import io.raftkms.signer.marks.plan.Planner;
@@ -62,6 +63,10 @@ public final class Planning {
         return home.get().mayHaveMovedOut(key);
     }
 
+    ChainReaders readers() {
+        return readers;
+    }
+
     boolean isGrown(KeyId key) {
         return home.get().isGrown(key);
     }
@@ -72,8 +77,12 @@ public final class Planning {
      * @param remoteLeader see {@link Facts#remoteLeader}
      */
     CompletableFuture<Planned> prepare(
-            Intent intent, RpcAddresses given, Supplier<Holders> holders, Optional<String> remoteLeader) {
-        Facts facts = facts(intent, given, holders, remoteLeader);
+            Intent intent,
+            RpcAddresses given,
+            Supplier<Holders> holders,
+            Supplier<LinkedNodes> nodes,
+            Optional<String> remoteLeader) {
+        Facts facts = facts(intent, given, holders, nodes, remoteLeader);
         return CompletableFuture.supplyAsync(() -> planOnCurrentLedger(intent, facts), blocking);
     }
 
@@ -88,6 +97,9 @@ public final class Planning {
                 intent,
                 RpcAddresses.NONE,
                 () -> Holders.READY,
+                () -> {
+                    throw new IllegalStateException("only the asked member accounts for the nodes");
+                },
                 Optional.of(member.self().name()).filter(self -> forwarded));
         return facts.chain().hasRpc()
                 ? CompletableFuture.supplyAsync(() -> accepted(planOnCurrentLedger(intent, facts)), blocking)
@@ -108,9 +120,14 @@ public final class Planning {
         return planned;
     }
 
-    private Facts facts(Intent intent, RpcAddresses given, Supplier<Holders> holders, Optional<String> remoteLeader) {
+    private Facts facts(
+            Intent intent,
+            RpcAddresses given,
+            Supplier<Holders> holders,
+            Supplier<LinkedNodes> nodes,
+            Optional<String> remoteLeader) {
         ChainProbe chain = Arguments.usage(() -> readers.probe(intent.key(), given, clock));
-        return new Facts(member.ledger(), home, holders, chain, remoteLeader, clock.instant());
+        return new Facts(member.ledger(), home, holders, nodes, chain, remoteLeader, clock.instant());
     }
 
     /**

@@ -73,7 +73,7 @@ public record ReturningChains(
     private static final int MOST_PLANS = 6;
 
     /** @param next the key of the rotation that was pending in the lost cluster */
-    private record Returning(OldKey old, Optional<OldKey> next, Claims claims) {}
+    private record Returning(OldKey old, Optional<ChainDefinition> defined, Optional<OldKey> next, Claims claims) {}
 
     @Override
     public void addTo(Router router) {
@@ -132,6 +132,7 @@ public record ReturningChains(
                     defined.map(ChainDefinition::threshold));
             keys.add(new Returning(
                     old,
+                    defined,
                     defined.flatMap(ChainDefinition::rotated)
                             .map(next -> old.succeededBy(next.key(), Optional.ofNullable(next.threshold()))),
                     new Claims(
@@ -174,7 +175,8 @@ public record ReturningChains(
                 now.key(old.key()),
                 own.contains(old.key()),
                 key.next().map(OldKey::key).filter(own::contains),
-                key.claims());
+                key.claims(),
+                () -> ledger.nodes(old.key().chainId(), key.defined().stream().toList()));
     }
 
     private ReturnReport.Chain bringBack(Returning key, RpcAddresses rpc) {

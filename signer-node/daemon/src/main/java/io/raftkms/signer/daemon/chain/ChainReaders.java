@@ -3,10 +3,12 @@ package io.raftkms.signer.daemon.chain;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.signer.admin.api.ChainDefinition;
 import io.raftkms.signer.admin.api.RpcAddresses;
+import io.raftkms.signer.admin.report.MembersReport;
 import io.raftkms.signer.config.ChainSettings;
 import io.raftkms.signer.marks.evidence.RpcProbe;
 import io.raftkms.signer.marks.evidence.RpcSources;
 import io.raftkms.signer.marks.plan.ChainProbe;
+import io.raftkms.signer.marks.plan.LinkedNodes;
 import io.raftkms.signer.marks.rpc.ChainRpc;
 import io.raftkms.signer.marks.rpc.RelayedRpc;
 import java.time.Clock;
@@ -16,6 +18,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Gives a member the readers of its chains, from their {@code rpc} addresses or through their relays. Thread-safe, and calls
@@ -56,6 +59,15 @@ public final class ChainReaders {
      */
     public ChainProbe probe(KeyId key, RpcAddresses given, Clock clock) {
         return RpcProbe.onMember(key, sources(key.chainId()), given, relayed, clock, this::isConfigured);
+    }
+
+    /** @param earlier the chain's definitions in a lost cluster */
+    public LinkedNodes nodes(String chainId, List<ChainDefinition> earlier, MembersReport members) {
+        Optional<ChainDefinition> present = definitions.apply(chainId).filter(chain -> !chain.removed());
+        boolean sharedKey =
+                configured.get().stream().anyMatch(chain -> chain.id().equals(chainId) && chain.sharedKey());
+        return LinkedNodes.of(
+                chainId, Stream.concat(present.stream(), earlier.stream()).toList(), sharedKey, members);
     }
 
     public ChainRpc reader(RpcSources sources, Duration limit) {

@@ -14,6 +14,7 @@ import io.raftkms.signer.io.ExtraAuthorities;
 import io.raftkms.signer.marks.evidence.RpcProbe;
 import io.raftkms.signer.marks.evidence.RpcSources;
 import io.raftkms.signer.marks.plan.ChainProbe;
+import io.raftkms.signer.marks.plan.LinkedNodes;
 import io.raftkms.signer.marks.plan.OpenVotes;
 import io.raftkms.signer.marks.rpc.FakeNode;
 import io.raftkms.signer.marks.rpc.LoopbackRpc;
@@ -23,6 +24,7 @@ import io.raftkms.signer.marks.rpc.RpcReply;
 import io.raftkms.signer.signing.leader.Requests;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
@@ -40,6 +42,8 @@ class DisagreeingNodesTest {
     private static final String CHAIN = "chain-1";
     private static final HeightRoundStep PREVOTE = new HeightRoundStep(101, 0, Step.PREVOTE);
     private static final HeightRoundStep MARK = HeightRoundStep.endOf(50);
+    private static final HeightRoundStep FLOOR = HeightRoundStep.endOf(100);
+    private static final LinkedNodes LINKED = LinkedNodes.of(List.of("val-1", "val-2"));
 
     private final RecordedKey key = new RecordedKey(1);
     private final String address = ConsensusAddress.of(key.publicKey()).hex();
@@ -60,6 +64,7 @@ class DisagreeingNodesTest {
         second = new FakeNode(CHAIN, address);
         independent = new FakeNode(CHAIN, address);
         List.of(first, second, independent).forEach(node -> node.haltsAfter(100));
+        List.of(first, second).forEach(FakeNode::usesTheKey);
     }
 
     @Test
@@ -71,7 +76,7 @@ class DisagreeingNodesTest {
         assertThat(votes.highestFor(MARK))
                 .contains(new OpenVotes.Vote(PREVOTE, secondPort().toString(), true));
         assertThat(votes.trouble()).isEmpty();
-        assertThat(votes.doubts(101)).isEmpty();
+        assertThat(votes.doubts(FLOOR, LINKED)).isEmpty();
     }
 
     @Test
@@ -97,7 +102,10 @@ class DisagreeingNodesTest {
 
         assertThat(probe.status().found().map(NodeStatus::height)).contains(100L);
         assertThat(probe.openVotes().highestFor(MARK)).isEmpty();
-        assertThat(probe.openVotes().doubts(101)).singleElement().asString().contains("val-2");
+        assertThat(probe.openVotes().doubts(FLOOR, LINKED))
+                .singleElement()
+                .asString()
+                .contains("val-2");
     }
 
     @Test
@@ -127,7 +135,7 @@ class DisagreeingNodesTest {
         OpenVotes votes = relaysOnly().openVotes();
 
         assertThat(votes.trouble()).isEmpty();
-        assertThat(votes.doubts(101)).singleElement().asString().contains("val-2");
+        assertThat(votes.doubts(FLOOR, LINKED)).singleElement().asString().contains("val-2");
     }
 
     @Test
@@ -149,13 +157,12 @@ class DisagreeingNodesTest {
 
     @Test
     void nodeWhoseRpcIsTurnedOffMayHoldAVote() {
-        RpcSources sources =
-                new RpcSources(CHAIN, List.of(), ExtraAuthorities.NONE, List.of(secondPort()), false, List.of("val-1"));
+        RpcSources sources = new RpcSources(CHAIN, List.of(), ExtraAuthorities.NONE, List.of(secondPort()), false);
 
         OpenVotes votes = probe(sources, RpcAddresses.NONE).openVotes();
 
         assertThat(votes.trouble()).isEmpty();
-        assertThat(votes.doubts(101)).singleElement().asString().contains("val-1");
+        assertThat(votes.doubts(FLOOR, LINKED)).singleElement().asString().contains("val-1");
     }
 
     /** Each node fails only when both have been asked, so a probe that asked them in turn would never end. */
@@ -173,8 +180,62 @@ class DisagreeingNodesTest {
         ChainProbe probe = withRpc();
 
         assertThat(probe.signatureAbove(MARK).trouble()).isEmpty();
-        assertThat(probe.openVotes().doubts(101)).hasSize(2).allMatch(why -> why.contains("no answer"));
+        assertThat(probe.openVotes().doubts(FLOOR, LINKED)).hasSize(2).allMatch(why -> why.contains("no answer"));
         assertThat(asked).containsExactlyInAnyOrder("val-1 STATUS", "val-2 STATUS");
+    }
+
+    @Test
+    void onlyAnAnswerOfEachOwnNodeLeavesNoDoubt() {
+        URI firstAgain = URI.create("http://127.0.0.1:" + first.uri().getPort());
+        List<RelayPort> relay = List.of(secondPort());
+
+        assertThat(doubts(List.of(), first.uri())).hasSize(1);
+        assertThat(doubts(List.of(), first.uri(), firstAgain)).hasSize(1);
+        assertThat(doubts(List.of(), first.uri(), independent.uri())).hasSize(1);
+        assertThat(doubts(relay, second.uri())).hasSize(1);
+        assertThat(doubts(List.of(new RelayPort("val-2", independent.uri().getPort())), first.uri()))
+                .hasSize(1);
+        assertThat(doubts(List.of(
+                        secondPort(), new RelayPort("val-1", second.uri().getPort()))))
+                .hasSize(1);
+
+        assertThat(doubts(List.of(), first.uri(), second.uri())).isEmpty();
+        assertThat(doubts(relay, first.uri())).isEmpty();
+    }
+
+    @Test
+    void nodeBehindAnOlderRelayMayBeTheNodeAtAnyAddress() {
+        RelayedRpc newer = relays;
+        relays = (node, chainId, question, limit) -> newer.ask(node, chainId, question, limit)
+                .thenApply(reply -> new RpcReply(
+                        reply.status(),
+                        new String(reply.body(), StandardCharsets.UTF_8)
+                                .replaceFirst("\"id\":\"\\w+\",", "")
+                                .getBytes(StandardCharsets.UTF_8)));
+
+        assertThat(relaysOnly().openVotes().doubts(FLOOR, LINKED)).isEmpty();
+        assertThat(doubts(List.of(secondPort()), first.uri())).hasSize(1);
+    }
+
+    @Test
+    void nodesWithoutABlockAreAskedLikeAllOthers() {
+        List.of(first, second).forEach(node -> node.beginsAt(101));
+        assertThat(relaysOnly().openVotes().doubts(FLOOR, LINKED)).isEmpty();
+
+        second.hasVote(address, 101, 0, Step.PREVOTE);
+        assertThat(relaysOnly().openVotes().highestFor(FLOOR).map(OpenVotes.Vote::at))
+                .contains(PREVOTE);
+
+        first.catchingUp(true);
+        second.fail("/consensus_state");
+        assertThat(relaysOnly().openVotes().doubts(FLOOR, LINKED)).hasSize(2);
+        assertThat(relaysOnly().halt().trouble()).isPresent();
+    }
+
+    private List<String> doubts(List<RelayPort> ports, URI... rpc) {
+        return probe(new RpcSources(CHAIN, List.of(rpc), ExtraAuthorities.NONE, ports, false), RpcAddresses.NONE)
+                .openVotes()
+                .doubts(FLOOR, LINKED);
     }
 
     private void signsUpTo(FakeNode node, long last) {

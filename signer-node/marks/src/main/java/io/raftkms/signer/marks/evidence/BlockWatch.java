@@ -218,6 +218,9 @@ public final class BlockWatch {
             if (commit.signers().contains(address)) {
                 return Sighting.SIGNED;
             }
+            if (commit.isFinal() && !commit.namesItsSigners()) {
+                throw new IOException("the commit of block " + height + " does not name its signers");
+            }
             // This answer may come from another node behind the same address, which does not have the next block yet.
             return commit.isFinal() ? Sighting.ABSENT : Sighting.NOT_KNOWN_YET;
         }

@@ -12,10 +12,10 @@ import io.raftkms.signer.marks.plan.Evidence;
 import io.raftkms.signer.marks.plan.OpenVotes;
 import io.raftkms.signer.marks.rpc.ChainRpc;
 import io.raftkms.signer.marks.rpc.ChainSignatures;
-import io.raftkms.signer.marks.rpc.ConsensusState;
 import io.raftkms.signer.marks.rpc.HaltedChain;
 import io.raftkms.signer.marks.rpc.NodeRpc;
 import io.raftkms.signer.marks.rpc.NodeStatus;
+import io.raftkms.signer.marks.rpc.NodeVotes;
 import io.raftkms.signer.marks.rpc.OtherValidators;
 import io.raftkms.signer.marks.rpc.QuietChainException;
 import io.raftkms.signer.marks.rpc.RelayedRpc;
@@ -241,10 +241,7 @@ public final class RpcProbe implements ChainProbe {
                         .trouble()
                         .ifPresent(why -> unread.add(new OpenVotes.Unread(answer.getKey().trusted, why)));
             }
-            own.relaysWithoutRpc().stream()
-                    .filter(relay -> hasRpc())
-                    .map(relay -> "the node behind relay " + relay + ": the chain's settings turn its RPC off")
-                    .forEach(why -> unread.add(new OpenVotes.Unread(false, why)));
+
             OptionalLong newest =
                     status().found().stream().mapToLong(NodeStatus::height).findFirst();
             return new OpenVotes(shown, unread, newest, readAt);
@@ -261,19 +258,9 @@ public final class RpcProbe implements ChainProbe {
                 : answer.completeOnTimeout(late, VOTES.toNanos(), TimeUnit.NANOSECONDS);
     }
 
-    /** Before the first block, nothing proves that a node's votes belong to this chain, so none count. */
     private Query<OpenVotes.Shown> votes(Node node) {
-        String name = node.rpc.toString();
-        return rpc -> {
-            long newest = rpc.status().height();
-            if (newest == 0) {
-                return Optional.of(new OpenVotes.Shown(name, node.trusted, 1, Optional.empty()));
-            }
-            ConsensusState state = HaltedChain.votesAbove(rpc, newest);
-            Optional<HeightRoundStep> last =
-                    state.votesOf(signatures.address()).stream().max(Comparator.naturalOrder());
-            return Optional.of(new OpenVotes.Shown(name, node.trusted, state.height(), last));
-        };
+        return rpc -> Optional.of(
+                new OpenVotes.Shown(node.rpc.toString(), node.trusted, NodeVotes.read(rpc, signatures.address())));
     }
 
     @Override
@@ -291,6 +278,10 @@ public final class RpcProbe implements ChainProbe {
     @Override
     public Evidence<Halt> halt() {
         return askTrusted(halt, rpc -> {
+            if (status().found().orElseThrow().height() == 0 && rpc.current().height() == 0) {
+                // Only the consensus state shows at which height a chain begins.
+                return Optional.of(new Halt(HaltedChain.votesAbove(rpc, 0).height(), Optional.empty()));
+            }
             try {
                 return HaltedChain.find(rpc, clock).map(halted -> new Halt(halted.waitsAt(), Optional.empty()));
             } catch (QuietChainException quiet) {

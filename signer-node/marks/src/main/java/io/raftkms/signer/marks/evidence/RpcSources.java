@@ -24,27 +24,16 @@ import java.util.stream.Stream;
  * @param addresses the chain's {@code rpc}, and those that an operator gave to a command
  * @param authorities are trusted for all addresses
  * @param stopOnForeignSignature whether a signature that the cluster did not make pauses the key
- * @param relaysWithoutRpc the names of the relays whose nodes are not to be read
  */
 public record RpcSources(
         String chainId,
         List<URI> addresses,
         ExtraAuthorities authorities,
         List<RelayPort> relays,
-        boolean stopOnForeignSignature,
-        List<String> relaysWithoutRpc) {
-    /** For a chain whose relays all read their nodes. */
-    public RpcSources(
-            String chainId,
-            List<URI> addresses,
-            ExtraAuthorities authorities,
-            List<RelayPort> relays,
-            boolean stopOnForeignSignature) {
-        this(chainId, addresses, authorities, relays, stopOnForeignSignature, List.of());
-    }
+        boolean stopOnForeignSignature) {
 
     public RpcSources {
-        relaysWithoutRpc = List.copyOf(relaysWithoutRpc);
+
         addresses = List.copyOf(addresses);
         relays = List.copyOf(relays);
     }
@@ -56,12 +45,7 @@ public record RpcSources(
                 chain.rpc().stream().map(URI::create).toList(),
                 ExtraAuthorities.ofPem(chain.rpcCa()),
                 chain.rpcPorts(),
-                chain.stopOnForeignSignature(),
-                chain.relays().stream()
-                        .filter(node -> node.rpcPort() == RelayNode.NO_RPC && !chain.removed())
-                        .map(RelayNode::relay)
-                        .distinct()
-                        .toList());
+                chain.stopOnForeignSignature());
     }
 
     /** @param settings of the member's configuration with the defined chains in it; empty if it lacks the chain */
@@ -74,8 +58,7 @@ public record RpcSources(
                 defined.map(chain -> of(chain).relays()).orElse(List.of()),
                 commits.map(CommitSettings::stopOnForeignSignature)
                         .or(() -> defined.map(ChainDefinition::stopOnForeignSignature))
-                        .orElse(false),
-                defined.map(chain -> of(chain).relaysWithoutRpc()).orElse(List.of()));
+                        .orElse(false));
     }
 
     /** With these addresses before the others. */
@@ -85,8 +68,7 @@ public record RpcSources(
                 Stream.concat(given.addresses().stream(), addresses.stream()).toList(),
                 authorities.and(given.authorities()),
                 relays,
-                stopOnForeignSignature,
-                relaysWithoutRpc);
+                stopOnForeignSignature);
     }
 
     /** Whether the chain has no RPC. */

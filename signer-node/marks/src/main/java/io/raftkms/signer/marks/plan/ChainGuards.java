@@ -111,6 +111,7 @@ public final class ChainGuards {
         }
         return chain.halt()
                 .found()
+                .filter(halt -> halt.waitsAt() < mark.nextHeight())
                 .map(halt -> new HaltWarning(describe(halt), true))
                 .or(() -> chain.validators()
                         .found()

@@ -65,7 +65,7 @@ public interface ChainProbe {
     /**
      * A chain that makes no blocks.
      *
-     * @param waitsAt the height after the newest block
+     * @param waitsAt the height after the newest block, or the chain's first height
      * @param doubt why the chain may only wait for a transaction; empty if a node's votes prove the halt
      */
     record Halt(long waitsAt, Optional<String> doubt) {}

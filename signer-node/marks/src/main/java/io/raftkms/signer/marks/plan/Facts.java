@@ -4,6 +4,7 @@ import io.raftkms.consensus.ledger.LedgerState;
 import io.raftkms.signer.admin.report.Holders;
 import io.raftkms.signer.marks.origin.FirstMarks;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -18,15 +19,23 @@ public record Facts(
         LedgerState ledger,
         Supplier<FirstMarks> home,
         Supplier<Holders> holders,
+        Supplier<LinkedNodes> nodes,
         ChainProbe chain,
         Optional<String> remoteLeader,
         Instant asked) {
-    /** On the leader of a healthy cluster without a predecessor. */
+    /** On the leader of a healthy cluster without a predecessor, for a validator with one node. */
     public static Facts of(LedgerState ledger, ChainProbe chain, Instant asked) {
-        return new Facts(ledger, () -> FirstMarks.ANY, () -> Holders.READY, chain, Optional.empty(), asked);
+        return new Facts(
+                ledger,
+                () -> FirstMarks.ANY,
+                () -> Holders.READY,
+                () -> LinkedNodes.of(List.of()),
+                chain,
+                Optional.empty(),
+                asked);
     }
 
     public Facts with(LedgerState newer) {
-        return new Facts(newer, home, holders, chain, remoteLeader, asked);
+        return new Facts(newer, home, holders, nodes, chain, remoteLeader, asked);
     }
 }

@@ -22,8 +22,10 @@ final class MarkAdvice {
 
     /** What to do about {@link #mayHoldVote}. The command that does without the node follows. */
     static final String READ_EVERY_NODE = "Start that node and its relay, or wait until it is in sync, and repeat the"
-            + " command. If the node is lost for good, make sure that it never starts again, and that no other"
-            + " validator has received a vote of this key for that height. Then run this command with the chain's last block: ";
+            + " command. Add --rpc for each of your nodes that the chain's settings do not read. If you cannot reach a node's RPC,"
+            + " check on its host that /consensus_state has no vote of this key. If the node is lost for good, make sure that it"
+            + " never starts again, and that no other"
+            + " validator has received a vote of this key for that height. In these two cases, run this command (a height is the chain's last block): ";
 
     private MarkAdvice() {}
 

@@ -2,7 +2,9 @@ package io.raftkms.signer.marks.plan;
 
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.protocol.signbytes.Step;
+import io.raftkms.signer.marks.rpc.NodeVotes;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -19,9 +21,11 @@ import java.util.stream.Stream;
  * <caption>What a node's answer counts for</caption>
  * <tr><th>answer<th>of a trusted node<th>of any other node
  * <tr><td>a vote<td>counts<td>counts at the open height
- * <tr><td>no vote<td>proves that, if the node is at the open height<td>proves nothing
+ * <tr><td>no vote<td>proves that, if the node is at the open height<td>counts only for that node
  * <tr><td>none<td>the node may hold a vote<td>the node may hold a vote
  * </table>
+ *
+ * <p>The key has no further vote only if there are no {@link #doubts}, which takes an answer from each of the {@link LinkedNodes}.
  *
  * @param newest the newest block of the trusted nodes; empty if none of them answers
  * @param readAt when the reads began
@@ -32,13 +36,16 @@ public record OpenVotes(List<Shown> shown, List<Unread> unread, OptionalLong new
         unread = List.copyOf(unread);
     }
 
-    /**
-     * The answer of one node.
-     *
-     * @param height the height that the node is deciding
-     * @param vote the key's last vote at that height
-     */
-    public record Shown(String node, boolean trusted, long height, Optional<HeightRoundStep> vote) {}
+    /** The answer of one node. */
+    public record Shown(String node, boolean trusted, NodeVotes answer) {
+        long height() {
+            return answer.height();
+        }
+
+        Optional<HeightRoundStep> vote() {
+            return answer.last();
+        }
+    }
 
     /**
      * A node that did not show its votes.
@@ -86,10 +93,43 @@ public record OpenVotes(List<Shown> shown, List<Unread> unread, OptionalLong new
         return Optional.of(reasons.isEmpty() ? "the chain has no RPC address" : reasons);
     }
 
-    /** The nodes that may hold a vote which does not count, each with the reason. */
-    public List<String> doubts(long open) {
-        return Stream.concat(unread.stream().map(Unread::why), ahead(open).stream())
-                .toList();
+    /** The nodes that may hold a vote above this floor which does not count, each with the reason. */
+    public List<String> doubts(HeightRoundStep floor, LinkedNodes linked) {
+        List<String> doubts = new ArrayList<>(ahead(heightAfter(floor)));
+        doubts.addAll(unreadOf(linked));
+        if (trustedHeights().allMatch(height -> height < floor.nextHeight())) {
+            shown.stream()
+                    .filter(Shown::trusted)
+                    .forEach(node ->
+                            doubts.add("node " + node.node() + ": it is still deciding height " + node.height()));
+        }
+        return doubts;
+    }
+
+    /** The addresses that have failed, and the linked nodes to which no address leads. */
+    List<String> unreadOf(LinkedNodes linked) {
+        List<String> doubts = new ArrayList<>(unread.stream().map(Unread::why).toList());
+        long missing = linked.count()
+                - NodeVotes.ownNodes(shown.stream().map(Shown::answer).toList());
+        // Otherwise, the addresses that have failed may be those of the missing nodes.
+        if (missing > unread.size()) {
+            doubts.add(describe(missing, linked));
+        }
+        return doubts;
+    }
+
+    /** Nothing in a node's answer says which link is its own, so all links are named. */
+    private String describe(long missing, LinkedNodes linked) {
+        String read = shown.stream()
+                .map(node ->
+                        node.node() + (node.answer().usesKey() ? "" : ", which does not report this key as its own"))
+                .collect(Collectors.joining(" and "));
+        return "RPC did not reach "
+                + (linked.count() == 1
+                        ? "the validator's node"
+                        : missing + " of the validator's " + linked.count() + " nodes")
+                + (linked.names().isEmpty() ? "" : " (" + String.join(", ", linked.names()) + ")")
+                + (read.isEmpty() ? "" : "; it read only " + read);
     }
 
     /** Describes the nodes that are past this height. Either they are wrong, or the chain is not halted there. */

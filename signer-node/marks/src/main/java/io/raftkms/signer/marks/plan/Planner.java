@@ -435,10 +435,20 @@ public final class Planner {
                     after,
                     vote -> MarkAdvice.afterVote(intent, facts, vote));
             guards.whyVotesAreUnread()
+                    .or(this::unreadNodes)
                     .filter(why -> unchecked.isEmpty())
                     .ifPresent(why ->
                             say("note: could not check the newest votes on chain " + key.chainId() + ": " + why));
         }
+    }
+
+    /** The operator's word, unlike a state file, says nothing about a vote that only one node has. */
+    private Optional<String> unreadNodes() {
+        if (!intent.isFirstPlan() || !facts.chain().hasRpc() || !(intent.claim() instanceof Claim.FirstMark)) {
+            return Optional.empty();
+        }
+        List<String> unread = facts.chain().openVotes().unreadOf(facts.nodes().get());
+        return unread.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", unread));
     }
 
     private void requireNoSignatureAbove(HeightRoundStep mark) {

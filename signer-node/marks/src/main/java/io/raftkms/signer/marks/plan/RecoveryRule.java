@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * Decides how one key of a lost cluster returns. The old data may lack the last votes, so its position is only a lower
@@ -90,8 +91,15 @@ public final class RecoveryRule {
     /**
      * @param held whether the leader has the key, or a share of it
      * @param heldNext the key of a pending rotation, if the leader has it
+     * @param nodes of this cluster and of the lost one; asked only if the chain waits
      */
-    public record Facts(OldKey old, Optional<KeyState> state, boolean held, Optional<KeyId> heldNext, Claims claims) {
+    public record Facts(
+            OldKey old,
+            Optional<KeyState> state,
+            boolean held,
+            Optional<KeyId> heldNext,
+            Claims claims,
+            Supplier<LinkedNodes> nodes) {
         String chainId() {
             return old.key().chainId();
         }
@@ -236,7 +244,7 @@ public final class RecoveryRule {
     private static Plan waitingChain(Facts facts, KeyState state, ChainProbe chain) {
         Evidence<ChainProbe.Halt> halt = chain.halt();
         Optional<Long> newest = newest(chain);
-        if (halt instanceof Evidence.Absent && newest.orElse(0L) > 0) {
+        if (halt instanceof Evidence.Absent) {
             return new Plan.Refuse(
                     MessageCode.CHAIN_NOT_WAITING,
                     "RPC does not show chain " + facts.chainId() + " as halted",
@@ -275,7 +283,8 @@ public final class RecoveryRule {
             return new Plan.Wait(MarkAdvice.nodeIsAhead(
                     ahead, shown + 1, again(facts).with("--chain-waits", "--rpc", Placeholder.URL)));
         }
-        List<String> doubts = chain.openVotes().doubts(shown + 1);
+        List<String> doubts = chain.openVotes()
+                .doubts(HeightRoundStep.endOf(shown), facts.nodes().get());
         if (given.isEmpty() && !doubts.isEmpty()) {
             return new Plan.Wait(Failure.of(
                     MessageCode.WATCH_NOT_DONE,
@@ -338,7 +347,7 @@ public final class RecoveryRule {
                 votes.highestAtHalt(HeightRoundStep.endOf(newest)).map(OpenVotes.Vote::at);
         if (!facts.claims().confirmedHeight().equals(OptionalLong.of(newest))) {
             return new Plan.Ask(
-                    waits ? Statement.CHAIN_WAITS : Statement.CHAIN_HEIGHT, newest, warnings(votes, newest, waits));
+                    waits ? Statement.CHAIN_WAITS : Statement.CHAIN_HEIGHT, newest, warnings(facts, votes, newest));
         }
         List<HeightRoundStep> known = new ArrayList<>(List.of(LOWEST, state.mark(), HeightRoundStep.endOf(newest)));
         lastVote.ifPresent(known::add);
@@ -360,15 +369,17 @@ public final class RecoveryRule {
     }
 
     /** Names the nodes on which the mark depends although they are not trusted, or cannot be read. */
-    private static List<String> warnings(OpenVotes votes, long newest, boolean waits) {
-        long open = newest + 1;
+    private static List<String> warnings(Facts facts, OpenVotes votes, long newest) {
         List<String> warnings = new ArrayList<>();
         votes.highestAtHalt(HeightRoundStep.endOf(newest))
                 .filter(vote -> !vote.trusted())
                 .ifPresent(vote -> warnings.add("only node " + vote.node() + " reports the key's vote at " + vote.at()
                         + ", and the key will sign above that vote"));
-        if (waits && !votes.doubts(open).isEmpty()) {
-            warnings.add(MarkAdvice.mayHoldVote(votes.doubts(open), open));
+        List<String> doubts = facts.claims().chainWaits()
+                ? votes.doubts(HeightRoundStep.endOf(newest), facts.nodes().get())
+                : List.of();
+        if (!doubts.isEmpty()) {
+            warnings.add(MarkAdvice.mayHoldVote(doubts, newest + 1));
         }
         return warnings;
     }

@@ -32,7 +32,8 @@ import java.util.function.Consumer;
  * <tr><td>a node is past the halted height; with a state file, only if it has a vote of the key<td>refuse
  * <tr><td>the mark is from a state file, which has the last vote<td>name the nodes that cannot be read
  * <tr><td>the operator gives the mark, and the only node cannot be read<td>name it; it is stopped during a takeover
- * <tr><td>a node cannot be read<td>refuse, because it may hold the last vote
+ * <tr><td>the chain has one node and no RPC<td>name the node
+ * <tr><td>an address cannot be read, or none leads to one of the {@link LinkedNodes}<td>refuse, because it may hold the last vote
  * </table>
  */
 final class WaitingChain {
@@ -126,11 +127,12 @@ final class WaitingChain {
      * @param stated whether the operator has given the floor
      */
     void requireNoVoteAbove(KeyState after, HeightRoundStep floor, boolean stated) {
+
+        OpenVotes votes = facts.chain().openVotes();
+        guards.requireNotAbove(votes.highestAtHalt(floor), after, vote -> MarkAdvice.afterVote(intent, facts, vote));
         if (intent.stage() == Stage.SUBMISSION) {
             return;
         }
-        OpenVotes votes = facts.chain().openVotes();
-        guards.requireNotAbove(votes.highestAtHalt(floor), after, vote -> MarkAdvice.afterVote(intent, facts, vote));
         guards.whyVotesAreUnread().filter(why -> nodeAnswers()).ifPresent(why -> {
             throw new CommandException(
                     MessageCode.WATCH_NOT_DONE,
@@ -139,22 +141,22 @@ final class WaitingChain {
                             + " what the key has signed, add --ignore-rpc.");
         });
         long open = OpenVotes.heightAfter(floor);
-        List<String> doubts = votes.doubts(open);
+        LinkedNodes linked = facts.nodes().get();
+        List<String> doubts = votes.doubts(floor, linked);
         if (doubts.isEmpty()) {
             return;
         }
-        boolean hasFile = intent.claim() instanceof Claim.FromFiles;
+        boolean hasFile =
+                intent.claim() instanceof Claim.FromFiles given && !isOutdated(ChosenFile.highest(given.files()));
         boolean votedLater = votes.shown().stream()
                 .anyMatch(node -> node.height() > open && node.vote().isPresent());
         if (readsRpc && (hasFile ? votedLater : !votes.ahead(open).isEmpty())) {
-            Remedy again = (hasFile
-                            ? Remedy.run("chain take-over").with(intent.chainId(), "--state", Placeholder.STATE_FILE)
-                            : Remedy.run("state raise").chain(intent.chainId()))
+            Remedy again = (hasFile ? withFile() : Remedy.run("state raise").chain(intent.chainId()))
                     .with("--chain-waits", "--rpc", Placeholder.URL);
             throw new CommandException(List.of(MarkAdvice.nodeIsAhead(votes.ahead(open), open, again)));
         }
-        boolean isOnlyNode = votes.shown().isEmpty() && doubts.size() == 1;
-        if (!readsRpc || hasFile || (stated && isOnlyNode)) {
+        boolean isOnlyNode = votes.shown().isEmpty() && doubts.size() == 1 && linked.count() == 1;
+        if (!readsRpc || hasFile || (isOnlyNode && (stated || !facts.chain().hasRpc()))) {
             say.accept("warning: " + MarkAdvice.mayHoldVote(doubts, open));
             return;
         }
@@ -167,9 +169,27 @@ final class WaitingChain {
                 MarkAdvice.mayHoldVote(doubts, open) + "; nothing was changed",
                 Advice.of(
                         MarkAdvice.READ_EVERY_NODE,
-                        raise.with("--chain-waits", "--ignore-rpc")
+                        (intent.claim() instanceof Claim.FromFiles ? withFile() : raise)
+                                .with("--chain-waits", "--ignore-rpc")
                                 .withIf(facts.chain().hasGivenNodes(), "--rpc", Placeholder.URL)
                                 .asOptional()));
+    }
+
+    private Remedy withFile() {
+        return Remedy.run("chain take-over").with(intent.chainId(), "--state", Placeholder.STATE_FILE);
+    }
+
+    /** Whether a cluster has signed since a state file was written, and may have lost its last votes. */
+    private boolean isOutdated(HeightRoundStep file) {
+        return facts.ledger()
+                .key(intent.key())
+                .filter(key -> key.doubt()
+                        .filter(doubt -> !doubt.trust().allowsSigning())
+                        .isPresent())
+                .filter(key -> key.reservations().stream()
+                                .anyMatch(signed -> signed.at().compareTo(file) > 0)
+                        || (key.mark().compareTo(file) > 0 && facts.home().get().isRecovered(key.key())))
+                .isPresent();
     }
 
     private boolean nodeAnswers() {

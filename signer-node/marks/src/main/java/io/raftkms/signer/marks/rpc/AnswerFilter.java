@@ -176,7 +176,7 @@ final class AnswerFilter {
     }
 
     private void keep(JsonToken token, JsonStreamContext at) throws IOException {
-        if (token == JsonToken.FIELD_NAME && !FIELDS.contains(in.currentName())) {
+        if (token == JsonToken.FIELD_NAME && !isRead(in.currentName(), at)) {
             place = Place.DROPPED;
             endDepth = at.getNestingDepth();
             return;
@@ -201,10 +201,24 @@ final class AnswerFilter {
         }
     }
 
+    /** The envelope has an {@code id} too. */
+    private static boolean isRead(String field, JsonStreamContext at) {
+        return FIELDS.contains(field)
+                || (field.equals("id") && "node_info".equals(at.getParent().getCurrentName()));
+    }
+
     /** The vote set is a list of rounds, and each round has a list of prevotes and a list of precommits. */
     private void vote(JsonToken token, JsonStreamContext at) throws IOException {
         JsonStreamContext list = token.isStructStart() ? at.getParent() : at;
-        if (list.getNestingDepth() == endDepth + 3 && (token.isScalarValue() || token.isStructStart())) {
+        if (!token.isScalarValue() && !token.isStructStart()) {
+            return;
+        }
+        int level = list.getNestingDepth() - endDepth;
+        if (level == 1) {
+            votes.beginRound();
+        } else if (level == 2 && token == JsonToken.START_ARRAY) {
+            votes.beginList(list.getCurrentName());
+        } else if (level == 3) {
             votes.add(list.getParent().getCurrentName(), in.getText());
             require(votes.validators() <= MOST_VALIDATORS, "has votes of more than " + MOST_VALIDATORS + " validators");
         }

@@ -173,6 +173,16 @@ public final class ChainRpc {
         return fromAny(node -> node.consensusState(newest));
     }
 
+    /** As {@link #consensusState}, before the chain's first block, from the node that has given the last status. */
+    ConsensusState firstConsensusState() throws IOException, InterruptedException {
+        Address current = preferred;
+        try {
+            return current.node.firstConsensusState();
+        } catch (IOException e) {
+            throw new IOException(current.describe(e), e);
+        }
+    }
+
     /** The addresses that did not answer the last {@link #status}, each as {@code node HOST:PORT: reason}. */
     public List<String> failures() {
         return addresses.stream().flatMap(address -> address.failure.stream()).toList();

@@ -122,6 +122,8 @@ public final class ChainSignatures {
         private long newest;
         private long earliest;
         private int read;
+        /** A block whose commit may hide a signature of the key; 0 if there is none. */
+        private long illegible;
 
         SearchRun(ChainRpc node, HeightRoundStep mark, LongSupplier nanoTime, long deadline) {
             this.node = node;
@@ -160,6 +162,10 @@ public final class ChainSignatures {
                     notSigned = between;
                 }
             }
+            if (highest.isEmpty() && illegible > 0) {
+                throw new IOException(
+                        "node " + node + ": the commit of block " + illegible + " has an unreadable vote");
+            }
             if (highest.isEmpty() && status.catchingUp()) {
                 throw new IOException("node " + node + ": it is catching up; its newest block is " + newest);
             }
@@ -181,6 +187,10 @@ public final class ChainSignatures {
             Commit commit = kept.get();
             Optional<HeightRoundStep> found = above(mark, commit);
             read++;
+            if (!commit.namesItsSigners()
+                    || (commit.signers().contains(address) && precommit(commit).isEmpty())) {
+                illegible = height;
+            }
             if (found.isPresent() && (highest.isEmpty() || found.get().compareTo(highest.get()) > 0)) {
                 highest = found;
                 onlyClaimed = isOnlyClaimed(commit);

@@ -32,6 +32,11 @@ public record Commit(
         precommits = Map.copyOf(precommits);
     }
 
+    /** Whether the answer says who has signed. Otherwise, a validator that is not among the signers may have signed too. */
+    public boolean namesItsSigners() {
+        return !precommits.isEmpty() && !precommits.containsKey("");
+    }
+
     /** Addresses, upper-case hex, of the validators that have precommitted the block or nil. */
     public Set<String> signers() {
         return precommits.keySet();

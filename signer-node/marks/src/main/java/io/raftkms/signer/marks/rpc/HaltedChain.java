@@ -82,11 +82,12 @@ public record HaltedChain(String chainId, long waitsAt, ValidatorSet validators,
     /**
      * The votes for the height that the chain is deciding.
      *
-     * @param newest a block that the chain has
+     * @param newest a block that the chain has, or 0 before its first block
      * @throws IOException also if the answer is from a node that does not have that block, or that shows no votes
      */
     public static ConsensusState votesAbove(ChainRpc chain, long newest) throws IOException, InterruptedException {
-        return withVotes(chain, stateAbove(chain, chain.validators(), newest));
+        return withVotes(
+                chain, newest == 0 ? chain.firstConsensusState() : stateAbove(chain, chain.validators(), newest));
     }
 
     /** A node that shows no votes must never pass for one that has none. */

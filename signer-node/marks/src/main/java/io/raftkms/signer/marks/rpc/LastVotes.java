@@ -4,9 +4,11 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import io.raftkms.protocol.network.Network;
 import java.io.IOException;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -33,6 +35,23 @@ final class LastVotes {
     /** Is kept so that the reader refuses the answer: to skip a vote would hide a signature. */
     private Optional<String> unknown = Optional.empty();
 
+    /** The lists that the present round has not shown yet. */
+    private final Set<String> awaited = new HashSet<>();
+
+    private boolean hasRound;
+    private boolean lacksList;
+
+    void beginRound() {
+        lacksList |= !awaited.isEmpty();
+        hasRound = true;
+        awaited.add(PREVOTES);
+        awaited.add(PRECOMMITS);
+    }
+
+    void beginList(String name) {
+        awaited.remove(name);
+    }
+
     /** @param list the name of the round's field that has this entry; null if it has none */
     void add(String list, String text) {
         boolean isPrevote = PREVOTES.equals(list);
@@ -58,11 +77,20 @@ final class LastVotes {
     }
 
     /**
-     * Writes the votes as a vote set with one entry, and forgets them. Nobody reads a vote's index or height.
+     * Writes the votes as a vote set with one entry, and forgets them. Nobody reads a vote's index or height. A set
+     * without a round, or with a round that lacks a list, is written as null, which means that the node shows no votes.
      *
      * @return the number of JSON values
      */
     int moveTo(JsonGenerator out) throws IOException {
+        boolean complete = hasRound && !lacksList && awaited.isEmpty();
+        hasRound = false;
+        if (!complete && unknown.isEmpty()) {
+            prevotes.clear();
+            precommits.clear();
+            out.writeNull();
+            return 1;
+        }
         int values = prevotes.size() + precommits.size() + 5;
         out.writeStartArray();
         out.writeStartObject();

@@ -112,7 +112,8 @@ record NodeAnswer(JsonNode result) {
                 time(sync, "latest_block_time"),
                 Math.max(0, sync.path("earliest_block_height").asLong()),
                 sync.path("catching_up").asBoolean(true),
-                address(result.path("validator_info").path("address")));
+                address(result.path("validator_info").path("address")),
+                address(result.path("node_info").path("id")));
         String named = result.path("node_info").path("network").textValue();
         if (LinkReasons.isPlainChainId(named) && !named.equals(chainId)) {
             throw OtherChainException.of(named, chainId);

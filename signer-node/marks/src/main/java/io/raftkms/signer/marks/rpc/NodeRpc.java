@@ -31,7 +31,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * <tr><td>{@code /status}, {@code /commit}<td>it names the chain
  * <tr><td>{@code /validators}<td>it has the size and all signers of the chain's commit at that height
  * <tr><td>{@code /consensus_state}<td>it is at the chain's height, and its proposer or a voter is a validator of the chain,
- *     unless it shows no votes
+ *     unless it shows no votes. Before the first block, only the status of the same address names the chain
  * </table>
  *
  * <p>An answer may also come from a cache, or from a node that is stuck. CometBFT lets even the unfinished commit of its
@@ -236,11 +236,21 @@ public final class NodeRpc {
 
     /** @param newest the validators of the chain's newest block */
     ConsensusState consensusState(ValidatorSet newest) throws IOException, InterruptedException {
+        return consensusState(answer -> ofChain(answer.consensusState(), newest));
+    }
+
+    /** Of a node without a block. No commit exists with which to check the answer. */
+    ConsensusState firstConsensusState() throws IOException, InterruptedException {
+        return consensusState(NodeAnswer::consensusState);
+    }
+
+    private ConsensusState consensusState(NodeAnswer.Reading<ConsensusState> reading)
+            throws IOException, InterruptedException {
         List<ConsensusState> states = await(new Inquiry<>(
                         way,
                         RpcQuestion.CONSENSUS_STATE,
                         Inquiry.PLAIN_FIRST,
-                        answer -> ofChain(answer.consensusState(), newest),
+                        reading,
                         answers -> answers.size() >= HighestBlock.SAMPLE)
                 .within(limit));
         ConsensusState last = Collections.max(states, EARLIEST_FIRST);
@@ -263,6 +273,10 @@ public final class NodeRpc {
             throw new IOException("the consensus state lists none of the chain's validators");
         }
         return state;
+    }
+
+    boolean isRelayed() {
+        return relayed;
     }
 
     /** Present if a call of this node has failed because the node is on another chain. */

@@ -96,6 +96,23 @@ class RpcProbeTest {
                 .contains(true);
     }
 
+    @Test
+    void unreadableVoteOfTheKeyIsNotAMissingVote() {
+        node.signedIn(99L);
+
+        refuse(90, node);
+
+        assertThat(notes).singleElement().asString().contains("block 99");
+    }
+
+    @Test
+    void chainWithoutABlockIsHaltedAtItsFirstHeight() {
+        node.beginsAt(1001);
+
+        assertThat(guards(node).haltBelow(HeightRoundStep.endOf(1000))).isEmpty();
+        assertThat(guards(node).haltBelow(HeightRoundStep.endOf(1001))).isPresent();
+    }
+
     private void refuse(long mark, FakeNode... nodes) {
         guards(nodes)
                 .requireNoSignatureAbove(HeightRoundStep.endOf(mark), found -> Advice.NONE)

@@ -512,6 +512,55 @@ class PlannerTest {
                 .doesNotContain("--height", "--ignore-rpc");
     }
 
+    @ParameterizedTest
+    @CsvSource({"true, false", "true, true", "false, true"})
+    void secondNodeWithoutAnRpcAddressRefusesTheHaltedHeightUntilItIsGivenUp(boolean hasRpc, boolean unreadable) {
+        apply(new Command.Enrol(KEY, floor(90)));
+        chain.halted = true;
+        chain.hasRpc = hasRpc;
+        chain.unreadable = unreadable;
+        assertThat(plan(Intent.of(KEY, END_OF_100, CHAIN_WAITS))).isInstanceOf(Plan.Submit.class);
+
+        chain.linked = LinkedNodes.of(List.of("link-1", "link-2"));
+
+        assertRefused(Intent.of(KEY, END_OF_100, CHAIN_WAITS), MessageCode.WATCH_NOT_DONE);
+        carryOut(Intent.of(KEY, END_OF_100, CHAIN_WAITS, IGNORE_RPC));
+    }
+
+    @Test
+    void nodeThatHasNotReachedTheHaltedHeightShowsNothingAboutIt() {
+        apply(new Command.Enrol(KEY, floor(90)));
+        chain.newest = 95;
+        assertRefused(Intent.of(KEY, END_OF_100, CHAIN_WAITS), MessageCode.WATCH_NOT_DONE);
+
+        chain.newest = 100;
+        carryOut(Intent.of(KEY, END_OF_100, CHAIN_WAITS));
+    }
+
+    @Test
+    void leaderRefusesAVoteThatTheAskedMemberDidNotSee() {
+        apply(new Command.Enrol(KEY, floor(90)));
+        chain.vote = precommit(101);
+
+        assertRefused(Intent.of(KEY, END_OF_100, CHAIN_WAITS).at(Stage.SUBMISSION), MessageCode.MARK_BELOW_SIGNATURE);
+    }
+
+    @Test
+    void stateFileFromBeforeTheClustersOwnVotesDoesNotMakeUpForASilentNode() {
+        apply(new Command.Enrol(KEY, floor(90)));
+        CanonicalVote vote =
+                new CanonicalVote(Step.PRECOMMIT.messageType(), 91, 0, Requests.BLOCK, Requests.TIME, KEY.chainId());
+        apply(new Command.Reserve(KEY, new Reservation(precommit(91), vote.signBytes())));
+        apply(new Command.Distrust(KEY));
+        chain.halted = true;
+        chain.thirdNodeIsSilent(true);
+        Intent intent = Intent.takeOver(KEY, file(90), OLD_SIGNER_STOPPED, CHAIN_WAITS, HALTED_HEIGHT);
+
+        assertRefused(intent, MessageCode.WATCH_NOT_DONE);
+        chain.silentNodes.clear();
+        carryOut(intent);
+    }
+
     private Intent answer(Intent intent, Statement expected, String typed) {
         Plan.Ask question = (Plan.Ask) plan(intent);
         assertThat(question.statement()).isEqualTo(expected);
@@ -536,7 +585,15 @@ class PlannerTest {
 
     private Planned planned(Intent intent) {
         return Planner.plan(
-                intent, new Facts(ledger, () -> FirstMarks.ANY, () -> holders, chain, remoteLeader, Instant.EPOCH));
+                intent,
+                new Facts(
+                        ledger,
+                        () -> FirstMarks.ANY,
+                        () -> holders,
+                        () -> chain.linked,
+                        chain,
+                        remoteLeader,
+                        Instant.EPOCH));
     }
 
     private void sealAt(long height) {

@@ -306,7 +306,8 @@ class RecoveryRuleTest {
                         ledger.key(old.key()),
                         held.contains(old.key()),
                         Optional.of(NEXT).filter(held::contains),
-                        claims),
+                        claims,
+                        () -> chain.linked),
                 chain);
     }
 

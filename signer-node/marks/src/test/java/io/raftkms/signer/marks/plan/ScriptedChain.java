@@ -2,6 +2,7 @@ package io.raftkms.signer.marks.plan;
 
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.marks.rpc.NodeStatus;
+import io.raftkms.signer.marks.rpc.TestRpc;
 import io.raftkms.signer.marks.rpc.ValidatorSet;
 import java.security.Signature;
 import java.time.Instant;
@@ -24,6 +25,8 @@ final class ScriptedChain implements ChainProbe {
     boolean halted;
     boolean unreadable;
     boolean hidesVotes;
+    boolean hasRpc = true;
+    LinkedNodes linked = LinkedNodes.of(List.of("link-1"));
     Instant readAt = Instant.EPOCH;
     final List<OpenVotes.Shown> otherNodes = new ArrayList<>();
     final List<OpenVotes.Unread> silentNodes = new ArrayList<>();
@@ -34,7 +37,7 @@ final class ScriptedChain implements ChainProbe {
 
     @Override
     public boolean hasRpc() {
-        return true;
+        return hasRpc;
     }
 
     @Override
@@ -49,7 +52,7 @@ final class ScriptedChain implements ChainProbe {
 
     @Override
     public Evidence<NodeStatus> status() {
-        return read(new NodeStatus(newest, readAt, 1, false, nodeKey));
+        return read(new NodeStatus(newest, readAt, 1, false, nodeKey, "first"));
     }
 
     @Override
@@ -64,19 +67,23 @@ final class ScriptedChain implements ChainProbe {
 
     @Override
     public OpenVotes openVotes() {
+        if (!hasRpc) {
+            return new OpenVotes(List.of(), List.of(), OptionalLong.empty(), readAt);
+        }
         List<OpenVotes.Shown> shown = new ArrayList<>(otherNodes);
         List<OpenVotes.Unread> unread = new ArrayList<>(silentNodes);
         if (unreadable || hidesVotes) {
             unread.add(new OpenVotes.Unread(true, "node first: no votes"));
         } else {
-            shown.add(new OpenVotes.Shown("first", true, newest + 1, Optional.ofNullable(vote)));
+            shown.add(
+                    new OpenVotes.Shown("first", true, TestRpc.votes("first", newest + 1, Optional.ofNullable(vote))));
         }
         return new OpenVotes(shown, unread, unreadable ? OptionalLong.empty() : OptionalLong.of(newest), readAt);
     }
 
     /** A second node, which is deciding the height of this vote, has the vote. */
     void secondNodeHas(HeightRoundStep at, boolean trusted) {
-        otherNodes.add(new OpenVotes.Shown("second", trusted, at.height(), Optional.of(at)));
+        otherNodes.add(new OpenVotes.Shown("second", trusted, TestRpc.votes("second", at.height(), Optional.of(at))));
     }
 
     void thirdNodeIsSilent(boolean trusted) {

@@ -84,8 +84,8 @@ class AnswerFilterTest {
     @Test
     void highestRoundCountsInAnyOrder() throws IOException {
         String rounds = """
-                [{"prevotes":["Vote{0:aaaaaaaaaaaa 9/03/x"]},{"prevotes":["Vote{0:AAAAAAAAAAAA 9/01/x"],
-                  "precommits":null,"prevotes_bit_array":"BA{1:x}"}]""";
+                [{"prevotes":["Vote{0:aaaaaaaaaaaa 9/03/x"],"precommits":[]},{"prevotes":["Vote{0:AAAAAAAAAAAA 9/01/x"],
+                  "precommits":[],"prevotes_bit_array":"BA{1:x}"}]""";
 
         assertThat(parse(STATE.formatted(rounds)).consensusState().votesOf("A".repeat(40)))
                 .containsExactly(new HeightRoundStep(9, 3, Step.PREVOTE));
@@ -105,6 +105,23 @@ class AnswerFilterTest {
         String relayed = filter(answer, 3);
 
         assertThatThrownBy(() -> parse(relayed)).hasMessageEndingWith("no JSON");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "[]",
+                "[{}]",
+                "[null]",
+                "[[[]]]",
+                "[{'prevotes':[]}]",
+                "[{'prevotes':null,'precommits':[]}]",
+                "[{'precommits':[]},{'prevotes':[],'precommits':[]}]"
+            })
+    void missingListOfVotesIsNotAnEmptyList(String rounds) throws IOException {
+        String relayed = filter(STATE.formatted(rounds.replace('\'', '"')), 5);
+
+        assertThat(parse(relayed).consensusState().showsVotes()).isFalse();
     }
 
     @Test

@@ -48,7 +48,8 @@ class ChainRpcTest {
         second.isAt(140);
 
         assertThat(rpc.status())
-                .isEqualTo(new NodeStatus(140, FakeNode.GENESIS.plusSeconds(140), 1, false, FakeNode.OTHER));
+                .isEqualTo(
+                        new NodeStatus(140, FakeNode.GENESIS.plusSeconds(140), 1, false, FakeNode.OTHER, second.id()));
         assertThat(rpc.commit(139).time()).isEqualTo(FakeNode.GENESIS.plusSeconds(139));
         assertThat(first.read).isEmpty();
     }

@@ -61,6 +61,7 @@ public final class FakeNode implements AutoCloseable {
     private final HttpServer server;
     private volatile String network;
     private volatile boolean catchingUp;
+    private volatile String ownKey = OTHER;
     private volatile LongFunction<Map<String, Long>> validators;
     private volatile LongFunction<Instant> times = block -> GENESIS.plusSeconds(Math.min(block, Integer.MAX_VALUE));
     private volatile long finalBelow = Long.MAX_VALUE;
@@ -216,6 +217,16 @@ public final class FakeNode implements AutoCloseable {
         height.set(newest);
     }
 
+    /** The node is the validator's own. Without this call, it is that of the other validator. */
+    public void usesTheKey() {
+        ownKey = address;
+    }
+
+    /** The node's id in its status. */
+    public String id() {
+        return "%040X".formatted(server.getAddress().getPort());
+    }
+
     /** Puts the node on another chain. */
     public void network(String other) {
         network = other;
@@ -286,11 +297,12 @@ public final class FakeNode implements AutoCloseable {
 
     private String status() {
         long newest = height.getAndAdd(step);
-        return result("{\"node_info\":{\"network\":\"" + network + "\",\"version\":\"0.38.17\"},\"sync_info\":"
+        return result("{\"node_info\":{\"id\":\"" + id() + "\",\"network\":\"" + network
+                + "\",\"version\":\"0.38.17\"},\"sync_info\":"
                 + "{\"latest_block_hash\":\"AB\",\"latest_block_height\":\"" + newest
                 + "\",\"latest_block_time\":\"" + times.apply(newest)
                 + "\",\"earliest_block_height\":\"" + earliest + "\",\"catching_up\":" + catchingUp
-                + "},\"validator_info\":{\"address\":\"" + OTHER + "\"}}");
+                + "},\"validator_info\":{\"address\":\"" + ownKey + "\"}}");
     }
 
     private String commit(HttpExchange exchange) {

@@ -1,10 +1,13 @@
 package io.raftkms.signer.marks.rpc;
 
+import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.io.ExtraAuthorities;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 
 /** Clients of the RPC servers that tests start. */
 public final class TestRpc {
@@ -29,6 +32,19 @@ public final class TestRpc {
                         .distinct()
                         .map(address -> node(address, limit))
                         .toList());
+    }
+
+    /** What one of the validator's own nodes shows while it is deciding this height. */
+    public static NodeVotes votes(String id, long height, Optional<HeightRoundStep> last) {
+        String address = "A".repeat(40);
+        List<ConsensusState.Vote> votes = last.stream()
+                .map(at -> new ConsensusState.Vote(address.substring(0, 12), at.round(), at.step()))
+                .toList();
+        return new NodeVotes(
+                new NodeStatus(height - 1, Instant.EPOCH, 1, false, address, id),
+                new ConsensusState(height, 0, 4, address, votes, true),
+                address,
+                false);
     }
 
     static NodeAnswer answer(int status, byte[] body) throws IOException {

@@ -165,8 +165,9 @@ public final class StateRecovery {
         for (Chain chain : lines(line -> MessageCode.WATCH_NOT_DONE.code().equals(line.code()))) {
             say(chain.chainId() + ": " + chain.reason());
             if (wanted.chainWaits()) {
-                say("Give the height only if that node is lost for good, and you know what the key has signed."
-                        + " Otherwise the key can double-sign.");
+                say(
+                        "If that node runs, press Enter, and repeat the command with its address in --rpc. Give the height only if"
+                                + " the node is lost for good, and you know what the key has signed. Otherwise the key can double-sign.");
             }
             String height;
             do {

@@ -66,6 +66,7 @@ class HaltedChainCommandsTest {
         address = ConsensusAddress.of(members.key().publicKey()).hex();
         node = new FakeNode(TestMembers.CHAIN, address);
         node.hasOnePartOf(2);
+        node.usesTheKey();
         node.haltsAfter(500);
         node.times(500, Instant.now().minusSeconds(3600), Duration.ofMillis(100));
     }
@@ -203,6 +204,18 @@ class HaltedChainCommandsTest {
         run(0, raise + " --ignore-rpc");
 
         assertThat(signs(501, Step.PREVOTE, BlockId.NIL)).isTrue();
+    }
+
+    @Test
+    void anotherValidatorsNodeDoesNotStandForTheNodeInTheFile() throws IOException {
+        run(0, "state init --height 20");
+        try (FakeNode foreign = new FakeNode(TestMembers.CHAIN, address)) {
+            foreign.haltsAfter(500);
+            String raise = "state raise --height 500 --chain-waits --rpc " + foreign.uri();
+
+            assertThat(run(22, raise)).contains("RK-2510", "(127.0.0.1:1)");
+            run(0, raise + " --rpc " + node.uri());
+        }
     }
 
     @Test

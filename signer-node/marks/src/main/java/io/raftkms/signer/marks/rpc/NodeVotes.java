@@ -1,0 +1,77 @@
+package io.raftkms.signer.marks.rpc;
+
+import io.raftkms.protocol.signbytes.HeightRoundStep;
+import java.io.IOException;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * What one node shows of a key's votes at the height that it is deciding. This is the only evidence that a node has no vote,
+ * and other packages can get it only from {@link #read}.
+ */
+@NullMarked
+public final class NodeVotes {
+    private final NodeStatus status;
+    private final ConsensusState state;
+    private final String address;
+    private final boolean relayed;
+
+    NodeVotes(NodeStatus status, ConsensusState state, String address, boolean relayed) {
+        this.status = status;
+        this.state = state;
+        this.address = address;
+        this.relayed = relayed;
+    }
+
+    /**
+     * @param node a reader of one address
+     * @param address of the key, upper-case hex
+     * @throws IOException also if the node does not list its votes, or is catching up and has not replayed them yet
+     */
+    public static NodeVotes read(ChainRpc node, String address) throws IOException, InterruptedException {
+        NodeStatus status = node.current();
+        return new NodeVotes(
+                status,
+                HaltedChain.votesAbove(node, status.height()),
+                address,
+                node.preferred().isRelayed());
+    }
+
+    /** The height that the node is deciding. Before the first block, that is the chain's {@code initial_height}. */
+    public long height() {
+        return state.height();
+    }
+
+    /** The key's last vote at that height; empty if the node has none. */
+    public Optional<HeightRoundStep> last() {
+        return state.votesOf(address).stream().max(Comparator.naturalOrder());
+    }
+
+    /** Whether the node reports the key as its own, which a sentry or a public node does not. */
+    public boolean usesKey() {
+        return status.validator().equals(address);
+    }
+
+    /**
+     * How many different nodes of the validator these answers come from, at least. Two addresses can lead to one node, so
+     * only ids tell nodes apart. An older relay passes no id on. Its node differs from those behind other relays, but may be
+     * the node at any address.
+     */
+    public static long ownNodes(List<NodeVotes> answers) {
+        List<NodeVotes> own = answers.stream().filter(NodeVotes::usesKey).toList();
+        List<NodeVotes> behindRelays = own.stream().filter(node -> node.relayed).toList();
+        long withoutId =
+                behindRelays.stream().filter(node -> node.status.id().isEmpty()).count();
+        return own.isEmpty() ? 0 : Math.max(1, Math.max(ids(own), ids(behindRelays) + withoutId));
+    }
+
+    private static long ids(List<NodeVotes> answers) {
+        return answers.stream()
+                .map(node -> node.status.id())
+                .filter(id -> !id.isEmpty())
+                .distinct()
+                .count();
+    }
+}
