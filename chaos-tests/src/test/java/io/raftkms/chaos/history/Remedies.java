@@ -61,7 +61,10 @@ final class Remedies {
                 + (printed.matches("cluster shares (repair|reshare) .*") ? operator.comparedHosts() : "");
         for (Member member : hosts(operator.site(), remedy)) {
             Reply reply = operator.shell().run(member, line);
-            if (validator.isPresent() && line.contains("--chain-waits") && lacksNode(reply)) {
+            if (validator.isPresent()
+                    && line.contains("--chain-waits")
+                    && lacksNode(reply)
+                    && validator.get().chain.nodes().stream().allMatch(validator.get().chain::isUp)) {
                 reply = withEveryNode(operator, validator.get(), member, line);
             }
             for (String lacking : reply.all("(?<=cluster shares repair )m\\d+")) {
@@ -89,7 +92,7 @@ final class Remedies {
         Reply reply = operator.shell().run(member, named);
         if (!lacksNode(reply)
                 || !line.startsWith("state recover")
-                || chain.nodes().stream().anyMatch(chain::holdsVote)) {
+                || chain.nodes().stream().anyMatch(node -> chain.holdsVote(node) || !chain.hasPeers(node))) {
             return reply;
         }
         return operator.shell().run(member, named + " --height " + validator.id() + "=" + chain.height());

@@ -135,7 +135,7 @@ class DisagreeingNodesTest {
         OpenVotes votes = relaysOnly().openVotes();
 
         assertThat(votes.trouble()).isEmpty();
-        assertThat(votes.doubts(FLOOR, LINKED)).singleElement().asString().contains("val-2");
+        assertThat(votes.doubts(FLOOR, LINKED)).hasSize(2).allMatch(why -> why.contains("val-2"));
     }
 
     @Test
@@ -180,7 +180,9 @@ class DisagreeingNodesTest {
         ChainProbe probe = withRpc();
 
         assertThat(probe.signatureAbove(MARK).trouble()).isEmpty();
-        assertThat(probe.openVotes().doubts(FLOOR, LINKED)).hasSize(2).allMatch(why -> why.contains("no answer"));
+        assertThat(probe.openVotes().doubts(FLOOR, LINKED))
+                .filteredOn(why -> why.contains("no answer"))
+                .hasSize(2);
         assertThat(asked).containsExactlyInAnyOrder("val-1 STATUS", "val-2 STATUS");
     }
 
@@ -201,6 +203,9 @@ class DisagreeingNodesTest {
 
         assertThat(doubts(List.of(), first.uri(), second.uri())).isEmpty();
         assertThat(doubts(relay, first.uri())).isEmpty();
+
+        independent.fail();
+        assertThat(doubts(List.of(), first.uri(), independent.uri())).anyMatch(why -> why.contains("val-2"));
     }
 
     @Test
@@ -228,7 +233,7 @@ class DisagreeingNodesTest {
 
         first.catchingUp(true);
         second.fail("/consensus_state");
-        assertThat(relaysOnly().openVotes().doubts(FLOOR, LINKED)).hasSize(2);
+        assertThat(relaysOnly().openVotes().doubts(FLOOR, LINKED)).hasSize(3);
         assertThat(relaysOnly().halt().trouble()).isPresent();
     }
 

@@ -6,8 +6,6 @@ import io.raftkms.signer.admin.report.ClusterReport;
 import io.raftkms.signer.admin.report.LinkFacts;
 import io.raftkms.signer.admin.report.MembersReport;
 import io.raftkms.signer.admin.report.RelayReport;
-import io.raftkms.signer.signing.link.ValidatorAddress;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -58,7 +56,8 @@ public record LinkedNodes(List<String> names, int count) {
             }
         }
         if (!definitions.isEmpty()) {
-            return of(List.copyOf(names));
+            boolean several = definitions.stream().anyMatch(ChainDefinition::sharedKey);
+            return new LinkedNodes(List.copyOf(names), Math.max(several ? 2 : 1, names.size()));
         }
         // Without shared_key, the nodes in one file all have different keys. With it, there are several nodes.
         int ofOtherKeys = dialed.stream().mapToInt(List::size).reduce(1, Math::max) - 1;
@@ -100,11 +99,12 @@ public record LinkedNodes(List<String> names, int count) {
         String host = SocketAddressText.parse(member.address())
                 .map(SocketAddressText::host)
                 .orElse(member.name());
-        if (ValidatorAddress.parse(address, Path.of("/")).orElse(null) instanceof ValidatorAddress.Tcp node) {
-            boolean local = SocketAddressText.isLoopback(node.host()) || SocketAddressText.isEveryAddress(node.host());
-            return new SocketAddressText(node.host(), node.port()) + (local ? on(host) : "");
-        }
-        return address + on(host);
+        return SocketAddressText.parse(address.replaceFirst("^(tcp|noise)://([^@]*@)?", ""))
+                .filter(node -> !address.startsWith("unix://"))
+                .map(node -> SocketAddressText.isLoopback(node.host()) || SocketAddressText.isEveryAddress(node.host())
+                        ? node + on(host)
+                        : node.toString())
+                .orElse(address + on(host));
     }
 
     private static String on(String host) {

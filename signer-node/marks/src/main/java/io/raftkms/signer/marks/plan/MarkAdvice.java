@@ -22,10 +22,11 @@ final class MarkAdvice {
 
     /** What to do about {@link #mayHoldVote}. The command that does without the node follows. */
     static final String READ_EVERY_NODE = "Start that node and its relay, or wait until it is in sync, and repeat the"
-            + " command. Add --rpc for each of your nodes that the chain's settings do not read. If you cannot reach a node's RPC,"
-            + " check on its host that /consensus_state has no vote of this key. If the node is lost for good, make sure that it"
-            + " never starts again, and that no other"
-            + " validator has received a vote of this key for that height. In these two cases, run this command (a height is the chain's last block): ";
+            + " command. Add --rpc for each of your nodes that the chain's settings do not read. Restart a node that"
+            + " still reports the key from before a rotation.\nYou can do without a node if it does not exist, or if"
+            + " /consensus_state on its host has no vote of this key. If the node is lost for good, make sure that it never"
+            + " starts again, and that no other validator has received a vote of this key for that height. Then run this"
+            + " command for the chain's last block, and keep every --rpc that you gave: ";
 
     private MarkAdvice() {}
 
@@ -124,6 +125,7 @@ final class MarkAdvice {
         return Advice.of(
                 IMPORT
                         + ". If that file is lost, make sure that the key has signed nothing after this vote. Then run: ",
-                remedy.asOptional());
+                remedy.asOptional(),
+                facts.chain().hasGivenNodes() && state.isPresent() ? "\nKeep every --rpc that you gave." : "");
     }
 }

@@ -111,8 +111,8 @@ public record OpenVotes(List<Shown> shown, List<Unread> unread, OptionalLong new
         List<String> doubts = new ArrayList<>(unread.stream().map(Unread::why).toList());
         long missing = linked.count()
                 - NodeVotes.ownNodes(shown.stream().map(Shown::answer).toList());
-        // Otherwise, the addresses that have failed may be those of the missing nodes.
-        if (missing > unread.size()) {
+        // An address that has failed need not be that of a missing node, so both are named.
+        if (missing > 0) {
             doubts.add(describe(missing, linked));
         }
         return doubts;

@@ -31,7 +31,7 @@ import java.util.function.Consumer;
  * <tr><td>the trusted nodes answer, but show no votes<td>refuse
  * <tr><td>a node is past the halted height; with a state file, only if it has a vote of the key<td>refuse
  * <tr><td>the mark is from a state file, which has the last vote<td>name the nodes that cannot be read
- * <tr><td>the operator gives the mark, and the only node cannot be read<td>name it; it is stopped during a takeover
+ * <tr><td>the operator gives the mark but no address, and the only node cannot be read<td>name it; it is stopped during a takeover
  * <tr><td>the chain has one node and no RPC<td>name the node
  * <tr><td>an address cannot be read, or none leads to one of the {@link LinkedNodes}<td>refuse, because it may hold the last vote
  * </table>
@@ -155,7 +155,10 @@ final class WaitingChain {
                     .with("--chain-waits", "--rpc", Placeholder.URL);
             throw new CommandException(List.of(MarkAdvice.nodeIsAhead(votes.ahead(open), open, again)));
         }
-        boolean isOnlyNode = votes.shown().isEmpty() && doubts.size() == 1 && linked.count() == 1;
+        boolean isOnlyNode = votes.shown().isEmpty()
+                && votes.unread().size() <= 1
+                && linked.count() == 1
+                && !facts.chain().hasGivenNodes();
         if (!readsRpc || hasFile || (isOnlyNode && (stated || !facts.chain().hasRpc()))) {
             say.accept("warning: " + MarkAdvice.mayHoldVote(doubts, open));
             return;
@@ -179,7 +182,7 @@ final class WaitingChain {
         return Remedy.run("chain take-over").with(intent.chainId(), "--state", Placeholder.STATE_FILE);
     }
 
-    /** Whether a cluster has signed since a state file was written, and may have lost its last votes. */
+    /** Whether a cluster may have signed since a state file was written, and has lost its last votes. */
     private boolean isOutdated(HeightRoundStep file) {
         return facts.ledger()
                 .key(intent.key())
@@ -188,7 +191,7 @@ final class WaitingChain {
                         .isPresent())
                 .filter(key -> key.reservations().stream()
                                 .anyMatch(signed -> signed.at().compareTo(file) > 0)
-                        || (key.mark().compareTo(file) > 0 && facts.home().get().isRecovered(key.key())))
+                        || (key.seal().isEmpty() && facts.home().get().isRecovered(key.key())))
                 .isPresent();
     }
 

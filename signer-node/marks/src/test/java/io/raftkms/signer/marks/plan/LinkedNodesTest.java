@@ -45,7 +45,7 @@ class LinkedNodesTest {
     @Test
     void nodeOfTheLostClusterCountsAfterItWasReplaced() {
         List<ChainDefinition> defined = List.of(
-                chain.validators(List.of(FIRST)).definition(),
+                chain.sharedKey(false).validators(List.of(FIRST)).definition(),
                 chain.validators(List.of(SECOND)).definition());
 
         assertThat(count(defined, false, dials(FIRST), dials(FIRST))).isEqualTo(2);
@@ -74,6 +74,7 @@ class LinkedNodesTest {
 
     @Test
     void nodesBehindRelaysThatWereNotHeardStillCount() {
+        assertThat(count(List.of(chain.definition()), true, dials(), dials())).isEqualTo(2);
         assertThat(count(List.of(), false, dials(), dials())).isEqualTo(1);
         assertThat(count(List.of(), true, dials(), dials())).isEqualTo(2);
     }

@@ -561,6 +561,31 @@ class PlannerTest {
         carryOut(intent);
     }
 
+    @Test
+    void addressThatTheOperatorGivesMustAnswer() {
+        apply(new Command.Enrol(KEY, floor(90)));
+        chain.unreadable = true;
+        chain.hasGivenNodes = true;
+
+        assertRefused(Intent.of(KEY, END_OF_100, CHAIN_WAITS), MessageCode.WATCH_NOT_DONE);
+    }
+
+    @Test
+    void pauseGuardsATypedMarkUntilEveryNodeIsRead() {
+        chain.halted = true;
+        chain.thirdNodeIsSilent(true);
+        carryOut(Intent.of(KEY, new Claim.FirstMark(floor(100))));
+        apply(new Command.Pause(new KeySelection.One(KEY), new Pause(OptionalLong.empty())));
+        assertRefused(Intent.of(KEY, END_OF_100, CHAIN_WAITS), MessageCode.WATCH_NOT_DONE);
+
+        chain.silentNodes.clear();
+        carryOut(Intent.of(KEY, END_OF_100, CHAIN_WAITS));
+        carryOut(Intent.of(KEY, new Claim.Resumption()));
+
+        assertThat(state().paused()).isFalse();
+        assertThat(state().doubt().orElseThrow().trust()).isEqualTo(MarkTrust.WAITING_CHAIN);
+    }
+
     private Intent answer(Intent intent, Statement expected, String typed) {
         Plan.Ask question = (Plan.Ask) plan(intent);
         assertThat(question.statement()).isEqualTo(expected);

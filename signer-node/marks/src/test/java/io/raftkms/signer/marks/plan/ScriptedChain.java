@@ -25,6 +25,7 @@ final class ScriptedChain implements ChainProbe {
     boolean halted;
     boolean unreadable;
     boolean hidesVotes;
+    boolean hasGivenNodes;
     boolean hasRpc = true;
     LinkedNodes linked = LinkedNodes.of(List.of("link-1"));
     Instant readAt = Instant.EPOCH;
@@ -47,7 +48,7 @@ final class ScriptedChain implements ChainProbe {
 
     @Override
     public boolean hasGivenNodes() {
-        return false;
+        return hasGivenNodes;
     }
 
     @Override
