@@ -16,6 +16,14 @@
         real = (type(*)(__VA_ARGS__))dlsym(RTLD_NEXT, #name);                \
     }
 
+/* Makes the rest of the function one step of the test, or returns the error that the test has chosen. */
+#define STEP(call, path)                                                     \
+    __attribute__((cleanup(step_ends))) struct step step =                   \
+        step_begins(call, path);                                             \
+    if (step.error != 0) {                                                   \
+        return failed(step.error);                                           \
+    }
+
 const char *faults_place(void) {
     return getenv("RAFTKMS_FAULT_PLACE");
 }
@@ -67,6 +75,7 @@ static ssize_t after_write(const struct place *where, off_t from, ssize_t writte
         if (!place_of(fd, &where)) {                                         \
             return real arguments;                                           \
         }                                                                    \
+        STEP("write", where.path)                                            \
         int error = rules_at("write", where.path);                           \
         if (error != 0) {                                                    \
             return failed(error);                                            \
@@ -93,6 +102,7 @@ WRITING(pwritev, (int fd, const struct iovec *bytes, int count, off_t at), (fd, 
         if (!place_of(fd, &where)) {                                         \
             return real(fd);                                                 \
         }                                                                    \
+        STEP("fsync", where.path)                                            \
         int error = rules_at("fsync", where.path);                           \
         struct unsynced what = durable_fsync_begins(&where);                 \
         if (error != 0) {                                                    \
@@ -116,6 +126,7 @@ SYNCING(fdatasync)
         if (!place_of(fd, &where)) {                                         \
             return real(fd, length);                                         \
         }                                                                    \
+        STEP("truncate", where.path)                                         \
         int result = real(fd, length);                                       \
         if (result == 0) {                                                   \
             durable_written(&where, length, where.is.st_size);               \
@@ -152,6 +163,7 @@ int rename(const char *from, const char *to) {
     if (!path_is_below(to)) {
         return real(from, to);
     }
+    STEP("rename", to)
     int error = rules_at("rename", to);
     if (error != 0) {
         return failed(error);
@@ -165,8 +177,27 @@ int rename(const char *from, const char *to) {
     return result;
 }
 
+int link(const char *from, const char *to) {
+    REAL(int, link, const char *, const char *)
+    STEP("link", to)
+    return real(from, to);
+}
+
+int unlink(const char *path) {
+    REAL(int, unlink, const char *)
+    STEP("unlink", path)
+    return real(path);
+}
+
+int rmdir(const char *path) {
+    REAL(int, rmdir, const char *)
+    STEP("rmdir", path)
+    return real(path);
+}
+
 int mkdir(const char *path, mode_t mode) {
     REAL(int, mkdir, const char *, mode_t)
+    STEP("mkdir", path)
     int result = real(path, mode);
     if (result == 0) {
         durable_directory_made(path);

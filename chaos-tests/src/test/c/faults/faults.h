@@ -8,6 +8,7 @@
  *     failed-NAME         the last call that failed on the file NAME
  *     clock               three numbers (clock.c)
  *     durable/            what would be left after power loss; the test creates it (durable.c)
+ *   RAFTKMS_FAULT_STEPS   a socket of the test, which decides each call (steps.c)
  */
 #ifndef FAULTS_H
 #define FAULTS_H
@@ -37,6 +38,14 @@ int path_is_below(const char *path);
  * Returns the error with which the call must end, 0 for none.
  */
 int rules_at(const char *call, const char *path);
+
+/* A call that the test has been asked about, and the error with which it must end; 0 for none. */
+struct step {
+    int connection;
+    int error;
+};
+struct step step_begins(const char *call, const char *path);
+void step_ends(const struct step *step);
 
 /* The free space in mebibytes according to the rules; -1 if they do not say. */
 long rules_space(void);

@@ -1,0 +1,304 @@
+package io.raftkms.consensus.cluster;
+
+import static io.raftkms.consensus.cluster.SweptCluster.PARTNER;
+import static io.raftkms.consensus.cluster.SweptCluster.VICTIM;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkms.consensus.MemberFaultException;
+import io.raftkms.consensus.cluster.SweptCluster.Exit;
+import io.raftkms.consensus.cluster.SweptCluster.Run;
+import io.raftkms.consensus.cluster.SweptCluster.State;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Injects each kind of fault at every file call of one {@link SweptEvent}. After each fault, the victim must work or exit.
+ * It must then start from the files that it has left, still have every committed entry, catch up, and commit an entry
+ * with one other member. {@link DiskSweepTest} runs this program with the fault library.
+ *
+ * <p>No process is killed. A kill is an image of the data directories between two calls, so one run yields all kills
+ * and power losses, and all members start in one warm JVM. Every image goes through the start checks and their
+ * repairs. Raft then restarts once for each layout of the repaired files, or always with {@code RAFTKMS_ALL=yes}. All
+ * this uses {@link PortlessMember}. Finally, complete members restart once from each layout.
+ */
+@NullMarked
+final class DiskSweep {
+    private static final int EIO = 5;
+    private static final int ENOSPC = 28;
+    /** Longer than an election timeout, so that the partner stands meanwhile. */
+    private static final Duration DELAY = Duration.ofSeconds(1);
+    /** The trials mostly wait for timeouts. */
+    private static final int SIDE_BY_SIDE = 8;
+
+    /** How many more commits may be needed to reach a call. */
+    private static final int SPARE_COMMITS = 20;
+
+    private static final boolean RESTARTS_ALWAYS = "yes".equals(System.getenv("RAFTKMS_ALL"));
+
+    enum Fault {
+        /** A kill or a power loss after the call. */
+        CRASH,
+        /** The call fails once. */
+        FAILURE,
+        /** The write fails, and so does every later write for a while. */
+        FULL_DISK,
+        DELAY
+    }
+
+    /** The n-th call with this description since the event began. */
+    private record Point(String call, int number) {
+        @Override
+        public String toString() {
+            return call + " #" + number;
+        }
+    }
+
+    private record Crash(String name, State left) {}
+
+    private interface Trial {
+        void run() throws IOException, MemberFaultException;
+    }
+
+    private final SweptEvent event;
+    private final SweptCluster cluster;
+    private final State before;
+    private final List<Point> points = new CopyOnWriteArrayList<>();
+    /** For each shape the last crash, after which the most entries must survive. */
+    private final Map<String, Crash> crashes = new LinkedHashMap<>();
+
+    /** One state for each layout of the repaired files. */
+    private final Map<String, State> layouts = new ConcurrentHashMap<>();
+
+    private final Map<String, Integer> counts = new ConcurrentSkipListMap<>();
+
+    private DiskSweep(SweptEvent event, SweptCluster cluster, State formed) throws IOException, MemberFaultException {
+        this.event = event;
+        this.cluster = cluster;
+        before = event.prepare(cluster, formed);
+    }
+
+    /** Each argument is {@code EVENT=PATTERN}. The pattern selects trials by the beginning of their names. */
+    public static void main(String[] arguments) {
+        int failed = 1;
+        try {
+            failed = sweepAll(arguments);
+        } catch (Exception | AssertionError e) {
+            e.printStackTrace(System.out);
+        } finally {
+            Runtime.getRuntime().halt(failed == 0 ? 0 : 1);
+        }
+    }
+
+    /** @return the number of failed trials */
+    private static int sweepAll(String[] selections) throws IOException, MemberFaultException {
+        Path directory = Path.of(Objects.requireNonNull(System.getenv("RAFTKMS_FAULT_BELOW")));
+        Path socket = Path.of(Objects.requireNonNull(System.getenv("RAFTKMS_FAULT_STEPS")));
+        SweptCluster cluster = new SweptCluster(directory, new DiskSteps(socket));
+        State formed = cluster.form();
+        List<DiskSweep> sweeps = new ArrayList<>();
+        for (String selection : selections) {
+            String[] parts = selection.split("=", 2);
+            DiskSweep sweep = new DiskSweep(SweptEvent.valueOf(parts[0]), cluster, formed);
+            sweep.attempt("the sweep", () -> sweep.sweep(Pattern.compile(parts[1])));
+            System.out.println("sweep: total " + selection + ": " + sweep.points.size() + " calls, " + sweep.counts);
+            sweeps.add(sweep);
+        }
+        Set<String> restarted = new HashSet<>();
+        for (DiskSweep sweep : sweeps) {
+            sweep.layouts.forEach((layout, state) -> {
+                if (restarted.add(layout)) {
+                    sweep.attempt("RESTART " + layout, () -> sweep.restartComplete(state));
+                }
+            });
+        }
+        return sweeps.stream()
+                .mapToInt(sweep -> sweep.counts.getOrDefault("failed", 0))
+                .sum();
+    }
+
+    private void sweep(Pattern selected) throws IOException, MemberFaultException {
+        record();
+        Map<String, Trial> trials = new LinkedHashMap<>();
+        for (Crash crash : crashes.values()) {
+            trials.put(Fault.CRASH + " " + crash.name() + ", image " + trials.size(), () -> recover(crash.left()));
+        }
+        for (Point point : points) {
+            for (Fault fault : List.of(Fault.FAILURE, Fault.FULL_DISK, Fault.DELAY)) {
+                if (event.covers(point.call(), point.number())
+                        && (fault != Fault.FULL_DISK || point.call().startsWith("write"))) {
+                    trials.put(fault + " " + point, () -> recover(inject(fault, point)));
+                }
+            }
+        }
+        trials.keySet().removeIf(name -> !selected.matcher(name).lookingAt());
+        assertThat(trials).as("trials that match %s", selected).isNotEmpty();
+        ExecutorService threads = Executors.newFixedThreadPool(SIDE_BY_SIDE);
+        trials.entrySet().stream()
+                .map(trial -> CompletableFuture.runAsync(() -> attempt(trial.getKey(), trial.getValue()), threads))
+                .toList()
+                .forEach(CompletableFuture::join);
+        threads.shutdown();
+    }
+
+    private void attempt(String name, Trial trial) {
+        try {
+            trial.run();
+            System.out.println("sweep: passed " + event + "=" + name);
+        } catch (IOException | MemberFaultException | RuntimeException | AssertionError e) {
+            count("failed");
+            System.out.println("sweep: FAILED " + event + "=" + name + ": " + e);
+        }
+    }
+
+    private void restartComplete(State state) throws IOException, MemberFaultException {
+        try (Run run = cluster.restore(state, event.tuning(), VICTIM, PARTNER)) {
+            run.startComplete();
+            run.commitVotes(1);
+        }
+    }
+
+    private void count(String outcome) {
+        counts.merge(outcome, 1, Integer::sum);
+    }
+
+    /** Lets the event happen without a fault, and collects its points and what a crash would leave at each of them. */
+    private void record() throws IOException, MemberFaultException {
+        try (Run run = cluster.restore(before, event.tuning(), VICTIM, PARTNER);
+                PosixDisk disk = new PosixDisk(run.home(VICTIM))) {
+            Points counter = new Points(run);
+            AtomicBoolean over = new AtomicBoolean();
+            run.disk = (call, perform) -> {
+                synchronized (run) {
+                    perform.accept(0);
+                    if (over.get()) {
+                        return;
+                    }
+                    if (call.name().equals("fsync") && call.file().startsWith(run.home(VICTIM))) {
+                        disk.synced(call.file());
+                    }
+                    Optional<Point> point = counter.next(call);
+                    if (point.isPresent()) {
+                        points.add(point.get());
+                        addCrashes(point.get().toString(), run.state(), disk);
+                    }
+                }
+            };
+            event.happen(run);
+            for (int more = 0;
+                    more < SPARE_COMMITS
+                            && points.stream().noneMatch(point -> point.call().equals(event.typicalCall));
+                    more++) {
+                run.commitVotes(1);
+            }
+            synchronized (run) {
+                over.set(true);
+                addCrashes("the event", run.state(), disk);
+            }
+        }
+        assertThat(points).as("points of %s", event).extracting(Point::call).contains(event.typicalCall);
+    }
+
+    private void addCrashes(String after, State state, PosixDisk disk) throws IOException {
+        crashes.put(state.of(VICTIM).shape(), new Crash("kill after " + after, state));
+        for (DiskImage image : disk.afterPowerLoss()) {
+            crashes.put(image.shape(), new Crash("power loss after " + after, state.with(VICTIM, image)));
+        }
+    }
+
+    /** Lets the event happen with a fault, and returns what the victim leaves at its exit or after further commits. */
+    private State inject(Fault fault, Point point) throws IOException, MemberFaultException {
+        try (Run run = cluster.restore(before, event.tuning(), VICTIM, PARTNER)) {
+            Points counter = new Points(run);
+            CompletableFuture<Boolean> passed = new CompletableFuture<>();
+            AtomicBoolean reached = new AtomicBoolean();
+            run.disk = (call, perform) -> {
+                boolean hit = counter.next(call).equals(Optional.of(point));
+                if (hit) {
+                    reached.set(true);
+                    run.letAllStand();
+                    passed.completeOnTimeout(
+                            true, fault == Fault.FAILURE ? 0 : DELAY.toMillis(), TimeUnit.MILLISECONDS);
+                }
+                if (hit && fault == Fault.DELAY) {
+                    passed.join();
+                }
+                boolean full = fault == Fault.FULL_DISK
+                        && reached.get()
+                        && !passed.isDone()
+                        && call.name().equals("write")
+                        && call.file().startsWith(run.home(VICTIM));
+                perform.accept(full ? ENOSPC : hit && fault == Fault.FAILURE ? EIO : 0);
+            };
+            event.happen(run);
+            // Runs differ a little, for example in how many entries share an fsync.
+            for (int more = 0; more < SPARE_COMMITS && !reached.get(); more++) {
+                run.commitVotes(1);
+            }
+            run.await("the end of the fault", () -> !reached.get() || passed.isDone());
+            run.commitVotes(1);
+            State left = run.state();
+            count(reached.get() ? "kept working" : "not reached: " + fault + " " + point);
+            return left;
+        } catch (Exit exit) {
+            if (!exit.member.equals(VICTIM) || fault == Fault.DELAY) {
+                throw exit;
+            }
+            count("exited with " + exit.fault);
+            return exit.left;
+        }
+    }
+
+    private void recover(State state) throws IOException {
+        try {
+            if (layouts.putIfAbsent(cluster.check(state), state) == null || RESTARTS_ALWAYS) {
+                count("restarts");
+                try (Run run = cluster.restore(state, event.tuning(), VICTIM, PARTNER)) {
+                    run.start(VICTIM);
+                    run.letAllStand();
+                    run.commitVotes(1);
+                }
+            }
+        } catch (MemberFaultException | RuntimeException | AssertionError e) {
+            throw new AssertionError("after a start from " + state.of(VICTIM).shape() + ": " + e, e);
+        }
+    }
+
+    /** Numbers the victim's calls on Raft's files and on the watermark. Timers write its other files. */
+    private final class Points {
+        private final Path home;
+        private final Map<String, Integer> seen = new HashMap<>();
+
+        Points(Run run) {
+            home = run.home(VICTIM);
+        }
+
+        synchronized Optional<Point> next(DiskSteps.Call call) {
+            String file = home.relativize(call.file()).toString();
+            String name = call.name() + " " + DiskImage.withoutNumbers(file);
+            boolean counts = seen.isEmpty()
+                    ? name.equals(event.firstCall)
+                    : file.startsWith("raft") || name.equals("write watermark");
+            return counts ? Optional.of(new Point(name, seen.merge(name, 1, Integer::sum))) : Optional.empty();
+        }
+    }
+}
