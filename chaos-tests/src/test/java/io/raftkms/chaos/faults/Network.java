@@ -1,5 +1,7 @@
 package io.raftkms.chaos.faults;
 
+import java.io.UncheckedIOException;
+import java.util.stream.Stream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -53,9 +55,28 @@ public final class Network implements AutoCloseable {
         return new Network(diallers, random);
     }
 
+    /** As the constructor, for processes of the program. */
+    public static Network amongMembers(Supplier<Map<String, Long>> processes, Random random) {
+        requireTracing();
+        return new Network(processes, random);
+    }
+
     private static Diallers byProcess(Supplier<Map<String, Long>> processes) {
         SocketOwners owners = new SocketOwners(Path.of("/proc"));
         return accepted -> owners.dialledFrom(accepted.getPort(), processes.get());
+    }
+
+    /** Members are not dumpable, which hides their sockets. Without this check, a partition would silently do nothing. */
+    private static void requireTracing() {
+        long sysPtrace = 1L << 19;
+        try (Stream<String> status = Files.lines(Path.of("/proc/self/status"))) {
+            if (status.filter(line -> line.startsWith("CapEff:\t"))
+                    .noneMatch(line -> (Long.parseLong(line.split("\t", 2)[1], 16) & sysPtrace) != 0)) {
+                throw new IllegalStateException("network faults need root, with the capability CAP_SYS_PTRACE");
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** The route from one name to another. There is one for any two names. */

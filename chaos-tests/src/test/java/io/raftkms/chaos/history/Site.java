@@ -56,7 +56,7 @@ final class Site implements AutoCloseable {
         layout = new HashSet<>(history.layout());
         proxied = history.steps().stream().anyMatch(step -> step.mishap() == Mishap.PARTITION);
         cluster = ProcessCluster.of(program, directory, "");
-        network = new Network(cluster::processes, new Random(0));
+        network = Network.amongMembers(cluster::processes, new Random(0));
     }
 
     /** The layout as it is now. */

@@ -201,7 +201,7 @@ public record Run(
                 EndsWithUs hook = new EndsWithUs(members::close);
                 Relays relays = new Relays(program, members);
                 EndsWithUs relaysHook = new EndsWithUs(relays::close);
-                Network network = new Network(() -> processes(members, relays), new Random(plan.seed()))) {
+                Network network = Network.amongMembers(() -> processes(members, relays), new Random(plan.seed()))) {
             for (Place place : places) {
                 InetAddress bound = InetAddress.getByName(place.bound());
                 network.proxy(place.name(), place.ports().raft(), bound);
