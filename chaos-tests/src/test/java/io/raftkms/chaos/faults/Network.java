@@ -1,8 +1,7 @@
 package io.raftkms.chaos.faults;
 
-import java.io.UncheckedIOException;
-import java.util.stream.Stream;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -18,6 +17,7 @@ import java.util.Random;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Routes between members that dial each other through proxies on this machine. Members that run here as processes

@@ -505,7 +505,7 @@ public enum MessageCode {
             ExitCode.ENVIRONMENT,
             "Port in use",
             "Another process is listening on a port that this member needs.",
-            "Find the process with `ss -ltnp` and stop it, or change the port in the configuration."),
+            "Find the process with `sudo ss -ltnp` and stop it, or change the port in the configuration."),
     DATA_DIRECTORY_IN_USE(
             1402,
             ExitCode.ENVIRONMENT,

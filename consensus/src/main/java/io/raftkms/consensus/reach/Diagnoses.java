@@ -150,7 +150,7 @@ public final class Diagnoses {
                         + " about oversized packets pass");
             case OTHER_PROGRAM ->
                 Advice.of("another program has " + port + " on " + host + ", or the address is wrong: find the program"
-                        + " there with `ss -ltnp` and free the port for " + member + ", or correct the address");
+                        + " there with `sudo ss -ltnp` and free the port for " + member + ", or correct the address");
             case OTHER_CLUSTER ->
                 Advice.of(host + " probably still runs an earlier cluster, or the address is wrong. If that cluster is"
                         + " no longer in use, stop its member on " + host + ", rename its home, and set up " + member

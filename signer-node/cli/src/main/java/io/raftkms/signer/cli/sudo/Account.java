@@ -80,6 +80,13 @@ public final class Account {
 
     /** @throws LinkageError if JNA's helper library or the C library cannot be loaded */
     static NativeLibrary libc() {
+        // Without this property, JNA starts ldconfig to learn directories that the dynamic linker searches anyway.
+        System.getProperties().putIfAbsent("jna.platform.library.path", "");
+        String shipped = System.getProperty("jna.boot.library.path");
+        if (shipped != null && Files.exists(Path.of(shipped, "libjnidispatch.so"))) {
+            // Otherwise JNA creates a directory in the user's home, although it has nothing to unpack.
+            System.getProperties().putIfAbsent("jna.nounpack", "true");
+        }
         return NativeLibrary.getInstance("libc.so.6", Map.of(Library.OPTION_OPEN_FLAGS, RTLD_NOW));
     }
 

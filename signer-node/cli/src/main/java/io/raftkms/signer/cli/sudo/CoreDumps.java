@@ -23,8 +23,6 @@ public final class CoreDumps {
      */
     public static void disable() {
         excludeMemory();
-        // Without this property, JNA starts ldconfig to learn directories that the dynamic linker searches anyway.
-        System.getProperties().putIfAbsent("jna.platform.library.path", "");
         try {
             Account.libc().getFunction("prctl").invokeInt(new Object[] {PR_SET_DUMPABLE, 0L, 0L, 0L, 0L});
         } catch (LinkageError noLibrary) {
