@@ -27,6 +27,7 @@ final class Scarcity {
     private static final int LACKING = 8;
     private static final int SIZE = 12;
     private static final int MEMORY = 3;
+    private static final String LIMIT = "-XX:MaxDirectMemorySize=48m";
 
     enum Resource {
         THREADS(1),
@@ -86,7 +87,9 @@ final class Scarcity {
                 "env",
                 "LD_PRELOAD=" + file.resolveSibling("shortage.so"),
                 "RAFTKMS_SHORTAGE=" + file,
-                "JAVA_TOOL_OPTIONS=-XX:MaxDirectMemorySize=48m -javaagent:" + file.resolveSibling("hog.jar") + "="
+                // A launcher takes the limit only from the first variable, and a plain JVM only from the second.
+"RAFTKMS_JAVA_OPTS=" + LIMIT + " " + System.getenv().getOrDefault("RAFTKMS_JAVA_OPTS", ""),
+"JAVA_TOOL_OPTIONS=" + LIMIT + " -javaagent:" + file.resolveSibling("hog.jar") + "="
                         + file);
     }
 

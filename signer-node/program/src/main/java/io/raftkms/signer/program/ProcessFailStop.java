@@ -1,5 +1,7 @@
 package io.raftkms.signer.program;
 
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import io.raftkms.consensus.DaemonThreads;
 import io.raftkms.consensus.FailStop;
 import io.raftkms.consensus.message.CommandException;
@@ -20,6 +22,7 @@ import org.slf4j.LoggerFactory;
  * The process that reads the log may be stuck, so the halt does not wait for the log line. The halt needs no new
  * thread or file descriptor, and happens even if there is no memory for the message.
  */
+@NullMarked
 public final class ProcessFailStop implements FailStop {
     private static final Logger LOG = LoggerFactory.getLogger(ProcessFailStop.class);
     private static final long LAST_WORDS_MILLIS = 500;
@@ -75,7 +78,7 @@ public final class ProcessFailStop implements FailStop {
     }
 
     @Override
-    public void halt(MessageCode fault, String detail, Throwable cause) {
+    public void halt(MessageCode fault, String detail, @Nullable Throwable cause) {
         MessageCode code = fault;
         try {
             code = codeOf(fault, cause);
@@ -99,7 +102,7 @@ public final class ProcessFailStop implements FailStop {
         return exitCode;
     }
 
-    private static MessageCode codeOf(MessageCode fault, Throwable cause) {
+    private static MessageCode codeOf(MessageCode fault, @Nullable Throwable cause) {
         return Shortage.behind(cause).orElse(fault);
     }
 

@@ -1,5 +1,6 @@
 package io.raftkms.signer.cli.sudo;
 
+import java.io.UncheckedIOException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,24 +19,28 @@ public final class CoreDumps {
     private CoreDumps() {}
 
     /**
-     * Call this before a key is read, and again after each change of user or group, which makes a process dumpable again. It
-     * never fails: each of the two measures covers for the other.
+     * Call this before a key is read, and again after each change of user or group, which makes a process dumpable again.
+     *
+     * @throws UncheckedIOException if both measures fail although this kernel offers them, as without free file descriptors
      */
     public static void disable() {
-        excludeMemory();
         try {
-            Account.libc().getFunction("prctl").invokeInt(new Object[] {PR_SET_DUMPABLE, 0L, 0L, 0L, 0L});
-        } catch (LinkageError noLibrary) {
-            // A dump then contains only the registers.
+            // This needs no native library, and child processes inherit it. A dump would still contain the registers.
+            Files.writeString(FILTER, "0", StandardOpenOption.WRITE);
+            forbidDumps();
+        } catch (IOException unfiltered) {
+            // The file belongs to root once the process is not dumpable.
+            if (!forbidDumps() && Files.isWritable(FILTER)) {
+                throw new UncheckedIOException("cannot disable core dumps", unfiltered);
+            }
         }
     }
 
-    /** This needs no native library, and child processes inherit it. */
-    private static void excludeMemory() {
+    private static boolean forbidDumps() {
         try {
-            Files.writeString(FILTER, "0", StandardOpenOption.WRITE);
-        } catch (IOException notWritable) {
-            // The file belongs to root once the process is not dumpable.
+            return Account.libc().getFunction("prctl").invokeInt(new Object[] {PR_SET_DUMPABLE, 0L, 0L, 0L, 0L}) == 0;
+        } catch (LinkageError noLibrary) {
+            return false;
         }
     }
 }
