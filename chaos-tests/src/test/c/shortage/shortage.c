@@ -10,6 +10,7 @@
 #include <pthread.h>
 #include <stdarg.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/mman.h>
 #include <sys/resource.h>
 #include <sys/syscall.h>
@@ -83,6 +84,8 @@ int open64(const char *path, int flags, ...) {
 }
 
 __attribute__((constructor)) static void begin(void) {
+    /* The launcher's shell forks, which the lock would not survive. The suite "launcher" tests that shell. */
+    if (strcmp(program_invocation_short_name, "java") != 0 && strcmp(program_invocation_short_name, "raftkms") != 0) return;
     int file = open(getenv("RAFTKMS_SHORTAGE"), O_RDWR);
     control = mmap(NULL, sizeof *control, PROT_READ | PROT_WRITE, MAP_SHARED, file, 0);
     pthread_t watcher;

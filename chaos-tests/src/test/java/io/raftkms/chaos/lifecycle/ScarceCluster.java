@@ -52,9 +52,7 @@ final class ScarceCluster implements AutoCloseable {
 
     ScarceCluster(TestValidator validator) throws IOException, InterruptedException {
         this.validator = validator;
-        Program found = validator.program();
-        // The agent needs a JVM.
-        program = found.sharedClasses().isPresent() ? found : found.withJava(found.java());
+        program = validator.program();
         finalExitCodes = Files.readAllLines(program.home().resolve("deploy/systemd/raftkms.service")).stream()
                 .filter(line -> line.startsWith("RestartPreventExitStatus=") || line.startsWith("SuccessExitStatus="))
                 .flatMap(line -> Stream.of(line.split("[= ]", -1)))

@@ -88,9 +88,8 @@ final class Scarcity {
                 "LD_PRELOAD=" + file.resolveSibling("shortage.so"),
                 "RAFTKMS_SHORTAGE=" + file,
                 // A launcher takes the limit only from the first variable, and a plain JVM only from the second.
-"RAFTKMS_JAVA_OPTS=" + LIMIT + " " + System.getenv().getOrDefault("RAFTKMS_JAVA_OPTS", ""),
-"JAVA_TOOL_OPTIONS=" + LIMIT + " -javaagent:" + file.resolveSibling("hog.jar") + "="
-                        + file);
+                "RAFTKMS_JAVA_OPTS=" + LIMIT + " " + System.getenv().getOrDefault("RAFTKMS_JAVA_OPTS", ""),
+                "JAVA_TOOL_OPTIONS=" + LIMIT + " -javaagent:" + file.resolveSibling("hog.jar") + "=" + file);
     }
 
     /** @param grants how many threads, opened files or kilobytes the process still gets */

@@ -1,7 +1,5 @@
 package io.raftkms.signer.program;
 
-import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
 import io.raftkms.consensus.DaemonThreads;
 import io.raftkms.consensus.FailStop;
 import io.raftkms.consensus.message.CommandException;
@@ -14,6 +12,8 @@ import java.io.PrintWriter;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
