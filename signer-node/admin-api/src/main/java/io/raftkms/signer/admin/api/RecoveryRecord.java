@@ -78,7 +78,7 @@ public record RecoveryRecord(
 
     /**
      * @param how how the member was destroyed or fenced, in the operator's words
-     * @param probes the results of probing its ports
+     * @param probes the results of probing its ports, each as {@code HOST:PORT: RESULT}; a recovery reads the hosts from them
      */
     public record Fenced(String member, String how, List<String> probes) {}
 

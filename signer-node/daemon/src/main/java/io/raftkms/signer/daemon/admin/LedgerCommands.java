@@ -14,7 +14,6 @@ import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.consensus.rule.Pause;
 import io.raftkms.signer.admin.api.Arguments;
-import io.raftkms.signer.admin.api.ChainDefinition;
 import io.raftkms.signer.admin.api.ChainSelection;
 import io.raftkms.signer.admin.api.EnrolRequest;
 import io.raftkms.signer.admin.api.EnrolmentReport;
@@ -32,10 +31,12 @@ import io.raftkms.signer.admin.calls.AdminRoute;
 import io.raftkms.signer.admin.report.DefinedChain;
 import io.raftkms.signer.daemon.admin.UpgradeCommands.LedgerUpgrade;
 import io.raftkms.signer.daemon.status.ClusterView;
+import io.raftkms.signer.marks.origin.LostLinks;
 import io.raftkms.signer.marks.plan.Claim;
 import io.raftkms.signer.marks.plan.Intent;
 import io.raftkms.signer.marks.plan.LinkedNodes;
 import io.raftkms.signer.marks.plan.Plan;
+import io.raftkms.signer.marks.plan.Planned;
 import io.raftkms.signer.marks.plan.Planner;
 import io.raftkms.signer.marks.plan.RecoveryRule;
 import io.raftkms.signer.marks.plan.Rehearsal;
@@ -130,7 +131,7 @@ public final class LedgerCommands implements RouteGroup {
                 ? Intent.of(key, claim, Statement.NEVER_USED_ELSEWHERE)
                 : Intent.of(key, claim);
         return request.dryRun()
-                ? planning.submission(intent, false)
+                ? submission(intent, false)
                         .thenApply(planned -> planned.result()
                                 .orElseThrow()
                                 .with(planned.unchecked())
@@ -210,7 +211,7 @@ public final class LedgerCommands implements RouteGroup {
         CompletableFuture<Optional<String>> unchecked = CompletableFuture.completedFuture(Optional.empty());
         for (KeyState state : partly ? others : selected) {
             unchecked = unchecked.thenCombine(
-                    planning.submission(Intent.of(state.key(), new Claim.Resumption()), false),
+                    submission(Intent.of(state.key(), new Claim.Resumption()), false),
                     (note, planned) -> note.or(planned::unchecked));
         }
         return unchecked.thenCompose(
@@ -258,13 +259,27 @@ public final class LedgerCommands implements RouteGroup {
     /** Submits the planner's command for an intent, and reports the ledger's answer. */
     private CompletableFuture<EnrolmentReport> carryOut(Intent intent, boolean forwarded, MessageCode refusal) {
         requireLeader();
-        return planning.submission(intent, forwarded).thenCompose(planned -> {
+        return submission(intent, forwarded).thenCompose(planned -> {
             EnrolmentReport expected = planned.result().orElseThrow();
-            return submit(((Plan.Submit) planned.plan()).command())
+            return submitAll(((Plan.Submit) planned.plan()).commands())
                     .thenApply(
                             answer -> Rehearsal.report(intent.key(), answer, expected.file(), expected.note(), refusal)
                                     .with(planned.unchecked()));
         });
+    }
+
+    private CompletableFuture<Planned> submission(Intent intent, boolean forwarded) {
+        return planning.submission(intent, forwarded, () -> nodes(intent.key()));
+    }
+
+    /** Gives the first answer. Further commands complete an enrollment, so they follow only if it has taken effect. */
+    private CompletableFuture<Answer> submitAll(List<Command> commands) {
+        return submit(commands.get(0))
+                .thenCompose(
+                        first -> commands.size() > 1 && first instanceof Answer.Enrolled enrolled && !enrolled.already()
+                                ? submitAll(commands.subList(1, commands.size()))
+                                        .thenApply(rest -> first)
+                                : CompletableFuture.completedFuture(first));
     }
 
     Planning planning() {
@@ -272,11 +287,15 @@ public final class LedgerCommands implements RouteGroup {
     }
 
     /** Asks the members for their links, and blocks meanwhile. See {@link LinkedNodes}. */
-    LinkedNodes nodes(String chainId, List<ChainDefinition> earlier) {
+    LinkedNodes nodes(KeyId key) {
+        return nodes(key.chainId(), planning.lostLinks(key));
+    }
+
+    LinkedNodes nodes(String chainId, LostLinks lost) {
         return planning.readers()
                 .nodes(
                         chainId,
-                        earlier,
+                        lost,
                         view.members(new ChainSelection(Set.of(chainId))).join());
     }
 

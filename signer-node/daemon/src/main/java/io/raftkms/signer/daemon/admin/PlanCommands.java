@@ -25,7 +25,6 @@ import io.raftkms.signer.marks.plan.Intent;
 import io.raftkms.signer.marks.plan.PlanMessages;
 import io.vertx.ext.web.Router;
 import java.net.URI;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -79,12 +78,7 @@ public final class PlanCommands implements RouteGroup {
         Optional<String> remoteLeader =
                 view.leader().filter(leader -> !leader.equals(member.self())).map(MemberId::name);
         return ledger.planning()
-                .prepare(
-                        intent,
-                        given,
-                        () -> holders(intent.key()),
-                        () -> ledger.nodes(intent.chainId(), List.of()),
-                        remoteLeader)
+                .prepare(intent, given, () -> holders(intent.key()), () -> ledger.nodes(intent.key()), remoteLeader)
                 .thenApply(planned -> PlanMessages.report(intent, planned));
     }
 

@@ -13,6 +13,7 @@ import io.raftkms.signer.admin.report.Holders;
 import io.raftkms.signer.daemon.chain.ChainReaders;
 import io.raftkms.signer.marks.evidence.RpcProbe;
 import io.raftkms.signer.marks.origin.FirstMarks;
+import io.raftkms.signer.marks.origin.LostLinks;
 import io.raftkms.signer.marks.plan.ChainProbe;
 import io.raftkms.signer.marks.plan.Claim;
 import io.raftkms.signer.marks.plan.Facts;
@@ -63,6 +64,11 @@ public final class Planning {
         return home.get().mayHaveMovedOut(key);
     }
 
+    /** The links of the lost cluster, as long as that cluster may have signed the key's last vote. */
+    LostLinks lostLinks(KeyId key) {
+        return home.get().lostLinks(key, member.ledger().key(key));
+    }
+
     ChainReaders readers() {
         return readers;
     }
@@ -90,16 +96,15 @@ public final class Planning {
      * Plans the submission of a command. A refusal is a {@link CommandException}, thrown or in the future.
      *
      * @param forwarded whether the command has come from another member
+     * @param nodes may block; it is asked only for a chain with RPC
      */
-    CompletableFuture<Planned> submission(Intent wanted, boolean forwarded) {
+    CompletableFuture<Planned> submission(Intent wanted, boolean forwarded, Supplier<LinkedNodes> nodes) {
         Intent intent = wanted.at(Stage.SUBMISSION);
         Facts facts = facts(
                 intent,
                 RpcAddresses.NONE,
                 () -> Holders.READY,
-                () -> {
-                    throw new IllegalStateException("only the asked member accounts for the nodes");
-                },
+                nodes,
                 Optional.of(member.self().name()).filter(self -> forwarded));
         return facts.chain().hasRpc()
                 ? CompletableFuture.supplyAsync(() -> accepted(planOnCurrentLedger(intent, facts)), blocking)

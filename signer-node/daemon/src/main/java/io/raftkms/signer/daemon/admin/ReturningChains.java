@@ -25,6 +25,7 @@ import io.raftkms.signer.admin.api.ReturnRequest;
 import io.raftkms.signer.admin.api.RpcAddresses;
 import io.raftkms.signer.admin.calls.AdminRoute;
 import io.raftkms.signer.io.ExtraAuthorities;
+import io.raftkms.signer.marks.origin.LostLinks;
 import io.raftkms.signer.marks.plan.ChainProbe;
 import io.raftkms.signer.marks.plan.Plan;
 import io.raftkms.signer.marks.plan.RecoveryRule;
@@ -73,7 +74,7 @@ public record ReturningChains(
     private static final int MOST_PLANS = 6;
 
     /** @param next the key of the rotation that was pending in the lost cluster */
-    private record Returning(OldKey old, Optional<ChainDefinition> defined, Optional<OldKey> next, Claims claims) {}
+    private record Returning(OldKey old, LostLinks links, Optional<OldKey> next, Claims claims) {}
 
     @Override
     public void addTo(Router router) {
@@ -132,7 +133,7 @@ public record ReturningChains(
                     defined.map(ChainDefinition::threshold));
             keys.add(new Returning(
                     old,
-                    defined,
+                    LostLinks.of(record, floor.chainId()),
                     defined.flatMap(ChainDefinition::rotated)
                             .map(next -> old.succeededBy(next.key(), Optional.ofNullable(next.threshold()))),
                     new Claims(
@@ -176,7 +177,7 @@ public record ReturningChains(
                 own.contains(old.key()),
                 key.next().map(OldKey::key).filter(own::contains),
                 key.claims(),
-                () -> ledger.nodes(old.key().chainId(), key.defined().stream().toList()));
+                () -> ledger.nodes(old.key().chainId(), key.links()));
     }
 
     private ReturnReport.Chain bringBack(Returning key, RpcAddresses rpc) {

@@ -7,6 +7,7 @@ import io.raftkms.signer.admin.report.MembersReport;
 import io.raftkms.signer.config.ChainSettings;
 import io.raftkms.signer.marks.evidence.RpcProbe;
 import io.raftkms.signer.marks.evidence.RpcSources;
+import io.raftkms.signer.marks.origin.LostLinks;
 import io.raftkms.signer.marks.plan.ChainProbe;
 import io.raftkms.signer.marks.plan.LinkedNodes;
 import io.raftkms.signer.marks.rpc.ChainRpc;
@@ -18,7 +19,6 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /**
  * Gives a member the readers of its chains, from their {@code rpc} addresses or through their relays. Thread-safe, and calls
@@ -61,13 +61,12 @@ public final class ChainReaders {
         return RpcProbe.onMember(key, sources(key.chainId()), given, relayed, clock, this::isConfigured);
     }
 
-    /** @param earlier the chain's definitions in a lost cluster */
-    public LinkedNodes nodes(String chainId, List<ChainDefinition> earlier, MembersReport members) {
+    /** The nodes that this cluster dials for a chain, and those that a lost cluster dialed. */
+    public LinkedNodes nodes(String chainId, LostLinks lost, MembersReport members) {
         Optional<ChainDefinition> present = definitions.apply(chainId).filter(chain -> !chain.removed());
         boolean sharedKey =
                 configured.get().stream().anyMatch(chain -> chain.id().equals(chainId) && chain.sharedKey());
-        return LinkedNodes.of(
-                chainId, Stream.concat(present.stream(), earlier.stream()).toList(), sharedKey, members);
+        return LinkedNodes.of(chainId, present, lost, sharedKey, members);
     }
 
     public ChainRpc reader(RpcSources sources, Duration limit) {

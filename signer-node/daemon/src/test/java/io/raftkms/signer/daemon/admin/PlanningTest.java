@@ -26,6 +26,7 @@ import io.raftkms.signer.daemon.TestParts;
 import io.raftkms.signer.marks.origin.FirstMarks;
 import io.raftkms.signer.marks.plan.Claim;
 import io.raftkms.signer.marks.plan.Intent;
+import io.raftkms.signer.marks.plan.LinkedNodes;
 import io.raftkms.signer.marks.plan.Planned;
 import io.raftkms.signer.marks.rpc.FakeNode;
 import io.raftkms.signer.signing.leader.Requests;
@@ -169,7 +170,7 @@ class PlanningTest {
                         TestParts.readers(this::chains),
                         task -> new Thread(task).start(),
                         Clock.systemUTC())
-                .submission(Intent.of(keyId, claim), false);
+                .submission(Intent.of(keyId, claim), false, () -> LinkedNodes.of(List.of()));
     }
 
     private static Claim firstMark(HeightRoundStep at) {

@@ -7,6 +7,7 @@ import io.raftkms.consensus.message.Placeholder;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.signer.admin.api.ChainKey;
@@ -181,6 +182,23 @@ public final class FirstMarks {
     /** Whether {@code cluster recover} created the home for this key. */
     public boolean isRecovered(KeyId key) {
         return madeFor(key, HomeOrigin.RECOVER);
+    }
+
+    /** The lost cluster's links count until a recovered key has been confirmed, has signed here, or has moved out. */
+    public LostLinks lostLinks(KeyId key, Optional<KeyState> state) {
+        // One reservation can be the last vote of a state file, or of the old data.
+        boolean wentOn = state.filter(one -> one.doubt().isEmpty()
+                        || one.seal().isPresent()
+                        || one.reservations().size() > 1)
+                .isPresent();
+        if (wentOn || !isRecovered(key)) {
+            return LostLinks.NONE;
+        }
+        try {
+            return LostLinks.of(RecoveryFile.read(RecoveryFile.inOrBeside(home.orElseThrow())), key.chainId());
+        } catch (IOException | CommandException e) {
+            return LostLinks.UNKNOWN;
+        }
     }
 
     /** Whether the key was sealed in the lost cluster. Also true if the recovery file cannot be read. */

@@ -6,9 +6,11 @@ import io.raftkms.signer.admin.report.ClusterReport;
 import io.raftkms.signer.admin.report.LinkFacts;
 import io.raftkms.signer.admin.report.MembersReport;
 import io.raftkms.signer.admin.report.RelayReport;
+import io.raftkms.signer.marks.origin.LostLinks;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -36,11 +38,18 @@ public record LinkedNodes(List<String> names, int count) {
     /**
      * Collects the links of a chain. The files of members and relays can name nodes that no definition has.
      *
-     * @param definitions the chain's definition, and that of a lost cluster; empty for a chain in the members' files
+     * @param present the chain's definition; empty for a chain in the members' files
      * @param sharedKey the chain's setting {@code shared_key}
      */
     public static LinkedNodes of(
-            String chainId, List<ChainDefinition> definitions, boolean sharedKey, MembersReport report) {
+            String chainId,
+            Optional<ChainDefinition> present,
+            LostLinks lost,
+            boolean sharedKey,
+            MembersReport report) {
+        List<ChainDefinition> definitions =
+                Stream.concat(present.stream(), lost.definition().stream()).toList();
+        List<String> defined = present.map(ChainDefinition::validators).orElse(List.of());
         Set<String> names = new TreeSet<>(behindRelays(chainId, definitions, report.relays()));
         List<List<String>> dialed = report.answering().stream()
                 .map(member -> addresses(chainId, member.facts().links()))
@@ -51,10 +60,18 @@ public record LinkedNodes(List<String> names, int count) {
                 Stream<String> own = member.facts() == null
                         ? dialed.stream().flatMap(List::stream)
                         : addresses(chainId, member.facts().links()).stream();
-                Stream.concat(own, definitions.stream().flatMap(chain -> chain.validators().stream()))
-                        .forEach(address -> names.add(seenFrom(member, address)));
+                String host = SocketAddressText.parse(member.address())
+                        .map(SocketAddressText::host)
+                        .orElse(member.name());
+                Stream.concat(own, defined.stream()).forEach(address -> names.add(seenFrom(host, address)));
             }
         }
+        // The files of the lost members are gone. They are taken to have named what the present files name.
+        List<String> ofLost = Stream.concat(
+                        lost.definition().map(ChainDefinition::validators).orElse(defined).stream(),
+                        dialed.stream().flatMap(List::stream).filter(address -> !defined.contains(address)))
+                .toList();
+        lost.hosts().forEach(host -> ofLost.forEach(address -> names.add(seenFrom(host, address))));
         if (!definitions.isEmpty()) {
             boolean several = definitions.stream().anyMatch(ChainDefinition::sharedKey);
             return new LinkedNodes(List.copyOf(names), Math.max(several ? 2 : 1, names.size()));
@@ -95,10 +112,7 @@ public record LinkedNodes(List<String> names, int count) {
     }
 
     /** A unix socket or a loopback address leads to another node on each host. A pinned id changes with a node's start. */
-    private static String seenFrom(ClusterReport.Member member, String address) {
-        String host = SocketAddressText.parse(member.address())
-                .map(SocketAddressText::host)
-                .orElse(member.name());
+    private static String seenFrom(String host, String address) {
         return SocketAddressText.parse(address.replaceFirst("^(tcp|noise)://([^@]*@)?", ""))
                 .filter(node -> !address.startsWith("unix://"))
                 .map(node -> SocketAddressText.isLoopback(node.host()) || SocketAddressText.isEveryAddress(node.host())

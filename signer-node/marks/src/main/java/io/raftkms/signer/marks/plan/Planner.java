@@ -33,6 +33,7 @@ import java.util.Optional;
  * <tr><td>a takeover or a repetition<td>has a mark that covers the claim<td>done<td>unchanged
  * <tr><td>any<td>not enrolled, and {@link FirstMarks} objects<td>refuse<td>
  * <tr><td>new chain<td>not enrolled<td>enroll<td>{@code WAITING_CHAIN}
+ * <tr><td>position<td>not enrolled, and an unread node may have voted right above it<td>enroll paused, and resume<td>{@code NONE}
  * <tr><td>position, state file<td>not enrolled<td>enroll<td>{@code NEXT_BLOCK}
  * <tr><td>chain height<td>not enrolled<td>enroll<td>{@code WITHOUT_FILE}
  * <tr><td>state file, chain height<td>sealed<td>unseal, only over the leader's own socket<td>{@code NONE}, {@code WITHOUT_FILE}
@@ -135,7 +136,46 @@ public final class Planner {
         Enrolment enrolment = ((Claim.FirstMark) claim).enrolment();
         rehearse(Claims.firstMark(key, enrolment, facts), MessageCode.ENROLMENT_REFUSED);
         guard();
-        return enrolment instanceof Enrolment.Floor ? submitUnlessItHalts(enrolment.mark()) : new Plan.Submit(commands);
+        if (!(enrolment instanceof Enrolment.Floor floor)) {
+            return new Plan.Submit(commands);
+        }
+        if (state.isEmpty() && after().doubt().isPresent() && mayHideVoteAbove(floor.at())) {
+            enrolWithoutTrust(floor);
+        }
+        if (state.filter(one -> one.paused() && one.unused()).isPresent()) {
+            notes.add(Advice.of(
+                    "warning: the key is paused. If an interrupted enrollment left it paused, run: ",
+                    Remedy.run("resume").chain(key.chainId()).asOptional()));
+        }
+        return submitUnlessItHalts(floor.at());
+    }
+
+    /** Whether the height above a typed mark may be open while a node is unread. Without RPC, the operator's word counts. */
+    private boolean mayHideVoteAbove(HeightRoundStep mark) {
+        if (!facts.chain().hasRpc()) {
+            return false;
+        }
+        OpenVotes votes = facts.chain().openVotes();
+        return votes.newest().orElse(-1) < OpenVotes.heightAfter(mark)
+                && !(votes.unread().isEmpty()
+                        && votes.unreadOf(facts.nodes().get()).isEmpty());
+    }
+
+    /** Replaces the enrollment. The ledger gives no trust to a key that starts paused, and a resumption adds none. */
+    private void enrolWithoutTrust(Enrolment.Floor floor) {
+        commands.clear();
+        rehearsed = facts.ledger();
+        rehearse(new Command.Enrol(key, floor, true), MessageCode.ENROLMENT_REFUSED);
+        Command resume = new Command.Resume(new KeySelection.One(key));
+        rehearsed = Rehearsal.of(rehearsed, resume).next();
+        commands.add(resume);
+        // Only the leader can promise this: the asked member does not know the leader's release or evidence.
+        if (intent.stage() == Stage.SUBMISSION) {
+            unchecked = Optional.of(unchecked.map(why -> why + "; ").orElse("")
+                    + "a node that may hold the key's last vote was not read, so the key signs only after new blocks."
+                    + " If the chain waits for this validator, run `" + Remedy.named("state raise")
+                    + "` with the same options and --chain-waits");
+        }
     }
 
     /** Only a recovery asks for the fencing and the height, without which its marks are not safe. */

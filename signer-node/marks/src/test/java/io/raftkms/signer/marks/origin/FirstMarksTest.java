@@ -9,6 +9,8 @@ import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.consensus.rule.KeyState;
+import io.raftkms.consensus.rule.MarkTrust;
 import io.raftkms.consensus.rule.Pause;
 import io.raftkms.protocol.files.StateFile;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
@@ -16,6 +18,8 @@ import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.signer.FakeMember;
 import io.raftkms.signer.RecordedKey;
 import io.raftkms.signer.admin.api.ChainKey;
+import io.raftkms.signer.admin.api.RecoveryFile;
+import io.raftkms.signer.admin.api.RecoveryRecord;
 import io.raftkms.signer.marks.export.ExportFormat;
 import io.raftkms.signer.marks.export.SealedFile;
 import java.io.IOException;
@@ -57,6 +61,24 @@ class FirstMarksTest {
         assertRefused(() -> marks.requireInit(KEY, floor(1_000_000)), "raftkms state recover");
         assertThat(marks.advice(KEY).sentence()).contains("state recover").doesNotContain("state import", "state init");
         marks.requireInit(NEW_CHAIN, new Enrolment.NewChain(1));
+    }
+
+    @Test
+    void linksOfTheLostClusterCountUntilTheMarkIsConfirmed() throws Exception {
+        made(HomeOrigin.RECOVER);
+        FirstMarks marks = FirstMarks.of(home);
+        KeyState state = KeyState.enrolled(KEY, floor(20)).doubted(MarkTrust.WITHOUT_FILE, 1);
+        assertThat(marks.lostLinks(KEY, Optional.of(state))).isEqualTo(LostLinks.UNKNOWN);
+
+        List<RecoveryRecord.Fenced> old =
+                List.of(new RecoveryRecord.Fenced("a", "wiped", List.of("10.0.0.1:1: refused")));
+        RecoveryRecord record = new RecoveryRecord(
+                "", "old-1", "new-1", "", "", 0, false, List.of(), old, List.of(), List.of(), null, null);
+        Files.write(home.resolve(RecoveryFile.NAME), RecoveryFile.encode(record));
+
+        assertThat(marks.lostLinks(KEY, Optional.of(state)).hosts()).containsExactly("10.0.0.1");
+        assertThat(marks.lostLinks(KEY, Optional.of(state.confirmed(22)))).isEqualTo(LostLinks.NONE);
+        assertThat(marks.lostLinks(NEW_CHAIN, Optional.empty())).isEqualTo(LostLinks.NONE);
     }
 
     @Test

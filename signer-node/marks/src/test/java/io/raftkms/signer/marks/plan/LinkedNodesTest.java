@@ -6,6 +6,7 @@ import io.raftkms.signer.RecordedKey;
 import io.raftkms.signer.admin.api.ChainDefinition;
 import io.raftkms.signer.admin.api.ChainDefinition.RelayNode;
 import io.raftkms.signer.admin.api.ChainDraft;
+import io.raftkms.signer.admin.api.RecoveryRecord;
 import io.raftkms.signer.admin.report.ClusterReport;
 import io.raftkms.signer.admin.report.LinkFacts;
 import io.raftkms.signer.admin.report.MemberFacts;
@@ -13,6 +14,7 @@ import io.raftkms.signer.admin.report.MemberFactsBuilder;
 import io.raftkms.signer.admin.report.MembersReport;
 import io.raftkms.signer.admin.report.RelayReport;
 import io.raftkms.signer.admin.report.RelayReportBuilder;
+import io.raftkms.signer.marks.origin.LostLinks;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -30,6 +32,7 @@ class LinkedNodesTest {
 
     private final ChainDraft chain =
             new ChainDraft("c", new RecordedKey(1).publicKey().hex(), null).sharedKey(true);
+    private LostLinks lost = LostLinks.NONE;
 
     @Test
     void definedNodesCountOnceWhetherTheyAreDialedOrNot() {
@@ -44,9 +47,8 @@ class LinkedNodesTest {
 
     @Test
     void nodeOfTheLostClusterCountsAfterItWasReplaced() {
-        List<ChainDefinition> defined = List.of(
-                chain.sharedKey(false).validators(List.of(FIRST)).definition(),
-                chain.validators(List.of(SECOND)).definition());
+        List<ChainDefinition> defined = definedWith(FIRST);
+        lose(definedWith(SECOND), "x.example", "y.example");
 
         assertThat(count(defined, false, dials(FIRST), dials(FIRST))).isEqualTo(2);
     }
@@ -79,11 +81,54 @@ class LinkedNodesTest {
         assertThat(count(List.of(), true, dials(), dials())).isEqualTo(2);
     }
 
+    @Test
+    void nodesOnTheHostsOfLostMembersCountUnlessANewMemberHasTheHost() {
+        lose(definedWith(LOCAL), "a.example", "fd00::1");
+
+        assertThat(lost.hosts()).containsExactly("a.example", "fd00::1");
+        assertThat(count(definedWith(LOCAL), false, dials(LOCAL), dials(LOCAL))).isEqualTo(4);
+        assertThat(count(definedWith(FIRST), false, dials(FIRST), dials(FIRST))).isEqualTo(3);
+    }
+
+    @Test
+    void lostMembersAddNoNodeThatAllHostsShare() {
+        lose(definedWith(FIRST), "x.example", "y.example");
+
+        assertThat(count(definedWith(FIRST), false, dials(FIRST), dials(FIRST))).isEqualTo(1);
+        assertThat(count(definedWith(LOCAL), false, dials(LOCAL), dials(LOCAL))).isEqualTo(4);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {LOCAL, "unix:///run/node.sock"})
+    void lostFilesAreTakenToNameWhatThePresentFilesName(String address) {
+        lose(List.of(), "x.example", "");
+
+        assertThat(count(List.of(), false, dials(address), dials(address))).isEqualTo(5);
+    }
+
+    private List<ChainDefinition> definedWith(String node) {
+        return List.of(chain.sharedKey(false).validators(List.of(node)).definition());
+    }
+
+    /** @param hosts of the lost members; an empty text if a member has no known address */
+    private void lose(List<ChainDefinition> defined, String... hosts) {
+        List<RecoveryRecord.Fenced> members = Stream.of(hosts)
+                .map(host -> new RecoveryRecord.Fenced(
+                        "old",
+                        "wiped",
+                        host.isEmpty() ? List.of() : List.of(host + ":26670: refused", host + ":26671: no such host")))
+                .toList();
+        lost = LostLinks.of(
+                new RecoveryRecord(
+                        "", "old", "new", "", "", 0, false, List.of(), members, List.of(), List.of(), defined,
+                        List.of()),
+                "c");
+    }
+
     /** Member c does not answer. */
-    private static int count(
-            List<ChainDefinition> defined, boolean sharedKey, MemberFactsBuilder a, MemberFactsBuilder b) {
+    private int count(List<ChainDefinition> defined, boolean sharedKey, MemberFactsBuilder a, MemberFactsBuilder b) {
         List<ClusterReport.Member> members = List.of(member("a", a.build()), member("b", b.build()), member("c", null));
-        return LinkedNodes.of("c", defined, sharedKey, new MembersReport("a", "a", members))
+        return LinkedNodes.of("c", defined.stream().findFirst(), lost, sharedKey, new MembersReport("a", "a", members))
                 .count();
     }
 

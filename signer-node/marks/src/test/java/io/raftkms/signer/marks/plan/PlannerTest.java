@@ -570,17 +570,62 @@ class PlannerTest {
         assertRefused(Intent.of(KEY, END_OF_100, CHAIN_WAITS), MessageCode.WATCH_NOT_DONE);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "100, 2, true, false, NONE",
+        "110, 2, true, false, NONE",
+        "100, 1, true, true, NONE",
+        "100, 1, true, false, NEXT_BLOCK",
+        "99, 2, true, false, NEXT_BLOCK",
+        "100, 2, false, true, NEXT_BLOCK"
+    })
+    void typedMarkGetsNoTrustIfAnUnreadNodeMayHaveVotedAboveIt(
+            long height, int nodes, boolean hasRpc, boolean unreadable, MarkTrust trust) {
+        chain.linked = new LinkedNodes(List.of(), nodes);
+        chain.hasRpc = hasRpc;
+        chain.unreadable = unreadable;
+
+        carryOut(Intent.of(KEY, new Claim.FirstMark(floor(height))).at(Stage.SUBMISSION));
+
+        assertThat(state().paused()).isFalse();
+        assertThat(state().doubt().orElseThrow().trust()).isEqualTo(trust);
+    }
+
     @Test
-    void pauseGuardsATypedMarkUntilEveryNodeIsRead() {
+    void newChainNeedsNoAnswerOfANode() {
+        chain.unreadable = true;
+
+        carryOut(Intent.of(KEY, NEW_CHAIN).at(Stage.SUBMISSION));
+
+        assertThat(state().doubt().orElseThrow().trust()).isEqualTo(MarkTrust.WAITING_CHAIN);
+    }
+
+    @Test
+    void repeatedEnrolmentLiftsNoPauseButNamesTheCommand() {
+        chain.unreadable = true;
+        Intent intent = Intent.of(KEY, new Claim.FirstMark(floor(100)));
+        apply(((Plan.Submit) plan(intent)).command());
+
+        carryOut(intent);
+        assertThat(state().paused()).isTrue();
+        assertThat(planned(intent).notes().stream().flatMap(note -> note.remedies().stream()))
+                .containsExactly(Remedy.run("resume").chain(KEY.chainId()).asOptional());
+
+        carryOut(Intent.of(KEY, new Claim.Resumption()));
+        assertThat(state().paused()).isFalse();
+        assertThat(state().doubt().orElseThrow().trust()).isEqualTo(MarkTrust.NONE);
+    }
+
+    @Test
+    void typedMarkOnAHaltedChainSignsNothingUntilEveryNodeIsRead() {
         chain.halted = true;
         chain.thirdNodeIsSilent(true);
         carryOut(Intent.of(KEY, new Claim.FirstMark(floor(100))));
-        apply(new Command.Pause(new KeySelection.One(KEY), new Pause(OptionalLong.empty())));
         assertRefused(Intent.of(KEY, END_OF_100, CHAIN_WAITS), MessageCode.WATCH_NOT_DONE);
+        assertThat(state().doubt().orElseThrow().trust()).isEqualTo(MarkTrust.NONE);
 
         chain.silentNodes.clear();
         carryOut(Intent.of(KEY, END_OF_100, CHAIN_WAITS));
-        carryOut(Intent.of(KEY, new Claim.Resumption()));
 
         assertThat(state().paused()).isFalse();
         assertThat(state().doubt().orElseThrow().trust()).isEqualTo(MarkTrust.WAITING_CHAIN);

@@ -219,6 +219,27 @@ class HaltedChainCommandsTest {
     }
 
     @Test
+    void typedMarkSignsNothingUntilTheNodeInTheFileIsRead() throws IOException {
+        try (FakeNode foreign = new FakeNode(TestMembers.CHAIN, address)) {
+            foreign.haltsAfter(500);
+            Path file = members.configuration(name).file();
+            Files.writeString(
+                    file,
+                    Files.readString(file).replace("[[chain]]\n", "[[chain]]\nrpc = \"" + foreign.uri() + "\"\n"));
+            runAsIs(0, "reload");
+            String raise = "state raise --height 500 --chain-waits";
+
+            assertThat(run(0, "state init --height 500")).contains("--chain-waits");
+            run(0, "state init --height 500");
+            assertThat(run(22, raise)).contains("RK-2510");
+            assertThat(signs(501, Step.PREVOTE, Requests.BLOCK)).isFalse();
+
+            run(0, raise + " --rpc " + node.uri());
+            assertThat(signs(501, Step.PREVOTE, Requests.BLOCK)).isTrue();
+        }
+    }
+
+    @Test
     void confirmSaysWhatItWaitsForAndSucceedsOnceTheChainGoesOn() {
         run(0, "state init --height 20");
         assertThat(run(22, "state confirm")).contains("RK-2513", " has no rpc in the leader's configuration");
