@@ -163,7 +163,7 @@ public final class LedgerStateMachine extends BaseStateMachine {
     @Override
     public void initialize(RaftServer server, RaftGroupId groupId, RaftStorage raftStorage) throws IOException {
         super.initialize(server, groupId, raftStorage);
-        SerialVoteFile.install(raftStorage);
+        SerialVoteFile.install(raftStorage, failStop);
         guard.logDirectory().keepFirstVote();
         RaftTimers.attachToNextLog(logTasks);
         groups.beforeInstallation(this::awaitIdle);

@@ -1,7 +1,13 @@
 package io.raftkms.consensus.ratis;
 
+import io.raftkms.consensus.FailStop;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.storage.DiskFault;
 import java.io.IOException;
+import java.io.InputStream;
 import java.lang.reflect.Field;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.server.storage.RaftStorageMetadata;
@@ -15,18 +21,25 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class SerialVoteFile implements RaftStorageMetadataFile {
-    private final RaftStorageMetadataFile file;
+    private static final int LONGEST_VOTE_BYTES = 1024;
 
-    SerialVoteFile(RaftStorageMetadataFile file) {
+    private final RaftStorageMetadataFile file;
+    private final Path path;
+    private final FailStop failStop;
+
+    SerialVoteFile(RaftStorageMetadataFile file, Path path, FailStop failStop) {
         this.file = file;
+        this.path = path;
+        this.failStop = failStop;
     }
 
     /** Wraps the vote file of an initialized storage. Uses private fields of Ratis 3.3. */
     @SuppressWarnings("unchecked") // Ratis uses the content of the reference only through this interface.
-    static void install(RaftStorage storage) throws IOException {
+    static void install(RaftStorage storage, FailStop failStop) throws IOException {
+        Path path = storage.getStorageDir().getCurrentDir().toPath().resolve("raft-meta");
         try {
             ((AtomicReference<RaftStorageMetadataFile>) field(field(storage, "metaFile"), "ref"))
-                    .updateAndGet(SerialVoteFile::new);
+                    .updateAndGet(file -> new SerialVoteFile(file, path, failStop));
         } catch (ReflectiveOperationException e) {
             throw new IOException("cannot guard the Raft vote file in this version of Ratis", e);
         }
@@ -43,11 +56,36 @@ final class SerialVoteFile implements RaftStorageMetadataFile {
         return file.getMetadata();
     }
 
-    /** Skips the vote of a term that ended while its writer waited. Such a vote is never sent. */
+    /**
+     * Skips the vote of a term that ended while its writer waited. Such a vote is never sent. A shortage terminates the
+     * process here: Ratis would hide the cause, and the missing vote would then look like a failed disk.
+     */
     @Override
     public synchronized void persist(RaftStorageMetadata vote) throws IOException {
-        if (vote.getTerm() >= file.getMetadata().getTerm()) {
+        if (vote.getTerm() < file.getMetadata().getTerm()) {
+            return;
+        }
+        try {
+            reserveDirectMemory();
             file.persist(vote);
+        } catch (OutOfMemoryError e) {
+            failStop.halt(MessageCode.OUT_OF_MEMORY, "Cannot write " + path + ": " + e.getMessage(), e);
+            throw e;
+        } catch (IOException e) {
+            if (DiskFault.kind(e) == MessageCode.FILE_LIMIT) {
+                failStop.halt(MessageCode.FILE_LIMIT, "Cannot write " + path + ": " + DiskFault.rootReason(e), e);
+            }
+            throw e;
+        }
+    }
+
+    /**
+     * Java keeps the direct buffer of this read for the thread's next write. Without such a buffer, Ratis would put an
+     * empty file in place, which another thread could find before the process has exited.
+     */
+    private void reserveDirectMemory() throws IOException {
+        try (InputStream in = Files.newInputStream(path)) {
+            in.readNBytes(LONGEST_VOTE_BYTES);
         }
     }
 }
