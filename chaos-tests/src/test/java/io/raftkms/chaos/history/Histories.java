@@ -54,7 +54,7 @@ public final class Histories {
                 .addShutdownHook(new Thread(
                         () -> ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly)));
         Options.run(
-                USAGE, "--count 1 --parallel 3", arguments, options -> new Histories(options, System.out).run(options));
+                USAGE, "--count 1 --parallel 1", arguments, options -> new Histories(options, System.out).run(options));
     }
 
     /** The replays in a file or a directory, by name. */
