@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftkms.chaos.cluster.FreePorts;
 import io.raftkms.chaos.cluster.ProcessCluster;
 import io.raftkms.chaos.cluster.Program;
-import io.raftkms.chaos.run.InCi;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,7 +22,6 @@ class ConformanceLifecycle {
     static final TestValidator VALIDATOR = new TestValidator("conform");
 
     @Test
-    @InCi
     void clusterPassesTheWholeList() throws Exception {
         List<String> nodes = FreePorts.take(3).stream()
                 .map(port -> "tcp://127.0.0.1:" + port)

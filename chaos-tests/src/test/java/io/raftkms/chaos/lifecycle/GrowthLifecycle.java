@@ -10,7 +10,6 @@ import io.raftkms.chaos.cluster.FreePorts.MemberPorts;
 import io.raftkms.chaos.cluster.Member;
 import io.raftkms.chaos.cluster.ProcessCluster;
 import io.raftkms.chaos.cluster.Program;
-import io.raftkms.chaos.run.InCi;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,7 +46,6 @@ class GrowthLifecycle {
         }
     }
 
-    @InCi
     @Test
     void threeMembersSignOnWhereOneWasSealedHoweverOftenTheCommandWasKilled() throws Exception {
         Member old = SingleMember.start(validator, "one");

@@ -9,7 +9,6 @@ import io.raftkms.chaos.cluster.Member;
 import io.raftkms.chaos.cluster.ProcessCluster;
 import io.raftkms.chaos.cluster.Program;
 import io.raftkms.chaos.judge.Canonical.Position;
-import io.raftkms.chaos.run.InCi;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,7 +34,6 @@ class HandoverLifecycle {
     @RegisterExtension
     final TestValidator validator = new TestValidator(CHAIN);
 
-    @InCi
     @Test
     void sealedKeySignsInTheNextClusterOnlyAboveItsSeal() throws Exception {
         Path state = write("old.json", "{\n  \"height\": \"10\",\n  \"round\": 0,\n  \"step\": 3\n}");

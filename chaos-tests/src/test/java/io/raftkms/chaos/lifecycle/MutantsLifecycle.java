@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftkms.chaos.cluster.Program;
 import io.raftkms.chaos.mutants.Mutants;
 import io.raftkms.chaos.mutants.Row;
-import io.raftkms.chaos.run.InCi;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,7 +18,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 class MutantsLifecycle {
     private static final Mutants MUTANTS = new Mutants(Program.find());
 
-    @InCi
     @ParameterizedTest
     @ValueSource(strings = {"reuses-new-timestamp", "extension-alone", "watermark-after-write"})
     void areCaughtAndTheSoundSignerIsNot(String variant) throws Exception {

@@ -83,7 +83,6 @@ class PlannedWorkLifecycle {
     }
 
     /** Afterwards the cluster has member d in place of c. */
-    @InCi
     @Test
     @Order(4)
     void replacementLosesNoVote() throws Exception {

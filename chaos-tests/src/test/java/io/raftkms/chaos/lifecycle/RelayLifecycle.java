@@ -11,7 +11,6 @@ import io.raftkms.chaos.faults.Schedule.Victim;
 import io.raftkms.chaos.judge.Judgement;
 import io.raftkms.chaos.judge.Observation;
 import io.raftkms.chaos.judge.Observation.ObservationFiles;
-import io.raftkms.chaos.run.InCi;
 import io.raftkms.chaos.run.Run;
 import io.raftkms.chaos.run.Run.Distance;
 import io.raftkms.chaos.run.Run.Plan;
@@ -46,7 +45,6 @@ class RelayLifecycle {
         Workplace.remove(directory);
     }
 
-    @InCi
     @Test
     void nodesGetTheSameSignaturesWhileTheLeaderIsSilentAndAfterTheirRelaysWereKilled() throws Exception {
         Plan plan = new Plan(1, new Schedule(List.of()), 2, 0, Distance.LAN, 20, 0, true, "");

@@ -7,7 +7,6 @@ import io.raftkms.chaos.cluster.FreePorts;
 import io.raftkms.chaos.cluster.Member;
 import io.raftkms.chaos.cluster.ProcessCluster;
 import io.raftkms.chaos.cluster.Program;
-import io.raftkms.chaos.run.InCi;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,7 +31,6 @@ class ReluctantLeaderLifecycle {
     @RegisterExtension
     final TestValidator validator = new TestValidator("reluctant-1");
 
-    @InCi
     @Test
     void memberWithNeverLeaderAndTheNewestEntriesLeadsUntilAnotherHasThem() throws Exception {
         ProcessCluster cluster = validator.running();

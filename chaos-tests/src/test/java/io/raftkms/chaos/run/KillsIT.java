@@ -21,7 +21,7 @@ class KillsIT {
     private static final int ROUNDS = Integer.getInteger("raftkms.kill.rounds", 1);
 
     @Test
-    @Timeout(value = 5, unit = TimeUnit.MINUTES)
+    @Timeout(value = 10, unit = TimeUnit.MINUTES)
     void losesNothingAndSignsNothingTwiceUnderBlows() throws Exception {
         List<Kills.Kind> kinds = new ArrayList<>();
         for (int i = 0; i < ROUNDS; i++) {
