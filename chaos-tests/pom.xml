@@ -226,7 +226,9 @@
               <includes>
                 <include>**/*Lifecycle.java</include>
               </includes>
-              <!-- The same order everywhere, and one that ends with short classes: both processes are busy to the end. -->
+              <!-- One cluster of members on Java keeps two cores busy. -->
+              <forkCount>1</forkCount>
+              <!-- The same order everywhere. -->
               <runOrder>reversealphabetical</runOrder>
               <reportsDirectory>${project.build.directory}/lifecycle</reportsDirectory>
               <summaryFile>${project.build.directory}/lifecycle/summary.xml</summaryFile>

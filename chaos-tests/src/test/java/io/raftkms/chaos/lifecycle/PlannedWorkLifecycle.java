@@ -25,7 +25,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * with a node that has the old accept loop come last: their members dial differently, and every member must be
  * restarted for that.
  */
-@Timeout(value = 6, unit = TimeUnit.MINUTES)
+@Timeout(value = 12, unit = TimeUnit.MINUTES)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class PlannedWorkLifecycle {
     /** Exit code of a member that was removed, and must not be started again. */
