@@ -31,7 +31,7 @@ public final class ProcessCluster implements Cluster {
     /** Exit codes for "another member leads, or none": on a busy machine leadership can move while a command runs. */
     private static final Set<Integer> AGAIN = Set.of(15, 32);
 
-    private static final Duration READY = Duration.ofSeconds(60);
+    public static final Duration READY = Duration.ofMinutes(3);
     /** Longer than the command's own limit: it waits for a leader and for the group, twice, up to 2 minutes in all. */
     private static final Duration REPLACEMENT = Duration.ofMinutes(3);
 

@@ -178,7 +178,7 @@ final class Site implements AutoCloseable {
     /** Waits until the running members follow one leader, and have applied what it had committed. */
     void awaitAgreement() {
         long committed = status().path("commit_index").asLong();
-        if (!Patience.within(Patience.LONG, () -> {
+        if (!Patience.within(ProcessCluster.READY, () -> {
             String leader = leader().name();
             return running().stream()
                     .filter(member -> !outsiders.contains(member))

@@ -371,7 +371,7 @@ public final class Interop {
                 chain.awaitHeight(killedAt + 3, GOES_ON);
                 killed.start();
                 chain.awaitHeight(Math.max(BLOCKS, killedAt + 15) + 1, MINUTE);
-                cluster.awaitReady(GOES_ON);
+                cluster.awaitReady(ProcessCluster.READY);
                 return chain.audit(key.publicKey(), chain.height() - 1, killedAt);
             } catch (RuntimeException failed) {
                 cluster.dump(failures);

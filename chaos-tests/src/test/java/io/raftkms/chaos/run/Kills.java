@@ -2,6 +2,7 @@ package io.raftkms.chaos.run;
 
 import io.raftkms.chaos.cluster.Cluster.LedgerView;
 import io.raftkms.chaos.cluster.Member;
+import io.raftkms.chaos.cluster.ProcessCluster;
 import io.raftkms.chaos.cluster.Program;
 import io.raftkms.chaos.cluster.Workplace;
 import io.raftkms.chaos.faults.Fault;
@@ -191,7 +192,7 @@ public final class Kills {
                     round.gap().toMillis(),
                     round.inFlight() ? ", a request was on its way" : "");
         }
-        run.members().awaitReady(MINUTE);
+        run.members().awaitReady(ProcessCluster.READY);
         run.nodes().stop(MINUTE);
         return judge(done, run.members().awaitEqualLedgers(MINUTE));
     }
