@@ -63,6 +63,11 @@ public final class CommandException extends RuntimeException {
             return new Failure(code, detail, advice);
         }
 
+        /** The same for the status, if the failure lasts. */
+        public Problem problem() {
+            return code.seen(detail, advice);
+        }
+
         /** The sentence of the advice for this particular case. */
         public Optional<String> toDo() {
             return Optional.of(advice.sentence()).filter(sentence -> !sentence.isEmpty());

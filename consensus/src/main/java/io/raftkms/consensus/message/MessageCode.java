@@ -12,7 +12,7 @@ import java.util.Locale;
  *   <li>RK-3nnn: a restart or a retry can help.
  * </ul>
  */
-public enum MessageCode {
+public enum MessageCode implements ProblemCode {
     // General
     UNEXPECTED(
             1,
@@ -1483,6 +1483,11 @@ public enum MessageCode {
     /** Returns the code as it is printed, such as {@code RK-1004}. */
     public String code() {
         return String.format(Locale.ROOT, "RK-%04d", number);
+    }
+
+    @Override
+    public String word() {
+        return code();
     }
 
     public ExitCode exitCode() {

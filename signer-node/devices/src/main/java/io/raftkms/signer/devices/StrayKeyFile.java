@@ -33,13 +33,15 @@ import java.util.Set;
  * @param what what it holds, as {@code the whole key 84…}
  */
 public record StrayKeyFile(Path file, String what) {
+    public static final String ADVICE = "check your offline backup, and shred the file";
+
     /** A home has a dozen entries. The limit is for a configuration that lies in a directory with much else. */
     private static final int MOST_ENTRIES = 2000;
 
     /** A sentence without its full stop. */
-    public String warning() {
-        return file + " holds " + what + ". This file must not be kept in the home directory of a member with a key"
-                + " share: check your offline backup, and shred the file";
+    public String cause() {
+        return file + " holds " + what
+                + ". This file must not be kept in the home directory of a member with a key share";
     }
 
     /**

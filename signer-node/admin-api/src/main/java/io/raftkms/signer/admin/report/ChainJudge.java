@@ -1,6 +1,7 @@
 package io.raftkms.signer.admin.report;
 
 import io.raftkms.consensus.message.Advice;
+import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
@@ -91,7 +92,7 @@ final class ChainJudge {
 
     ChainStatus status() {
         Optional<ChainTrouble> trouble = trouble();
-        Optional<NotReady> why = trouble.map(found -> found.why().in(report));
+        Optional<Problem> why = trouble.map(found -> report.complete(found.why()));
         Optional<KeyObservation> commits = chain.observedKeys().stream()
                 .filter(key -> key.blocksSeen() > 0 && chain.seesNewestBlock())
                 .max(Comparator.comparing(KeyObservation::missed));
@@ -109,10 +110,10 @@ final class ChainJudge {
                         .sorted()
                         .toList(),
                 trouble.flatMap(ChainTrouble::reason).map(ReasonCode::word).orElse(null),
-                why.map(NotReady::headline).orElse(null),
-                why.map(NotReady::cause).orElse(null),
-                why.map(NotReady::next).orElse(null),
-                RemedyReport.of(why.map(NotReady::advice).orElse(Advice.NONE)),
+                why.map(Problem::headline).orElse(null),
+                why.map(Problem::cause).orElse(null),
+                why.map(Problem::next).orElse(null),
+                RemedyReport.of(why.map(Problem::advice).orElse(Advice.NONE)),
                 chain.links().stream()
                         .filter(HeldLink::current)
                         .map(HeldLink::row)
@@ -120,7 +121,8 @@ final class ChainJudge {
                 chain.nextKey().orElse(null),
                 networks.configured().orElse(null),
                 addresses(),
-                chain.rpcTrouble().orElse(null));
+                chain.rpcTrouble().orElse(null),
+                why.map(found -> found.code().word()).orElse(null));
     }
 
     /** The asked member's prefix comes first. Older members report none. */
@@ -147,7 +149,9 @@ final class ChainJudge {
     private Optional<ChainTrouble> withoutLeader() {
         ChainTrouble noLeader = ChainTrouble.blocking(
                 ChainState.NO_LEADER,
-                report.health().fault().orElseGet(() -> new NotReady("no leader", "try again in a moment")));
+                report.health()
+                        .fault()
+                        .orElseGet(() -> ChainState.NO_LEADER.seen("no leader", "try again in a moment")));
         if (report.leading().filter(leader -> !leader.witness()).isEmpty()) {
             return Optional.of(noLeader);
         }
@@ -179,11 +183,10 @@ final class ChainJudge {
                                 mismatch.state(),
                                 mismatch.canSign() && also.canSign(),
                                 mismatch.reason().or(also::reason),
-                                new NotReady(
-                                        mismatch.why().headline(),
-                                        mismatch.why().cause() + "; "
-                                                + also.why().headline(),
-                                        mismatch.why().advice())))
+                                mismatch.why()
+                                        .and(
+                                                "; " + also.why().headline(),
+                                                mismatch.why().advice())))
                         .orElse(mismatch));
     }
 
@@ -203,11 +206,7 @@ final class ChainJudge {
     }
 
     private ChainTrouble withVote(ChainTrouble trouble) {
-        return vote.map(held -> new ChainTrouble(
-                        trouble.state(),
-                        trouble.canSign(),
-                        trouble.reason(),
-                        held.addTo(trouble.why(), ". If that is not the cause: ")))
+        return vote.map(held -> trouble.with(held.addTo(trouble.why(), ". If that is not the cause: ")))
                 .orElse(trouble);
     }
 
@@ -223,14 +222,13 @@ final class ChainJudge {
                 .findFirst()
                 .map(next -> {
                     String headline = "the mark of chain " + chain.id() + " is far above the chain";
-                    NotReady why = new NotReady(
+                    Problem why = ChainState.REFUSED.because(
                             headline,
                             headline + ": the mark is at height "
                                     + next.key().mark().height() + ", but RPC shows block "
                                     + next.newest().orElseThrow(),
                             next.afterRefusal(ReasonCode.HEIGHT_REGRESSION));
-                    return request.map(refused ->
-                                    new ChainTrouble(refused.state(), refused.canSign(), refused.reason(), why))
+                    return request.map(refused -> refused.with(why))
                             .orElseGet(() -> ChainTrouble.outside(
                                     next.key().unconfirmed() == null ? ChainState.REFUSED : ChainState.MARK_UNCONFIRMED,
                                     why));
@@ -253,13 +251,13 @@ final class ChainJudge {
                             .orElseThrow()
                             .outsideTheSet(
                                     key.blocksSeen() > 0 || chain.lastSignedMs().isPresent());
-                    NotReady why = first.map(ChainTrouble::why)
-                            .map(also -> new NotReady(
+                    Problem why = first.map(ChainTrouble::why)
+                            .map(also -> ChainState.NOT_IN_VALIDATOR_SET.because(
                                     headline,
                                     headline + ", and " + also.cause(),
                                     Advice.of(unjail.sentence() + ". Fix the other problem first: ", also.advice())
                                             .then(unjail.remedies())))
-                            .orElseGet(() -> new NotReady(headline, unjail));
+                            .orElseGet(() -> ChainState.NOT_IN_VALIDATOR_SET.seen(headline, unjail));
                     return new ChainTrouble(
                             ChainState.NOT_IN_VALIDATOR_SET,
                             first.map(ChainTrouble::canSign).orElse(true),
@@ -277,15 +275,15 @@ final class ChainJudge {
                 .filter(height -> vote.filter(HeldVote::contested).isEmpty())
                 .map(height -> ChainTrouble.outside(
                         ChainState.MISSING_FROM_COMMITS,
-                        new NotReady(
+                        ChainState.MISSING_FROM_COMMITS.because(
                                 headline,
                                 headline
                                         + (chain.isHaltProven()
                                                 ? ", and the chain is halted at height "
                                                 : ", and RPC shows no block at height ")
                                         + height,
-                                "look for an invalid signature in the node's log; " + ifFork()
-                                        + ". Restart the node after the fix")));
+                                Advice.of("look for an invalid signature in the node's log; " + ifFork()
+                                        + ". Restart the node after the fix"))));
     }
 
     private Optional<ChainTrouble> proposalsLost() {
@@ -294,13 +292,13 @@ final class ChainJudge {
                 .findFirst()
                 .map(key -> ChainTrouble.outside(
                         ChainState.MISSING_FROM_COMMITS,
-                        new NotReady(
+                        ProblemKind.LOST_PROPOSALS.because(
                                 "proposals of " + chain.id() + " are signed, but do not become blocks",
                                 "the last " + key.proposalsLostInARow() + " proposals of " + chain.id()
                                         + " were signed, but did not become blocks",
-                                "look for an invalid or late block in the node's log; " + ifFork()
+                                Advice.of("look for an invalid or late block in the node's log; " + ifFork()
                                         + ". This state clears when a proposal becomes a block, or 100 blocks after"
-                                        + " the last lost proposal")));
+                                        + " the last lost proposal"))));
     }
 
     /** For a fork that neither its key, its id nor its requests show. */
@@ -347,7 +345,7 @@ final class ChainJudge {
             // The chain may be waiting for this very node, and two nodes can share a fault.
             return ChainTrouble.outside(
                     ChainState.HALTED,
-                    new NotReady(
+                    ChainState.HALTED.because(
                             headline,
                             headline + unsigned,
                             needsNothing
@@ -365,7 +363,7 @@ final class ChainJudge {
                 ifHalted);
         return ChainTrouble.outside(
                 ChainState.WAITING_FOR_NODE,
-                new NotReady(
+                ChainState.WAITING_FOR_NODE.because(
                         headline,
                         headline + ": it gets no new block, and no other node confirms a halt" + unsigned,
                         answered ? next.then(Remedy.restartNode(chain.id()).asOptional()) : next));
@@ -386,14 +384,16 @@ final class ChainJudge {
                             + key.signedButMissing() + " of the missing votes";
                     return 2 * key.signedButMissing() >= key.missed()
                             ? ChainTrouble.outside(
-                                    ChainState.MISSING_FROM_COMMITS, new NotReady(headline, cause, lateVotes()))
+                                    ChainState.MISSING_FROM_COMMITS,
+                                    ProblemKind.MISSED_BLOCKS.because(headline, cause, lateVotes()))
                             : ChainTrouble.outside(
                                     ChainState.WAITING_FOR_NODE,
-                                    new NotReady(
+                                    ProblemKind.MISSED_BLOCKS.because(
                                             headline,
                                             cause,
-                                            "check the node's peers, load and log, because the node keeps falling behind,"
-                                                    + " restarting or losing its signer"));
+                                            Advice.of(
+                                                    "check the node's peers, load and log, because the node keeps falling behind,"
+                                                            + " restarting or losing its signer")));
                 });
     }
 
@@ -410,7 +410,7 @@ final class ChainJudge {
                 .findFirst()
                 .map(key -> ChainTrouble.outside(
                         ChainState.MISSING_FROM_COMMITS,
-                        new NotReady(
+                        ProblemKind.MISSED_BLOCKS.because(
                                 "votes of " + chain.id() + " are signed, but missing from the commits",
                                 "the last " + key.signedButMissingInARow() + " votes of " + chain.id()
                                         + " were signed, but are missing from the commits",
@@ -424,13 +424,14 @@ final class ChainJudge {
                 .findFirst()
                 .map(key -> ChainTrouble.outside(
                         ChainState.WAITING_FOR_NODE,
-                        new NotReady(
+                        ProblemKind.MISSED_BLOCKS.because(
                                 "the node of " + chain.id() + " is not keeping up with the chain",
                                 "the last " + key.missedInARow() + " commits of " + chain.id()
                                         + " lack the validator's vote, and this cluster did not sign at least one of"
                                         + " these votes",
-                                "if the node has just come back, wait for three blocks. Otherwise compare the height"
-                                        + " in the node's /status with the chain's height")));
+                                Advice.of(
+                                        "if the node has just come back, wait for three blocks. Otherwise compare the height"
+                                                + " in the node's /status with the chain's height"))));
     }
 
     private Optional<ChainTrouble> unconfirmed() {
@@ -439,7 +440,7 @@ final class ChainJudge {
                 .findFirst()
                 .map(key -> ChainTrouble.outside(
                         ChainState.MARK_UNCONFIRMED,
-                        new NotReady(
+                        ChainState.MARK_UNCONFIRMED.seen(
                                 "the mark of chain " + chain.id() + " is unconfirmed, and its node has not asked for a"
                                         + " vote recently",
                                 unconfirmed(key))));

@@ -1,5 +1,6 @@
 package io.raftkms.signer.admin.report;
 
+import io.raftkms.consensus.message.ProblemCode;
 import java.util.Locale;
 
 /**
@@ -7,7 +8,7 @@ import java.util.Locale;
  * constants, so the states that need an operator come first. The {@link #word} of a state is in JSON and metrics: never
  * change it.
  */
-public enum ChainState {
+public enum ChainState implements ProblemCode {
     /** The chain lacks the setting {@code network} or has a wrong one, or a member or relay is too old for it. */
     NETWORK_MISMATCH("network mismatch"),
     /** The node's last request was refused. */
@@ -49,6 +50,7 @@ public enum ChainState {
     }
 
     /** The stable name: {@code waiting_for_node}. */
+    @Override
     public String word() {
         return name().toLowerCase(Locale.ROOT);
     }

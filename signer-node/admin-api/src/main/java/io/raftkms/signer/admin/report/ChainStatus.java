@@ -2,6 +2,7 @@ package io.raftkms.signer.admin.report;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import io.raftkms.consensus.message.Problem;
 import io.raftkms.signer.admin.api.RemedyReport;
 import java.util.List;
 import java.util.Objects;
@@ -27,6 +28,7 @@ import java.util.Objects;
  * @param network the name in the chain's setting; else null, and absent from the JSON
  * @param addresses the validator's address for each of the chain's keys
  * @param rpcTrouble why the leader cannot read the chain's RPC; else null, and absent from the JSON
+ * @param code that of the problem, which can say more than the state; null while the chain signs
  */
 public record ChainStatus(
         String chainId,
@@ -46,7 +48,8 @@ public record ChainStatus(
         @JsonInclude(JsonInclude.Include.NON_NULL) String nextKey,
         @JsonInclude(JsonInclude.Include.NON_NULL) String network,
         List<Address> addresses,
-        @JsonInclude(JsonInclude.Include.NON_NULL) String rpcTrouble) {
+        @JsonInclude(JsonInclude.Include.NON_NULL) String rpcTrouble,
+        String code) {
     public ChainStatus {
         addresses = addresses == null ? List.of() : addresses;
         remedies = remedies == null ? List.of() : remedies;
@@ -109,7 +112,8 @@ public record ChainStatus(
     }
 
     /** Only for a chain that does not sign. */
-    public NotReady why() {
-        return new NotReady(headline, cause, RemedyReport.advice(next, remedies));
+    public Problem why() {
+        return ProblemReport.read(code, headline, cause, RemedyReport.advice(next, remedies))
+                .ofChain(chainId);
     }
 }

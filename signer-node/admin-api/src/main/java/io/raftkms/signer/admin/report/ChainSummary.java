@@ -1,5 +1,6 @@
 package io.raftkms.signer.admin.report;
 
+import io.raftkms.consensus.message.Problem;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -43,19 +44,19 @@ public record ChainSummary(long signing, long total, String headline, String cau
                 signing, chains.size(), "NOT SIGNING" + (signing == 0 ? "" : names) + ": " + count, null, null);
     }
 
-    private static ChainSummary because(NotReady why, int total) {
+    private static ChainSummary because(Problem why, int total) {
         return new ChainSummary(0, total, "NOT SIGNING: " + why.headline(), why.cause(), why.next());
     }
 
     /** Why nothing is signed when no chain can sign: a fault of the cluster, or the cause of the first chain. */
-    static NotReady ofNone(ClusterReport report, List<ChainStatus> chains) {
-        Optional<NotReady> first =
+    static Problem ofNone(ClusterReport report, List<ChainStatus> chains) {
+        Optional<Problem> first =
                 chains.stream().filter(chain -> !chain.signs()).findFirst().map(ChainStatus::why);
         return report.health()
                 .fault()
                 .or(() -> first)
                 .or(() -> report.hasDefinedChains()
-                        ? Optional.of(new NotReady("all chains were removed", NotReady.ADD_A_CHAIN))
+                        ? Optional.of(ChainState.NOT_CONFIGURED.seen("all chains were removed", NotReady.ADD_A_CHAIN))
                         : Optional.empty())
                 .orElseGet(NotReady::noKey);
     }

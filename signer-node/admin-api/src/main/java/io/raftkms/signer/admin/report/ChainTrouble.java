@@ -1,22 +1,33 @@
 package io.raftkms.signer.admin.report;
 
+import io.raftkms.consensus.message.Problem;
 import io.raftkms.signer.signing.reason.ReasonCode;
 import java.util.Optional;
 
 /**
- * Why a chain does not sign.
+ * A problem that keeps a chain from signing, with the chain's state.
  *
  * @param canSign whether a vote that arrived now would be signed all the same
  * @param reason the refusal or link error behind it
  */
-record ChainTrouble(ChainState state, boolean canSign, Optional<ReasonCode> reason, NotReady why) {
+record ChainTrouble(ChainState state, boolean canSign, Optional<ReasonCode> reason, Problem why) {
+
     /** The cluster would not sign a vote. */
-    static ChainTrouble blocking(ChainState state, NotReady why) {
+    static ChainTrouble blocking(ChainState state, Problem why) {
         return new ChainTrouble(state, false, Optional.empty(), why);
     }
 
+    /** The same, with the state as the problem's code. */
+    static ChainTrouble blocking(ChainState state, String cause, Object... advice) {
+        return blocking(state, state.seen(cause, advice));
+    }
+
     /** The cluster would sign a vote: the cause is at the node or the chain. */
-    static ChainTrouble outside(ChainState state, NotReady why) {
+    static ChainTrouble outside(ChainState state, Problem why) {
         return new ChainTrouble(state, true, Optional.empty(), why);
+    }
+
+    ChainTrouble with(Problem other) {
+        return new ChainTrouble(state, canSign, reason, other);
     }
 }

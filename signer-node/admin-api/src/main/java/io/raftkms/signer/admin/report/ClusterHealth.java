@@ -1,5 +1,6 @@
 package io.raftkms.signer.admin.report;
 
+import io.raftkms.consensus.message.Problem;
 import io.raftkms.signer.admin.api.RemedyReport;
 import java.util.List;
 import java.util.Optional;
@@ -13,22 +14,29 @@ import java.util.Optional;
  * @param cause null if the cluster is healthy
  * @param next what to do; null if the cluster is healthy
  * @param remedies the steps of {@code next}
+ * @param code that of the problem; null if the cluster is healthy, and from older releases
  */
-public record ClusterHealth(boolean healthy, String headline, String cause, String next, List<RemedyReport> remedies) {
+public record ClusterHealth(
+        boolean healthy, String headline, String cause, String next, List<RemedyReport> remedies, String code) {
     public ClusterHealth {
         remedies = remedies == null ? List.of() : remedies;
     }
 
-    public static ClusterHealth of(Optional<NotReady> fault) {
+    public static ClusterHealth of(Optional<Problem> fault) {
         return fault.map(why -> new ClusterHealth(
-                        false, why.headline(), why.cause(), why.next(), RemedyReport.of(why.advice())))
-                .orElseGet(() -> new ClusterHealth(true, null, null, null, List.of()));
+                        false,
+                        why.headline(),
+                        why.cause(),
+                        why.next(),
+                        RemedyReport.of(why.advice()),
+                        why.code().word()))
+                .orElseGet(() -> new ClusterHealth(true, null, null, null, List.of(), null));
     }
 
     /** Empty if the cluster is healthy. */
-    public Optional<NotReady> fault() {
+    public Optional<Problem> fault() {
         return healthy
                 ? Optional.empty()
-                : Optional.of(new NotReady(headline, cause, RemedyReport.advice(next, remedies)));
+                : Optional.of(ProblemReport.read(code, headline, cause, RemedyReport.advice(next, remedies)));
     }
 }

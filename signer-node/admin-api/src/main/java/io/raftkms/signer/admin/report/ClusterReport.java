@@ -2,8 +2,10 @@ package io.raftkms.signer.admin.report;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.raftkms.consensus.MemberId;
+import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.signer.admin.api.KeyReport;
+import io.raftkms.signer.admin.api.RemedyReport;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -39,11 +41,14 @@ public record ClusterReport(
         unusedKeys = unusedKeys == null ? List.of() : unusedKeys;
         if (health == null) {
             boolean healthy = ready || isLed(leader, members);
-            health = ClusterHealth.of(healthy ? Optional.empty() : Optional.of(new NotReady(cause, next)));
+            health = ClusterHealth.of(
+                    healthy
+                            ? Optional.empty()
+                            : Optional.of(ProblemKind.UNKNOWN.seen(cause, RemedyReport.advice(next, null))));
         }
     }
 
-    public ClusterReport notReadyFor(NotReady why) {
+    public ClusterReport notReadyFor(Problem why) {
         return new ClusterReport(
                 false,
                 why.cause(),
@@ -96,7 +101,7 @@ public record ClusterReport(
     }
 
     /** The first line of the status: empty for READY, if the cluster is healthy, and any chain can sign or none is expected to. */
-    public Optional<NotReady> unready() {
+    public Optional<Problem> unready() {
         List<ChainStatus> chains = chains();
         boolean idle = hasDefinedChains()
                 && chains.stream()
@@ -117,6 +122,11 @@ public record ClusterReport(
                         || leading()
                                 .filter(one -> one.facts().chains().confirmations())
                                 .isEmpty());
+    }
+
+    /** The same problem, with the files of the members in its commands. */
+    Problem complete(Problem problem) {
+        return problem.with(ConfigurationPaths.complete(this, problem.advice()));
     }
 
     /** Whether the cluster defines any chain, or did so before its removal. */

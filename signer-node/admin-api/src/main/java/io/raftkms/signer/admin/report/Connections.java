@@ -1,6 +1,7 @@
 package io.raftkms.signer.admin.report;
 
 import io.raftkms.consensus.message.Advice;
+import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.reach.ConnectionDiagnosis;
 import io.raftkms.consensus.reach.Diagnoses;
@@ -80,7 +81,7 @@ public final class Connections {
      * Present while a member is not known to answer the Raft calls of another member, although both answer for their
      * status. After a start, this lasts until the first call has succeeded.
      */
-    Optional<NotReady> unproven() {
+    Optional<Problem> unproven() {
         List<String> links = members.stream()
                 .flatMap(caller -> reach(caller).stream()
                         .flatMap(facts -> facts.unreached().stream())
@@ -90,12 +91,10 @@ public final class Connections {
                 .toList();
         return links.isEmpty()
                 ? Optional.empty()
-                : Optional.of(new NotReady(
+                : Optional.of(ProblemKind.CONNECTION.seen(
                         "calls to the Raft port do not succeed yet from " + String.join(", from ", links),
-                        Advice.of(
-                                "try again in a few seconds. If this persists, test the connections on each member"
-                                        + " with: ",
-                                Remedy.run("doctor").asOptional())));
+                        "try again in a few seconds. If this persists, test the connections on each member" + " with: ",
+                        Remedy.run("doctor").asOptional()));
     }
 
     /** Sets of these members in which all can call each other over Raft. Every largest such set is among them. */
@@ -152,7 +151,7 @@ public final class Connections {
     }
 
     /** Adds every fault to the cause. Without any fault or missing member, the advice is left as it is. */
-    NotReady explain(NotReady why) {
+    Problem explain(Problem why) {
         Diagnoses all =
                 judged(members.stream().flatMap(target -> seen(target).stream()).toList());
         List<String> unexplained = missing().stream()
@@ -161,9 +160,8 @@ public final class Connections {
         if (all.isEmpty()) {
             return unexplained.isEmpty() ? why : why.with(unprobed(unexplained));
         }
-        return new NotReady(
-                why.headline(),
-                why.cause() + "; " + all.sentence(),
+        return why.and(
+                "; " + all.sentence(),
                 unexplained.isEmpty() ? all.advice() : Advice.of(all.advice(), ". Also: ", unprobed(unexplained)));
     }
 

@@ -2,6 +2,7 @@ package io.raftkms.signer.admin.report;
 
 import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.Placeholder;
+import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.signer.admin.api.KeyReport;
 import java.util.List;
@@ -16,13 +17,14 @@ record DefinedTroubles(ClusterReport report, ChainEvidence chain) {
             String sealed = "key of chain " + chain.id() + " is sealed";
             return ChainTrouble.blocking(
                     ChainState.MOVED_OUT,
-                    new NotReady(sealed, sealed + missing(), NextStep.movedOut(chain.id(), firstSupply())));
+                    ChainState.MOVED_OUT.because(
+                            sealed, sealed + missing(), NextStep.movedOut(chain.id(), firstSupply())));
         }
         Inheritance inheritance = new Inheritance(report, chain);
         if (!inheritance.isAwaited()) {
             return ChainTrouble.blocking(ChainState.PREPARED, new PreparedTroubles(report, chain).why());
         }
-        NotReady why = inheritance.why();
+        Problem why = inheritance.why();
         return ChainTrouble.blocking(
                 ChainState.NOT_ENROLLED,
                 withoutKey(why)
@@ -32,12 +34,9 @@ record DefinedTroubles(ClusterReport report, ChainEvidence chain) {
     }
 
     /** Every member needs the key before the chain can come in. Puts that step first; empty if every member has the key. */
-    Optional<NotReady> withoutKey(NotReady then) {
+    Optional<Problem> withoutKey(Problem then) {
         return firstSupply()
-                .map(first -> new NotReady(
-                        then.headline(),
-                        then.cause() + missing(),
-                        first.then(then.advice().remedies())));
+                .map(first -> then.and(missing(), first.then(then.advice().remedies())));
     }
 
     private Optional<Advice> firstSupply() {
@@ -69,17 +68,16 @@ record DefinedTroubles(ClusterReport report, ChainEvidence chain) {
     }
 
     /** A member without the next key of a pending rotation will not sign after the switch. */
-    Optional<Warning> lacksNextKey() {
+    Optional<Problem> lacksNextKey() {
         List<String> lacking = without(
                 chain.heldNext().stream().filter(own -> own.key().usable()).toList());
         if (chain.nextKey().isEmpty() || lacking.isEmpty()) {
             return Optional.empty();
         }
-        return Optional.of(Warning.of(
+        return Optional.of(ProblemKind.ROTATION.seen(
                 "chain " + chain.id() + " is rotating to key "
                         + chain.nextKey().get()
                         + ", which is missing or unusable on " + String.join(", ", lacking),
-                "; ",
                 holder(chain.heldNext())
                         .map(name -> Advice.of(
                                 "complete the rotation: ",
@@ -110,9 +108,8 @@ record DefinedTroubles(ClusterReport report, ChainEvidence chain) {
     ChainTrouble notSealed() {
         return ChainTrouble.blocking(
                 ChainState.NOT_CONFIGURED,
-                new NotReady(
-                        "chain " + chain.id() + " is removed, but its key is not sealed",
-                        Advice.of(Remedy.run("chain remove").with(chain.id(), "--retire"))));
+                "chain " + chain.id() + " is removed, but its key is not sealed",
+                Remedy.run("chain remove").with(chain.id(), "--retire"));
     }
 
     /** The advice for these members, which lack the key. */
@@ -152,7 +149,7 @@ record DefinedTroubles(ClusterReport report, ChainEvidence chain) {
     }
 
     /** A node on {@code noise://} admits one identity key, so members with another one can never serve it. */
-    Optional<Warning> differentIdentities() {
+    Optional<Problem> differentIdentities() {
         long different = chain.definedOn().values().stream()
                 .map(DefinedChain::noiseIdentity)
                 .filter(identity -> identity != null)
@@ -165,10 +162,9 @@ record DefinedTroubles(ClusterReport report, ChainEvidence chain) {
                 .filter(one -> one.getValue().noiseIdentity() != null)
                 .map(one -> one.getKey() + " has " + one.getValue().noiseIdentity())
                 .collect(Collectors.joining(", "));
-        return Optional.of(Warning.of(
+        return Optional.of(ProblemKind.CONFIGURATION.seen(
                 "the noise:// node of chain " + chain.id() + " accepts only one identity key, but " + identities,
-                ". ",
-                Advice.of("Copy secrets/kms-identity.key from one member to the others, and reload those members")));
+                "Copy secrets/kms-identity.key from one member to the others, and reload those members"));
     }
 
     private Advice on(String member, Remedy command) {

@@ -1,6 +1,8 @@
 package io.raftkms.signer.admin.report;
 
+import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Problem;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
@@ -15,7 +17,7 @@ public final class ExpiredCertificates {
     private ExpiredCertificates() {}
 
     /** Empty unless the certificate of an answering member, of its CA or of a connected relay has expired. */
-    public static Optional<NotReady> among(List<ClusterReport.Member> members, Instant now) {
+    public static Optional<Problem> among(List<ClusterReport.Member> members, Instant now) {
         List<String> owners = new ArrayList<>();
         for (ClusterReport.Member member : members) {
             MemberFacts.Certificate certificate =
@@ -33,12 +35,12 @@ public final class ExpiredCertificates {
         if (owners.isEmpty()) {
             return Optional.empty();
         }
-        return Optional.of(new NotReady(
+        return Optional.of(MessageCode.CERTIFICATE_ENDS_SOON.because(
                 "a certificate has expired",
-                MessageCode.CERTIFICATE_ENDS_SOON + " new connections fail, because these certificates have expired: "
+                "new connections fail, because these certificates have expired: "
                         + String.join(", ", owners.stream().distinct().toList()),
-                "do not restart any member or relay before you renew the certificates; see"
-                        + " docs/members.md#renew-the-certificates"));
+                Advice.of("do not restart any member or relay before you renew the certificates; see"
+                        + " docs/members.md#renew-the-certificates")));
     }
 
     private static boolean isPast(String time, Instant now) {

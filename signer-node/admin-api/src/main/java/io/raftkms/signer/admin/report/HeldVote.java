@@ -1,6 +1,7 @@
 package io.raftkms.signer.admin.report;
 
 import io.raftkms.consensus.message.Advice;
+import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.protocol.signbytes.Step;
@@ -88,9 +89,8 @@ record HeldVote(String chainId, long height, List<HeldLink> links, boolean certa
     }
 
     /** Adds the nodes to a cause, and puts what they need before its advice. */
-    NotReady addTo(NotReady why, String transition) {
-        return new NotReady(
-                why.headline(), why.cause() + "; " + cause(), Advice.of(advice(), transition, why.advice()));
+    Problem addTo(Problem why, String transition) {
+        return why.and("; " + cause(), Advice.of(advice(), transition, why.advice()));
     }
 
     String cause() {

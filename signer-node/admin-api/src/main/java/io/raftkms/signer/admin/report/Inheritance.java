@@ -1,6 +1,7 @@
 package io.raftkms.signer.admin.report;
 
 import io.raftkms.consensus.message.Advice;
+import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.signer.admin.api.KeyReport;
 import io.raftkms.signer.admin.report.ProcedureFacts.InheritedKey;
@@ -45,13 +46,13 @@ record Inheritance(ClusterReport report, ChainEvidence chain) {
     }
 
     /** The cause and the command for a chain that {@link #isAwaited}, or whose recovery is unfinished. */
-    NotReady why() {
+    Problem why() {
         if (!isRecoveryUnfinished() && growing().isPresent()) {
-            return new NotReady(
+            return ChainState.NOT_ENROLLED.seen(
                     "chain " + chain.id() + " has not been imported since the growth",
                     HandedOverMarks.afterGrowth(growing().orElseThrow().id()));
         }
-        return new NotReady(
+        return ChainState.NOT_ENROLLED.seen(
                 "chain " + chain.id() + " has not returned since the recovery", NextStep.recover(chain.id()));
     }
 
@@ -98,12 +99,12 @@ record Inheritance(ClusterReport report, ChainEvidence chain) {
     }
 
     /** Present until the first import of a growth, which also defines the chains. */
-    static Optional<NotReady> growthWithoutImport(ClusterReport report, List<ChainStatus> chains) {
+    static Optional<Problem> growthWithoutImport(ClusterReport report, List<ChainStatus> chains) {
         return report.procedures()
                 .flatMap(facts -> facts.growing().stream())
                 .filter(key -> chains.isEmpty() && !report.hasDefinedChains())
                 .findFirst()
-                .map(key -> new NotReady(
+                .map(key -> ChainState.NOT_ENROLLED.seen(
                         "the growth is unfinished: no chain has been imported", HandedOverMarks.afterGrowth(key.id())));
     }
 }

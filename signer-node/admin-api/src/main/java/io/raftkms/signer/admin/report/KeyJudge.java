@@ -1,6 +1,7 @@
 package io.raftkms.signer.admin.report;
 
 import io.raftkms.consensus.message.Advice;
+import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.rule.KeyId;
 import java.util.Map;
 import java.util.Optional;
@@ -12,8 +13,6 @@ import java.util.stream.Collectors;
  * of one member, and do not care whether a node is connected.
  */
 public final class KeyJudge {
-    /** Why a key would not sign. */
-    public record Fault(ChainState state, NotReady why) {}
 
     private final ClusterReport report;
     private final Map<String, ChainEvidence> chains;
@@ -31,13 +30,13 @@ public final class KeyJudge {
         this.enrolling = enrolling;
     }
 
-    /** Empty if the key would sign a vote now. */
-    public Optional<Fault> find(KeyId key) {
+    /** Empty if the key would sign a vote now. The problem's code is a {@link ChainState}. */
+    public Optional<Problem> find(KeyId key) {
         Optional<ChainTrouble> trouble = report.key(key)
                 .filter(enrolled -> chains.containsKey(key.chainId()))
                 .map(enrolled -> new KeyTroubles(report, chains.get(key.chainId())).ofKey(enrolled, signer))
                 .orElseGet(() -> Optional.of(ChainTrouble.blocking(
                         ChainState.NOT_ENROLLED, NotReady.notEnrolled(key.chainId(), enrolling.apply(key)))));
-        return trouble.map(found -> new Fault(found.state(), found.why().in(report)));
+        return trouble.map(found -> report.complete(found.why()));
     }
 }

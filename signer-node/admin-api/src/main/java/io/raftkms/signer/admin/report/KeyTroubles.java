@@ -1,6 +1,7 @@
 package io.raftkms.signer.admin.report;
 
 import io.raftkms.consensus.message.Advice;
+import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.signer.admin.api.KeyReport;
 import io.raftkms.signer.signing.threshold.ShareStatus.ShareFacts;
@@ -35,17 +36,15 @@ final class KeyTroubles {
                 .findFirst()
                 .map(key -> ChainTrouble.blocking(
                         ChainState.NOT_CONFIGURED,
-                        new NotReady(
-                                "no member has chain " + chain.id() + " in its configuration",
-                                Advice.of(
-                                        "if the chain is still running, add it to the configuration of every member and"
-                                                + " reload the members. If the chain has ended or has a new id, retire its"
-                                                + " key: ",
-                                        key.retirement()))));
+                        "no member has chain " + chain.id() + " in its configuration",
+                        "if the chain is still running, add it to the configuration of every member and"
+                                + " reload the members. If the chain has ended or has a new id, retire its"
+                                + " key: ",
+                        key.retirement()));
     }
 
-    private NotReady movedOut() {
-        return new NotReady(
+    private Problem movedOut() {
+        return ChainState.MOVED_OUT.seen(
                 "key of chain " + chain.id() + " is sealed",
                 chain.held().isEmpty() ? Advice.of("nothing to do") : NextStep.movedOutOfFile(chain.id()));
     }
@@ -77,18 +76,15 @@ final class KeyTroubles {
     private ChainTrouble notEnrolled() {
         Inheritance inheritance = new Inheritance(report, chain);
         if (chain.held().isEmpty() && inheritance.isAwaited()) {
-            NotReady why = inheritance.why();
+            Problem why = inheritance.why();
             return ChainTrouble.blocking(ChainState.NOT_ENROLLED, why.with(inheritance.orGiveUp(why.advice())));
         }
         if (chain.held().isEmpty()) {
             return ChainTrouble.blocking(
                     ChainState.NOT_ENROLLED,
-                    new NotReady(
-                            "no member has a key for chain " + chain.id(),
-                            Advice.of(
-                                    "add the chain and its key to the configuration of every member, then run on each"
-                                            + " member: ",
-                                    Remedy.run("reload").onEveryMember())));
+                    "no member has a key for chain " + chain.id(),
+                    "add the chain and its key to the configuration of every member, then run on each" + " member: ",
+                    Remedy.run("reload").onEveryMember());
         }
         String member = chain.held().stream()
                 .map(ChainEvidence.HeldKey::member)
@@ -117,11 +113,8 @@ final class KeyTroubles {
                         Remedy.run("reload").onEveryMember());
         return ChainTrouble.blocking(
                 ChainState.KEY_UNUSABLE,
-                new NotReady(
-                        "no reachable member has the key that is enrolled on chain " + chain.id(),
-                        chain.isRecovering()
-                                ? supply.then(NextStep.recover(chain.id()).remedies())
-                                : supply));
+                "no reachable member has the key that is enrolled on chain " + chain.id(),
+                chain.isRecovering() ? supply.then(NextStep.recover(chain.id()).remedies()) : supply);
     }
 
     private Optional<ChainTrouble> paused(KeyReport key) {
@@ -132,9 +125,8 @@ final class KeyTroubles {
         return isPausedNow(key)
                 ? Optional.of(ChainTrouble.blocking(
                         state,
-                        new NotReady(
-                                "key of chain " + chain.id() + cause,
-                                new RequestTroubles(report, chain).nextStep(key).paused())))
+                        "key of chain " + chain.id() + cause,
+                        new RequestTroubles(report, chain).nextStep(key).paused()))
                 : Optional.empty();
     }
 
@@ -162,8 +154,7 @@ final class KeyTroubles {
                                             + ", then run there: ",
                                     Remedy.run("reload").onLeader());
             return Optional.of(ChainTrouble.blocking(
-                    ChainState.KEY_UNUSABLE,
-                    new NotReady("key of chain " + chain.id() + " does not sign on the leader", next)));
+                    ChainState.KEY_UNUSABLE, "key of chain " + chain.id() + " does not sign on the leader", next));
         });
     }
 
@@ -209,7 +200,7 @@ final class KeyTroubles {
         String headline = "the lowered mark of chain " + chain.id() + " is not accepted";
         return Optional.of(ChainTrouble.blocking(
                 ChainState.KEY_UNUSABLE,
-                new NotReady(
+                ChainState.KEY_UNUSABLE.because(
                         headline,
                         headline + " by " + String.join(", ", withholding)
                                 + ", so too few members provide a signature share",

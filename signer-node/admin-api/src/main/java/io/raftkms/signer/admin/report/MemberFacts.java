@@ -36,6 +36,7 @@ import java.util.stream.Collectors;
  * @param reach null if the member does not report it
  * @param outdatedJava a sentence, if the Java that it runs has been updated or removed since its start; else null, and
  *     absent from the JSON
+ * @param problems the source of {@code commits} and {@code warnings}; null if an older member sent or passed on the facts
  */
 public record MemberFacts(
         String version,
@@ -55,7 +56,8 @@ public record MemberFacts(
         String httpListen,
         @JsonInclude(JsonInclude.Include.NON_NULL) Arrival arrival,
         ReachFacts reach,
-        @JsonInclude(JsonInclude.Include.NON_NULL) String outdatedJava) {
+        @JsonInclude(JsonInclude.Include.NON_NULL) String outdatedJava,
+        List<ProblemReport> problems) {
     public MemberFacts {
         links = links == null ? List.of() : links;
         chains = chains == null ? ChainFacts.NONE : chains;
@@ -85,7 +87,8 @@ public record MemberFacts(
                 httpListen,
                 arrived.orElse(null),
                 reached,
-                outdatedJava);
+                outdatedJava,
+                problems);
     }
 
     public boolean leads(String name) {

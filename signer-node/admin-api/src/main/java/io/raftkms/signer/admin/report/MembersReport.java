@@ -56,7 +56,8 @@ public record MembersReport(String self, String leader, List<ClusterReport.Membe
                 all.httpListen(),
                 null,
                 null,
-                all.outdatedJava());
+                all.outdatedJava(),
+                all.problems());
     }
 
     /** The members that have answered. */

@@ -1,6 +1,7 @@
 package io.raftkms.signer.admin.report;
 
 import io.raftkms.consensus.message.Advice;
+import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.protocol.network.Network;
 import io.raftkms.signer.admin.report.ClusterReport.Member;
@@ -44,7 +45,7 @@ final class NetworkTroubles {
     private record Need(Network network, String sign, boolean onlyById) {}
 
     /** @param acute whether it concerns the leader, or the link that the node uses */
-    private record Mismatch(NotReady why, boolean acute) {}
+    private record Mismatch(Problem why, boolean acute) {}
 
     NetworkTroubles(ClusterReport report, ChainEvidence chain) {
         this.report = report;
@@ -79,15 +80,14 @@ final class NetworkTroubles {
     }
 
     /** One sentence for each mismatch that the chain's line does not show. */
-    List<Warning> warnings() {
-        List<NotReady> all = mismatches().map(Mismatch::why).toList();
+    List<Problem> warnings() {
+        List<Problem> all = mismatches().map(Mismatch::why).toList();
         if (all.isEmpty()) {
             return List.of();
         }
         ChainStatus line = new ChainJudge(report, chain).status();
         return all.stream()
                 .filter(why -> !line.retired() && !why.headline().equals(line.headline()))
-                .map(why -> Warning.of(why.cause(), "; ", why.advice()))
                 .toList();
     }
 
@@ -187,7 +187,9 @@ final class NetworkTroubles {
         boolean acute = isActive(lacking)
                 || chain.links().stream().anyMatch(link -> shownOn(link).isPresent() && isOf(lacking, link));
         return Optional.of(new Mismatch(
-                new NotReady(headline, headline + where + ", because " + need.sign(), advice(need, lacking)), acute));
+                ChainState.NETWORK_MISMATCH.because(
+                        headline, headline + where + ", because " + need.sign(), advice(need, lacking)),
+                acute));
     }
 
     private Advice advice(Need need, List<Member> lacking) {
@@ -247,10 +249,10 @@ final class NetworkTroubles {
         }
         String headline = "chain " + chain.id() + " needs a newer raftkms on " + names(older);
         return Optional.of(new Mismatch(
-                new NotReady(
+                ChainState.NETWORK_MISMATCH.because(
                         headline,
                         headline + ": the installed release does not support " + NetworkSetting.line(need.network()),
-                        upgrade(older)),
+                        Advice.of(upgrade(older))),
                 isActive(older)));
     }
 
@@ -276,10 +278,10 @@ final class NetworkTroubles {
                 .allMatch(link -> link.holder().kind() == HolderKind.RELAY
                         && older.contains(link.holder().name()));
         return Optional.of(new Mismatch(
-                new NotReady(
+                ChainState.NETWORK_MISMATCH.because(
                         headline,
                         headline + ": the installed release does not support " + unknown,
-                        "upgrade " + relays + " (docs/maintain.md#upgrade)"),
+                        Advice.of("upgrade " + relays + " (docs/maintain.md#upgrade)")),
                 acute));
     }
 

@@ -2,6 +2,7 @@ package io.raftkms.signer.admin.report;
 
 import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.Placeholder;
+import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.signer.admin.api.KeyReport;
 import io.raftkms.signer.signing.reason.ReasonCode;
@@ -39,7 +40,7 @@ final class NodeTroubles {
                 chain.links().stream().filter(HeldLink::current).toList();
         if (current.isEmpty()) {
             HeldLink link = chain.links().get(0);
-            return Optional.of(waiting(new NotReady(
+            return Optional.of(waiting(ProblemKind.RELAY_SILENT.because(
                     nobody,
                     nobody + ": " + StatusWarnings.silence(link.holder().name(), link.holderHost(), link.heardMs()),
                     Advice.of("start the relay on that host, or open the members' peer ports to the relay")
@@ -55,17 +56,17 @@ final class NodeTroubles {
                         .filter(link -> link.link().reasons().error().isPresent())
                         .findFirst())
                 .map(this::failed)
-                .or(() -> Optional.of(
-                        waiting(new NotReady(nobody, advice(ReasonCode.NODE_NOT_LISTENING, current.get(0))))));
+                .or(() -> Optional.of(waiting(
+                        ProblemKind.NODE_ABSENT.seen(nobody, advice(ReasonCode.NODE_NOT_LISTENING, current.get(0))))));
     }
 
-    private NotReady noLink() {
+    private Problem noLink() {
         String file = ConfigurationPaths.ofSelf(report);
         List<String> listed = chain.definition().map(DefinedChain::relays).orElse(List.of());
         if (!listed.isEmpty()
                 && chain.unsealed().stream().anyMatch(key -> report.isRecovered(chain.id(), key.address()))) {
             // The data of a recovery can be older than a move of the node.
-            return new NotReady(
+            return ProblemKind.NODE_ABSENT.seen(
                     "no member or relay has a link to a node of " + chain.id(),
                     Advice.of(
                                     "start relay " + String.join(" or ", listed) + ", and move it to this cluster. ",
@@ -76,7 +77,7 @@ final class NodeTroubles {
                             .after(Remedy.startRelay(listed.get(0))));
         }
         if (chain.isDefined()) {
-            return new NotReady(
+            return ProblemKind.NODE_ABSENT.seen(
                     "no member or relay has a link to a node of " + chain.id(),
                     Advice.of(
                                     "start the node's relay. If the chain has no node yet, add --relay or --validator to this"
@@ -91,7 +92,7 @@ final class NodeTroubles {
                 Remedy.run("reload").asOptional());
         String relays =
                 report.relays().stream().map(RelayReport::name).distinct().collect(Collectors.joining(" or "));
-        return new NotReady(
+        return ProblemKind.NODE_ABSENT.seen(
                 "no member or relay has a link to a node of " + chain.id(),
                 relays.isEmpty()
                         ? Advice.of("start the node's relay, or ", direct).after(Remedy.startRelay(null))
@@ -105,7 +106,7 @@ final class NodeTroubles {
 
     private ChainTrouble failed(HeldLink link) {
         ReasonCode code = link.link().reasons().error().orElseThrow();
-        NotReady why = new NotReady(
+        Problem why = ProblemKind.NODE_ABSENT.because(
                 nobody + ": " + code.summary(), nobody + " (" + link.link().lastError() + ")", advice(code, link));
         return new ChainTrouble(ChainState.WAITING_FOR_NODE, true, Optional.of(code), why);
     }
@@ -121,14 +122,14 @@ final class NodeTroubles {
     }
 
     /** A node serves one signer at a time, and leaves the others in its queue. A proxy or another service may be silent too. */
-    private NotReady servedElsewhere() {
+    private Problem servedElsewhere() {
         String silent = report.members().stream()
                 .filter(member -> member.facts() == null)
                 .map(ClusterReport.Member::name)
                 .collect(Collectors.joining(", "));
         String headline = nobody + ", although its port accepts connections";
         return silent.isEmpty()
-                ? new NotReady(
+                ? ProblemKind.NODE_ABSENT.because(
                         headline,
                         headline + ": the port is silent, so the node may be connected to another signer",
                         Advice.of(
@@ -136,7 +137,7 @@ final class NodeTroubles {
                                                 + " signer, check that the port leads to the node, and restart the node")
                                 .then(Remedy.stopOtherSigner(chain.id()))
                                 .then(Remedy.restartNode(chain.id())))
-                : new NotReady(
+                : ProblemKind.NODE_ABSENT.because(
                         headline,
                         headline + ": the node may still be waiting for " + silent + ", which this member cannot reach",
                         Advice.of("wait a few seconds; if this persists, restart the node")
@@ -154,13 +155,13 @@ final class NodeTroubles {
         String connected = "the node of " + chain.id() + " is connected, but ";
         if (TimeUnit.SECONDS.toMillis(link.link().sinceSeconds()) < HeldLink.QUIET_MS
                 && link.signedMs().isEmpty()) {
-            return waiting(new NotReady(
+            return waiting(ChainState.WAITING_FOR_NODE.seen(
                     connected + "has not asked for a vote yet",
                     Advice.of("wait for the next block; if this persists, check catching_up in the node's /status. "
                                     + IF_WAITING)
                             .then(chain.restartIfWaiting())));
         }
-        return waiting(new NotReady(
+        return waiting(ChainState.WAITING_FOR_NODE.seen(
                 connected + "is not requesting votes",
                 chain.observed().map(seen -> seen.halted()).isPresent()
                         ? Advice.of(
@@ -192,10 +193,10 @@ final class NodeTroubles {
     }
 
     /** The cause of the last failure has ended, but the node repeats a request only after a restart. */
-    NotReady notRepeated(HeldLink link) {
+    Problem notRepeated(HeldLink link) {
         String headline = "the node of " + chain.id() + " has sent nothing since its request got no signature";
         String at = link.link().lastAsked() == null ? "" : " at " + link.link().lastAsked();
-        return new NotReady(
+        return ChainState.WAITING_FOR_NODE.because(
                 headline,
                 headline
                         + at
@@ -216,13 +217,13 @@ final class NodeTroubles {
         return chain.inUse().stream()
                 .min(byHeight)
                 .filter(key -> newest - key.mark().height() > ChainJudge.MISSED_IN_A_ROW)
-                .map(key -> waiting(new NotReady(
+                .map(key -> waiting(ChainState.WAITING_FOR_NODE.seen(
                         "key " + key.address() + " of chain " + chain.id() + " has signed nothing above height "
                                 + key.mark().height(),
                         "another key is signing at height " + newest + ". Check the node that uses the idle key")));
     }
 
-    private static ChainTrouble waiting(NotReady why) {
+    private static ChainTrouble waiting(Problem why) {
         return ChainTrouble.outside(ChainState.WAITING_FOR_NODE, why);
     }
 }

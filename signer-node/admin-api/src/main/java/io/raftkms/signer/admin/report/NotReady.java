@@ -6,6 +6,7 @@ import io.raftkms.consensus.ledger.LedgerState;
 import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.CommandException.Failure;
 import io.raftkms.consensus.message.Placeholder;
+import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.names.SocketAddressText;
 import io.raftkms.consensus.reach.Diagnoses;
@@ -17,14 +18,8 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/**
- * Why something is not signed, and the command that helps.
- *
- * @param headline the cause in a few words, without details that change from one request to the next
- * @param cause the whole cause
- * @param advice a command, or what to look at; a command comes last
- */
-public record NotReady(String headline, String cause, Advice advice) {
+/** The problems that keep a member from signing for any chain. */
+public final class NotReady {
     public static final String ADD_A_CHAIN = "to add a chain, see: " + Remedy.named("chain add --help");
     private static final String NO_LEADER = "no leader";
     private static final String LOST_MAJORITY =
@@ -36,88 +31,55 @@ public record NotReady(String headline, String cause, Advice advice) {
                     + " member with: ",
             DOCTOR);
 
-    /** For advice without a remedy. */
-    public NotReady(String headline, String cause, String next) {
-        this(headline, cause, next == null ? Advice.NONE : Advice.of(next));
-    }
+    private NotReady() {}
 
-    public NotReady(String cause, Advice advice) {
-        this(cause, cause, advice);
-    }
-
-    /** For a cause that is short enough to be its own headline. */
-    public NotReady(String cause, String next) {
-        this(cause, cause, next);
-    }
-
-    public String next() {
-        return advice.sentence();
-    }
-
-    public String line() {
-        return "NOT READY: " + cause + ": " + next();
-    }
-
-    NotReady with(Advice other) {
-        return new NotReady(headline, cause, other);
-    }
-
-    /** The same, with this configuration file in its commands, unless it is null. */
-    public NotReady on(String configuration) {
-        return configuration == null ? this : new NotReady(headline, cause, advice.at(configuration));
-    }
-
-    /** The same, with the files of the report's members in its commands. */
-    NotReady in(ClusterReport report) {
-        return new NotReady(headline, cause, ConfigurationPaths.complete(report, advice));
+    /** The first line of {@code cluster status}. */
+    public static String line(Problem why) {
+        return "NOT READY: " + why.cause() + ": " + why.next();
     }
 
     /** @param missing the members whose hello is still missing, with reasons */
-    public static NotReady hello(String missing, String self, List<ClusterReport.Member> members) {
+    public static Problem hello(String missing, String self, List<ClusterReport.Member> members) {
         return new Connections(self, members)
-                .explain(new NotReady("waiting for other members", "waiting for hello from " + missing, ALL_RUN));
+                .explain(ProblemKind.MEMBER_STARTING.because(
+                        "waiting for other members", "waiting for hello from " + missing, ALL_RUN));
     }
 
     /** @param joiner this member, which no membership in its log names */
-    public static NotReady toBeAdded(MemberSettings.Member joiner) {
+    public static Problem toBeAdded(MemberSettings.Member joiner) {
         // Only the form without the id also sends the keys. It needs a member that was invited.
         String name = joiner.id().isInvited() ? joiner.id().name() : joiner.id().toString();
-        return new NotReady(
+        return ProblemKind.MEMBER_STARTING.seen(
                 "waiting to be added to the cluster",
-                Advice.of(
-                        Remedy.local("cluster add")
-                                .with(name + "=" + SocketAddressText.bracketed(joiner.host()) + ":" + joiner.raftPort()
-                                        + "," + joiner.peerPort())
-                                .withIf(joiner.listener(), "--listener")
-                                .with("-c", Placeholder.FILE),
-                        " on an existing member. To replace a member, write \"replace OLD\" instead of \"add\""));
+                Remedy.local("cluster add")
+                        .with(name + "=" + SocketAddressText.bracketed(joiner.host()) + ":" + joiner.raftPort() + ","
+                                + joiner.peerPort())
+                        .withIf(joiner.listener(), "--listener")
+                        .with("-c", Placeholder.FILE),
+                " on an existing member. To replace a member, write \"replace OLD\" instead of \"add\"");
     }
 
     /** Checked before every other cause: otherwise the advice would be to enrol the wrong key. */
-    public static NotReady lacking(Failure failure) {
-        return new NotReady(
-                "this member lacks an enrolled key",
-                failure.code() + " " + failure.detail(),
-                failure.adviceOrGeneral());
+    public static Problem lacking(Failure failure) {
+        return failure.code().because("this member lacks an enrolled key", failure.detail(), failure.adviceOrGeneral());
     }
 
-    public static NotReady noKey() {
-        return new NotReady("no key is configured", ADD_A_CHAIN);
+    public static Problem noKey() {
+        return ChainState.NOT_CONFIGURED.seen("no key is configured", ADD_A_CHAIN);
     }
 
-    public static NotReady silent(MemberFacts.Drill drill) {
-        return new NotReady(
+    public static Problem silent(MemberFacts.Drill drill) {
+        return ProblemKind.DRILL.seen(
                 "this member is silent for a drill of site " + drill.site(),
                 "wait for the drill to end, or restart this member to end its silence now");
     }
 
-    public static NotReady witnessLeads(MemberId witness) {
-        return new NotReady(
+    public static Problem witnessLeads(MemberId witness) {
+        return ChainState.NO_LEADER.seen(
                 "the witness " + witness.name() + " is the leader, but has no key",
-                Advice.of(
-                        "try again in a moment; if this persists, run ",
-                        Remedy.run("start").asOptional(),
-                        " on a member with the key"));
+                "try again in a moment; if this persists, run ",
+                Remedy.run("start").asOptional(),
+                " on a member with the key");
     }
 
     /**
@@ -125,7 +87,7 @@ public record NotReady(String headline, String cause, Advice advice) {
      *
      * @param asked whether the members without facts were asked for them
      */
-    public static NotReady noLeader(String self, List<ClusterReport.Member> members, boolean asked) {
+    public static Problem noLeader(String self, List<ClusterReport.Member> members, boolean asked) {
         Optional<String> leader = members.stream()
                 .filter(one -> !one.name().equals(self) && one.facts() != null)
                 .filter(one -> one.facts().leads(one.name()))
@@ -145,12 +107,11 @@ public record NotReady(String headline, String cause, Advice advice) {
             String cutOff =
                     NO_LEADER + " is reachable from this member, although " + leader.get() + " leads the others";
             return seen.isEmpty()
-                    ? new NotReady(
+                    ? ProblemKind.MEMBER_CUT_OFF.seen(
                             cutOff,
-                            Advice.of(
-                                    "open the Raft ports between this member and the others. To test the ports, run: ",
-                                    DOCTOR))
-                    : new NotReady(cutOff, seen.sentence() + "; " + cutOff, seen.advice());
+                            "open the Raft ports between this member and the others. To test the ports, run: ",
+                            DOCTOR)
+                    : ProblemKind.MEMBER_CUT_OFF.because(cutOff, seen.sentence() + "; " + cutOff, seen.advice());
         }
         String cause = members.stream()
                 .map(one -> one.name() + " (" + one.address() + ")")
@@ -163,9 +124,9 @@ public record NotReady(String headline, String cause, Advice advice) {
                 .toList();
         Optional<String> drill = SiteWarnings.drill(members).flatMap(running -> duringDrill(running, silent));
         if (asked && drill.isPresent()) {
-            return new NotReady(NO_LEADER, cause, drill.get());
+            return ChainState.NO_LEADER.because(NO_LEADER, cause, Advice.of(drill.get()));
         }
-        NotReady why = connections.explain(new NotReady(NO_LEADER, cause, ALL_RUN));
+        Problem why = connections.explain(ChainState.NO_LEADER.because(NO_LEADER, cause, ALL_RUN));
         return asked && connections.missing().size() * 2 >= members.size()
                 ? why.with(Advice.of(why.advice(), LOST_MAJORITY))
                 : why;
@@ -190,15 +151,15 @@ public record NotReady(String headline, String cause, Advice advice) {
     }
 
     /** @param command enrols the key */
-    static NotReady notEnrolled(String chain, Advice command) {
-        return new NotReady("key of chain " + chain + " is not enrolled", command);
+    static Problem notEnrolled(String chain, Advice command) {
+        return ChainState.NOT_ENROLLED.seen("key of chain " + chain + " is not enrolled", command);
     }
 
     /**
      * A key that is not enrolled on its chain here, but on another one that this member does not have: the id of the
      * chain is probably mistyped. To enrol the key would then not help.
      */
-    public static Optional<NotReady> mistyped(
+    public static Optional<Problem> mistyped(
             LedgerState ledger, List<KeyId> configured, Function<KeyId, Advice> enrolling) {
         Set<KeyId> own = Set.copyOf(configured);
         List<KeyState> lacking = ledger.keys().stream()
@@ -212,10 +173,9 @@ public record NotReady(String headline, String cause, Advice advice) {
                             .map(other -> other.key().chainId())
                             .findFirst();
             if (meant.isPresent()) {
-                NotReady plain = notEnrolled(key.chainId(), enrolling.apply(key));
-                return Optional.of(new NotReady(
-                        plain.headline(),
-                        plain.cause() + ", but the same key is enrolled on chain " + meant.get(),
+                Problem plain = notEnrolled(key.chainId(), enrolling.apply(key));
+                return Optional.of(plain.and(
+                        ", but the same key is enrolled on chain " + meant.get(),
                         Advice.of(
                                 "if " + key.chainId() + " is mistyped, correct it in raftkms.toml and run ",
                                 Remedy.run("reload").asOptional(),

@@ -1,5 +1,6 @@
 package io.raftkms.signer.admin.report;
 
+import io.raftkms.consensus.message.Verdict;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -17,10 +18,10 @@ import java.util.stream.Stream;
  * @param problems the worst first
  */
 public record Overview(
-        String verdict, String headline, String cluster, long signing, long total, List<Problem> problems) {
+        String verdict, String headline, String cluster, long signing, long total, List<ProblemReport> problems) {
     static Overview of(ClusterReport report) {
         List<ChainStatus> chains = report.chains();
-        List<Problem> problems = new Problems(report, chains).all();
+        List<ProblemReport> problems = new Problems(report, chains).all();
         Verdict verdict = problems.isEmpty() ? Verdict.OK : problems.get(0).severity();
         ChainSummary count = ChainSummary.of(report, chains);
         return new Overview(

@@ -1,6 +1,7 @@
 package io.raftkms.signer.admin.report;
 
 import io.raftkms.consensus.message.Advice;
+import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.signer.admin.api.ChainObservation;
 import io.raftkms.signer.admin.api.PreparedNode;
@@ -20,31 +21,31 @@ import java.util.Optional;
  * </table>
  */
 record PreparedTroubles(ClusterReport report, ChainEvidence chain) {
-    Optional<NotReady> find() {
+    Optional<Problem> find() {
         return new DefinedTroubles(report, chain)
-                .withoutKey(new NotReady(headline(), NextStep.takeOver(chain.id())))
+                .withoutKey(ChainState.PREPARED.seen(headline(), NextStep.takeOver(chain.id())))
                 .or(this::renamed)
                 .or(this::otherChain)
                 .or(this::silentNode);
     }
 
     /** The line of the chain, whether or not it needs attention. */
-    NotReady why() {
-        return find().orElseGet(() -> new NotReady(headline(), NextStep.takeOver(chain.id())));
+    Problem why() {
+        return find().orElseGet(() -> ChainState.PREPARED.seen(headline(), NextStep.takeOver(chain.id())));
     }
 
     private String headline() {
         return "chain " + chain.id() + " is prepared";
     }
 
-    private Optional<NotReady> renamed() {
+    private Optional<Problem> renamed() {
         return report.procedures()
                 .flatMap(facts -> facts.renamed().stream())
                 .filter(one -> one.chainId().equals(chain.id()))
                 .findFirst()
                 .map(one -> {
                     Remedy rename = Remedy.run("chain rename").with(one.oldId(), chain.id());
-                    return new NotReady(
+                    return ChainState.PREPARED.because(
                             headline(),
                             headline() + ", and its key has stopped signing as " + one.oldId(),
                             one.hasNodes()
@@ -58,10 +59,10 @@ record PreparedTroubles(ClusterReport report, ChainEvidence chain) {
                 });
     }
 
-    private Optional<NotReady> otherChain() {
+    private Optional<Problem> otherChain() {
         return chain.observed().map(ChainObservation::otherChain).map(other -> {
             boolean configured = ChainIdMismatch.isConfigured(report, other.reported());
-            return new NotReady(
+            return ChainState.PREPARED.because(
                     headline(),
                     headline() + ", but " + other.seen(chain.id()),
                     Advice.of(
@@ -70,7 +71,7 @@ record PreparedTroubles(ClusterReport report, ChainEvidence chain) {
         });
     }
 
-    private Optional<NotReady> silentNode() {
+    private Optional<Problem> silentNode() {
         List<PreparedNode> seen = report.procedures()
                 .flatMap(facts -> facts.nodes().stream())
                 .filter(node -> node.chainId().equals(chain.id()))
@@ -81,7 +82,7 @@ record PreparedTroubles(ClusterReport report, ChainEvidence chain) {
                         seen.stream().filter(one -> one.node().equals(node)).allMatch(PreparedNode::silent))
                 .sorted()
                 .findFirst()
-                .map(node -> new NotReady(
+                .map(node -> ChainState.PREPARED.because(
                         headline(),
                         headline() + ", but its node " + node + " no longer answers, so the validator may be down",
                         Advice.of(

@@ -1,15 +1,20 @@
 package io.raftkms.signer.admin.report;
 
 import io.raftkms.consensus.message.Advice;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.message.Remedy;
+import io.raftkms.consensus.message.Verdict;
 import io.raftkms.signer.admin.api.KeyReport;
 import io.raftkms.signer.signing.reason.ReasonCode;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -36,7 +41,7 @@ final class Problems {
     private final ClusterReport report;
     private final List<ChainStatus> chains;
     private final Map<String, ChainEvidence> evidence = new TreeMap<>();
-    private final List<Problem> found = new ArrayList<>();
+    private final List<ProblemReport> found = new ArrayList<>();
 
     Problems(ClusterReport report, List<ChainStatus> chains) {
         this.report = report;
@@ -45,28 +50,27 @@ final class Problems {
     }
 
     /** The worst first. Call it once. */
-    List<Problem> all() {
+    List<ProblemReport> all() {
         boolean led = report.isLed()
                 || report.leading().filter(leader -> !leader.witness()).isPresent();
-        Optional<NotReady> fault = report.health().fault();
-        fault.ifPresent(why -> found.add(
-                led ? Problem.of(Verdict.DEGRADED, report.self(), why) : Problem.of(Verdict.DOWN, null, why)));
-        // These can be alarms of a second signer, so they come before all other warnings.
-        report.answering().forEach(member -> warn(member, member.facts().commits()));
+        Optional<Problem> fault = report.health().fault();
+        fault.ifPresent(why -> add(led ? why.ofMember(report.self()) : why.as(Verdict.DOWN)));
+        List<Problem> reported =
+                report.answering().stream().flatMap(Problems::reportedBy).toList();
+        // An alarm of a second signer comes before all other warnings.
+        reported.stream().filter(one -> one.code() == MessageCode.COPIED_KEY).forEach(this::add);
         // Without a leader, the fault of the cluster is the cause for every chain, and names the missing members.
         boolean explained = !led && fault.isPresent();
         chains.stream()
                 .filter(chain -> !explained || chain.chainState() != ChainState.NO_LEADER)
                 .forEach(this::ofChain);
         if (!explained) {
-            Inheritance.growthWithoutImport(report, chains)
-                    .ifPresent(why -> found.add(Problem.of(Verdict.DOWN, null, why.in(report))));
+            Inheritance.growthWithoutImport(report, chains).ifPresent(why -> add(why.as(Verdict.DOWN)));
             unreachable();
         }
-        StatusWarnings.all(report, List.copyOf(evidence.values()))
-                .forEach(warning -> found.add(Problem.of(
-                        Verdict.DEGRADED, null, new NotReady(warning.cause(), warning.advice()).in(report))));
+        StatusWarnings.all(report, List.copyOf(evidence.values())).forEach(this::add);
         report.answering().forEach(this::ofMember);
+        reported.stream().filter(one -> one.code() != MessageCode.COPIED_KEY).forEach(this::add);
         report.unusedKeys().forEach(this::ofUnusedKey);
         if (found.isEmpty()) {
             unproven(report).ifPresent(found::add);
@@ -75,30 +79,27 @@ final class Problems {
             ofTolerance();
         }
         return found.stream()
-                .sorted(Comparator.comparing(Problem::severity).reversed())
+                .sorted(Comparator.comparing(ProblemReport::severity).reversed())
                 .toList();
     }
 
     /** Listed only in place of {@code OK}, because within seconds it usually ends or becomes a diagnosis. */
-    static Optional<Problem> unproven(ClusterReport report) {
+    static Optional<ProblemReport> unproven(ClusterReport report) {
         return new Connections(report.self(), report.members())
                 .unproven()
-                .map(why -> Problem.of(Verdict.DEGRADED, null, why.in(report)));
+                .map(why -> ProblemReport.of(report.complete(why)));
     }
 
     private void ofChain(ChainStatus chain) {
         Verdict verdict = verdict(chain);
         if (verdict != Verdict.OK) {
-            found.add(Problem.ofChain(verdict, chain));
+            found.add(ProblemReport.of(chain.why().as(verdict), chain.chainId(), chain.state()));
         }
         // The line of a chain with several keys can be about another key.
         Inheritance inheritance = new Inheritance(report, evidence.get(chain.chainId()));
         if (verdict != Verdict.DOWN && inheritance.isRecoveryUnfinished()) {
-            NotReady why = inheritance.why();
-            found.add(Problem.of(
-                    Verdict.DOWN,
-                    null,
-                    why.with(inheritance.orGiveUp(why.advice())).in(report)));
+            Problem why = inheritance.why();
+            add(why.with(inheritance.orGiveUp(why.advice())).as(Verdict.DOWN));
         }
     }
 
@@ -150,10 +151,7 @@ final class Problems {
                 .orElse(List.of());
         for (ClusterReport.Member member : report.members()) {
             if (member.facts() == null && !drilled.contains(member.name())) {
-                found.add(Problem.of(
-                        Verdict.DEGRADED,
-                        member.name(),
-                        new SilentMember(report, member).why().in(report)));
+                add(new SilentMember(report, member).why().ofMember(member.name()));
             }
         }
     }
@@ -161,50 +159,46 @@ final class Problems {
     /** Members of older releases do not report all of these facts. */
     private void ofMember(ClusterReport.Member member) {
         MemberFacts facts = member.facts();
+        Consumer<Problem> own = problem -> add(problem.ofMember(member.name()));
         if (facts.certificate() != null && facts.certificate().warning() != null) {
-            add(
-                    member,
+            own.accept(ProblemKind.CERTIFICATE.seen(
                     facts.certificate().warning(),
-                    Advice.of(
-                            "renew the certificate or replace the CA; see docs/members.md#renew-the-certificates. A renewal"
-                                    + " begins on the member's host with: ",
-                            Remedy.run("cluster cert request").onMember(member.name())));
+                    "renew the certificate or replace the CA; see docs/members.md#renew-the-certificates. A renewal"
+                            + " begins on the member's host with: ",
+                    Remedy.run("cluster cert request").onMember(member.name())));
         }
         if (facts.disk() != null && facts.disk().warning() != null) {
-            add(member, facts.disk().warning(), Advice.of("free up space for its data directory"));
+            own.accept(ProblemKind.DISK.seen(facts.disk().warning(), "free up space for its data directory"));
         }
         if (facts.drained()) {
-            add(
-                    member,
+            own.accept(ProblemKind.DRAINED.seen(
                     "it is drained, and does not lead",
-                    Advice.of(
-                            "when maintenance is finished, run on its host: ",
-                            Remedy.run("cluster undrain").onMember(member.name())));
+                    "when maintenance is finished, run on its host: ",
+                    Remedy.run("cluster undrain").onMember(member.name())));
         }
         if (facts.place() != null) {
             facts.place()
                     .drift()
-                    .forEach(drift -> add(member, drift, Advice.of("correct its raftkms.toml before its next start")));
+                    .forEach(drift -> own.accept(
+                            ProblemKind.CONFIGURATION.seen(drift, "correct its raftkms.toml before its next start")));
         }
         if (facts.outdatedJava() != null) {
-            add(
-                    member,
+            own.accept(ProblemKind.UPGRADE_UNFINISHED.seen(
                     facts.outdatedJava(),
                     Advice.of("while all other members are available, run systemctl restart raftkms on its host."
                                     + " Restart only one member at a time")
-                            .then(Remedy.restartMember(member.name())));
+                            .then(Remedy.restartMember(member.name()))));
         }
-        warn(member, facts.warnings());
     }
 
     private void ofUnusedKey(UnusedKey key) {
         if (chains.stream()
                 .noneMatch(chain ->
                         chain.chainId().equals(key.chainId()) && chain.chainState() == ChainState.NOT_CONFIGURED)) {
-            NotReady why = new NotReady(
+            add(ChainState.NOT_CONFIGURED.seen(
                     "key " + key.address() + " is enrolled on chain " + key.chainId() + ", but no member has it",
-                    Advice.of("if the key is no longer in use, retire it: ", key.retirement()));
-            found.add(Problem.of(Verdict.DEGRADED, null, why.in(report)));
+                    "if the key is no longer in use, retire it: ",
+                    key.retirement()));
         }
     }
 
@@ -212,23 +206,26 @@ final class Problems {
     private void ofTolerance() {
         Tolerance.Summary tolerance = report.tolerance();
         if (tolerance.mayFail() < 0 || !tolerance.neededNow().isEmpty()) {
-            NotReady why = new NotReady(
+            add(ProblemKind.NO_SPARE.seen(
                     tolerance.sentence(),
-                    Advice.of(
-                            "check the members that are not available: ",
-                            Remedy.run("cluster status").asOptional()));
-            found.add(Problem.of(Verdict.DEGRADED, null, why.in(report)));
+                    "check the members that are not available: ",
+                    Remedy.run("cluster status").asOptional()));
         }
     }
 
-    private void add(ClusterReport.Member member, String cause, Advice advice) {
-        found.add(Problem.of(Verdict.DEGRADED, member.name(), new NotReady(cause, advice).in(report)));
+    private void add(Problem problem) {
+        found.add(ProblemReport.of(report.complete(problem)));
     }
 
-    /** @param warnings null if the member does not report them */
-    private void warn(ClusterReport.Member member, List<String> warnings) {
-        Stream.ofNullable(warnings)
-                .flatMap(List::stream)
-                .forEach(warning -> add(member, warning, Warning.adviceFor(warning, member.name())));
+    /** A member's advice has conditions that only the operator can check, so its steps are optional. */
+    private static Stream<Problem> reportedBy(ClusterReport.Member member) {
+        MemberFacts facts = member.facts();
+        Stream<Problem> said = facts.problems() != null
+                ? facts.problems().stream().map(ProblemReport::problem)
+                : Stream.of(facts.commits(), facts.warnings())
+                        .filter(Objects::nonNull)
+                        .flatMap(List::stream)
+                        .map(sentence -> OlderWarnings.read(sentence, member.name()));
+        return said.map(one -> one.with(one.advice().map(Remedy::asOptional)).ofMember(member.name()));
     }
 }

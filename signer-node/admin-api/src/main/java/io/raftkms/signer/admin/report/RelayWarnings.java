@@ -1,6 +1,7 @@
 package io.raftkms.signer.admin.report;
 
 import io.raftkms.consensus.message.Advice;
+import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.names.HostPort;
 import io.raftkms.consensus.reach.ConnectionDiagnosis;
@@ -16,10 +17,10 @@ import org.jspecify.annotations.NullMarked;
 final class RelayWarnings {
     private RelayWarnings() {}
 
-    static List<Warning> of(ClusterReport report, RelayReport relay) {
+    static List<Problem> of(ClusterReport report, RelayReport relay) {
         Remedy doctor = Remedy.run("doctor").onRelay(relay.name()).asOptional();
         if (!relay.reachable()) {
-            return List.of(Warning.brief(
+            return List.of(ProblemKind.RELAY_SILENT.seen(
                     StatusWarnings.silence(relay.name(), relay.host(), relay.heardMs()),
                     Advice.of(
                                     "if the relay is stopped, run systemctl start raftkms-relay on its host. Otherwise,"
@@ -40,12 +41,12 @@ final class RelayWarnings {
                                 .map(one -> ofConnection(report, title, one, examine)),
                         relay.warnings().stream()
                                 .filter(warning -> !worded.contains(warning))
-                                .map(warning -> Warning.brief(title + ": " + warning, examine)))
+                                .map(warning -> ProblemKind.UNKNOWN.seen(title + ": " + warning, examine)))
                 .toList();
     }
 
     /** A relay knows only the address. Where several members share a host, the name of this one stays unknown. */
-    private static Warning ofConnection(ClusterReport report, String relay, ConnectionDiagnosis seen, Advice examine) {
+    private static Problem ofConnection(ClusterReport report, String relay, ConnectionDiagnosis seen, Advice examine) {
         HostPort address = seen.to().address();
         List<String> there = report.members().stream()
                 .filter(member -> HostPort.parse(member.address())
@@ -57,9 +58,9 @@ final class RelayWarnings {
         MemberPort to = new MemberPort(there.stream().findFirst().filter(only -> there.size() == 1), address, false);
         ConnectionDiagnosis named = new ConnectionDiagnosis(relay, to, seen.stage(), seen.detail());
         // The status advises no firewall rule for a host that only the relay names.
-        return Warning.of(
+        return ProblemKind.CONNECTION.seen(
                 named.sentence(),
-                ". To fix this: ",
+                "To fix this: ",
                 there.isEmpty() ? examine : named.advice(there.stream().allMatch(connections::runs)));
     }
 }

@@ -2,6 +2,7 @@ package io.raftkms.signer.admin.report;
 
 import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.Placeholder;
+import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.admin.api.ChainObservation;
@@ -67,7 +68,7 @@ final class RequestTroubles {
                 : halted.isPresent()
                         ? ", and " + (chain.isHaltProven() ? "the chain is halted" : "RPC shows no new block")
                         : "";
-        NotReady why = new NotReady(
+        Problem why = state.because(
                 refused + ": " + code.summary(),
                 refused + by + ": " + request.sentence() + silence,
                 ofGuess(request).orElseGet(() -> advice(request, link.holder())));
@@ -86,7 +87,7 @@ final class RequestTroubles {
         }
         String unanswered = "votes of " + chain.id() + " get no answer";
         ReasonCode code = request.reasonCode();
-        NotReady why = new NotReady(
+        Problem why = ChainState.UNANSWERED.because(
                 unanswered + ": " + code.summary(),
                 unanswered + ": " + request.sentence(),
                 request.advice(situation(link.holder())));

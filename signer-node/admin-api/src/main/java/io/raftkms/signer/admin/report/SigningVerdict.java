@@ -1,6 +1,7 @@
 package io.raftkms.signer.admin.report;
 
 import io.raftkms.consensus.message.Advice;
+import io.raftkms.consensus.message.Problem;
 import io.raftkms.signer.admin.api.RemedyReport;
 import java.util.List;
 import java.util.Optional;
@@ -41,7 +42,7 @@ public record SigningVerdict(
                 .filter(chain -> isExpected(report, chain, chains) || new Inheritance(report, chain).isAwaited())
                 .map(chain -> new ChainJudge(report, chain).status())
                 .toList();
-        Optional<NotReady> trouble = expected.isEmpty()
+        Optional<Problem> trouble = expected.isEmpty()
                 ? Optional.of(ChainSummary.ofNone(report, report.chains()))
                 : expected.stream().filter(chain -> !chain.signs()).findFirst().map(ChainStatus::why);
         List<Advice> found = StatusWarnings.of(report, chains);
@@ -56,7 +57,7 @@ public record SigningVerdict(
     }
 
     /** Why votes are lost although the cluster is ready for them; empty if none are, or none were asked for. */
-    public static Optional<NotReady> lost(ClusterReport report) {
+    public static Optional<Problem> lost(ClusterReport report) {
         List<ChainEvidence> chains = ChainEvidence.all(report);
         return chains.stream()
                 .flatMap(chain -> Stream.of(
@@ -64,7 +65,7 @@ public record SigningVerdict(
                         .flatMap(Optional::stream)
                         .filter(trouble -> !trouble.canSign() && isExpected(report, chain, chains)))
                 .findFirst()
-                .map(trouble -> trouble.why().in(report));
+                .map(trouble -> report.complete(trouble.why()));
     }
 
     /**

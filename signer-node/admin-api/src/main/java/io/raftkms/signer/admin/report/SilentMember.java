@@ -1,6 +1,7 @@
 package io.raftkms.signer.admin.report;
 
 import io.raftkms.consensus.message.Advice;
+import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.reach.Diagnoses;
 import java.util.List;
@@ -17,7 +18,7 @@ import java.util.Optional;
  * </table>
  */
 record SilentMember(ClusterReport report, ClusterReport.Member member) {
-    NotReady why() {
+    Problem why() {
         Connections connections = new Connections(report.self(), report.members());
         Diagnoses seen = connections.to(member);
         String silence = "no answer from " + member.address() + (seen.isEmpty() ? "" : "; " + seen.sentence());
@@ -30,7 +31,7 @@ record SilentMember(ClusterReport report, ClusterReport.Member member) {
                 .filter(one -> !member.listener() && report.voters().size() % 2 == 0)
                 .findFirst();
         if (added.isEmpty()) {
-            return new NotReady(silence, start);
+            return ProblemKind.MEMBER_SILENT.seen(silence, start);
         }
         String successor = added.get().name();
         Arrival arrival = added.get().facts().arrival();
@@ -45,18 +46,16 @@ record SilentMember(ClusterReport report, ClusterReport.Member member) {
                 .onMember(holder.orElse(successor));
         String where = " on member " + holder.orElse(successor) + ": ";
         if (!arrival.unheard().contains(member.name())) {
-            return new NotReady(
+            return ProblemKind.MEMBER_SILENT.seen(
                     silence,
-                    Advice.of(
-                            start,
-                            ". If " + successor + " was to replace it, repeat the replacement instead," + where,
-                            replace.asOptional()));
+                    start,
+                    ". If " + successor + " was to replace it, repeat the replacement instead," + where,
+                    replace.asOptional());
         }
-        return new NotReady(
+        return ProblemKind.MEMBER_SILENT.seen(
                 silence + "; " + successor + " was added, but " + member.name() + " was not removed",
-                Advice.of(
-                        "unless " + member.name() + " is meant to stay a member, do not start it. Repeat the"
-                                + " replacement" + where,
-                        replace));
+                "unless " + member.name() + " is meant to stay a member, do not start it. Repeat the" + " replacement"
+                        + where,
+                replace);
     }
 }

@@ -1,6 +1,6 @@
 package io.raftkms.signer.admin.report;
 
-import io.raftkms.consensus.message.Advice;
+import io.raftkms.consensus.message.Problem;
 import io.raftkms.signer.admin.api.KeyReport;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,21 +10,21 @@ import java.util.Optional;
 public final class SiteWarnings {
     private SiteWarnings() {}
 
-    public static List<Warning> of(ClusterReport report) {
-        List<Warning> warnings = new ArrayList<>();
+    public static List<Problem> of(ClusterReport report) {
+        List<Problem> warnings = new ArrayList<>();
         drill(report.members())
                 .ifPresent(drill ->
-                        warnings.add(Warning.brief(ofDrill(drill, report), Advice.of("wait for the drill to end"))));
+                        warnings.add(ProblemKind.DRILL.seen(ofDrill(drill, report), "wait for the drill to end")));
         // Without witnesses, the number of members that answer tells the same.
         if (report.leader() != null && report.members().stream().anyMatch(ClusterReport.Member::witness)) {
             for (KeyReport key : report.keys()) {
                 List<String> able = signers(report.members(), key);
                 if (able.size() == 1 && !key.state().equals(KeyReport.SEALED)) {
-                    warnings.add(Warning.brief(
+                    warnings.add(ProblemKind.NO_SPARE.seen(
                             "only member " + able.get(0) + " still has the key of chain " + key.chainId()
                                     + ". If that member fails, signing stops, because a witness has no key",
-                            Advice.of("bring back the other members with the key, or replace them; see"
-                                    + " docs/members.md#replace-a-member")));
+                            "bring back the other members with the key, or replace them; see"
+                                    + " docs/members.md#replace-a-member"));
                 }
             }
         }

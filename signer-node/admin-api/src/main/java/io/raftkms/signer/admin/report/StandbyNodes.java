@@ -1,6 +1,7 @@
 package io.raftkms.signer.admin.report;
 
 import io.raftkms.consensus.message.Advice;
+import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.signing.reason.HolderKind;
@@ -64,7 +65,7 @@ public final class StandbyNodes {
     }
 
     /** One warning for each host and fault. A silent relay that is still in the report has a warning of its own. */
-    static List<Warning> warnings(ClusterReport report, List<ChainEvidence> chains) {
+    static List<Problem> warnings(ClusterReport report, List<ChainEvidence> chains) {
         Map<Unfit, List<String>> found =
                 new TreeMap<>(Comparator.comparing(Unfit::place).thenComparing(Unfit::fault));
         for (ChainEvidence chain : chains) {
@@ -169,7 +170,7 @@ public final class StandbyNodes {
         return report.relays().stream().anyMatch(heard -> heard.name().equals(relay));
     }
 
-    private static Warning warning(Unfit node, List<String> chains) {
+    private static Problem warning(Unfit node, List<String> chains) {
         int more = chains.size() - MOST_NAMED;
         String names = String.join(", ", chains.subList(0, Math.min(chains.size(), MOST_NAMED)))
                 + (more > 0 ? " and " + more + " more" : "");
@@ -178,9 +179,8 @@ public final class StandbyNodes {
                 : "the standby nodes of " + names + " " + node.place() + " are ";
         return switch (node.fault()) {
             case RELAY_DOWN ->
-                Warning.of(
+                ProblemKind.STANDBY_UNFIT.seen(
                         standby + "unreachable, because no member has heard from the relay",
-                        ": ",
                         Advice.of(
                                         "start the relay. If its host is gone for good, run: ",
                                         Remedy.run("cluster relay retire")
@@ -188,22 +188,19 @@ public final class StandbyNodes {
                                                 .asOptional())
                                 .after(Remedy.startRelay(node.relay())));
             case DOWN ->
-                Warning.of(
+                ProblemKind.STANDBY_UNFIT.seen(
                         standby + "not connected",
-                        ": ",
                         Advice.of(
                                         "start the node, and check that it listens for this signer and uses no other."
                                                 + " To see the link's error, run: ",
                                         details(chains))
                                 .then(chains.stream().map(Remedy::startNode).toList()));
             case BEHIND ->
-                Warning.of(
+                ProblemKind.STANDBY_UNFIT.seen(
                         standby + "not keeping up with the chain",
-                        ": ",
-                        Advice.of(
-                                "check catching_up in the node's /status, and the node's peers. To see the height"
-                                        + " that each node asks for, run: ",
-                                details(chains)));
+                        "check catching_up in the node's /status, and the node's peers. To see the height"
+                                + " that each node asks for, run: ",
+                        details(chains));
         };
     }
 

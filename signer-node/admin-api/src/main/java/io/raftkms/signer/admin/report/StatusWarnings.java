@@ -1,6 +1,8 @@
 package io.raftkms.signer.admin.report;
 
 import io.raftkms.consensus.message.Advice;
+import io.raftkms.consensus.message.Problem;
+import io.raftkms.consensus.message.ProblemCode;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.reach.Diagnoses;
 import io.raftkms.signer.admin.api.KeyReport;
@@ -23,11 +25,15 @@ import java.util.stream.Stream;
  * them for nothing else. Newer copies read {@link KeyGaps}.
  */
 final class StatusWarnings {
+    /** The lines of these warnings have only the cause. */
+    private static final Set<ProblemCode> BRIEF =
+            Set.of(ProblemKind.UNKNOWN, ProblemKind.RELAY_SILENT, ProblemKind.DRILL, ProblemKind.NO_SPARE);
+
     private final ClusterReport report;
     private final List<ChainEvidence> chains;
     private final Tolerance tolerance;
     private final Connections connections;
-    private final List<Warning> warnings = new ArrayList<>();
+    private final List<Problem> warnings = new ArrayList<>();
     private final Set<String> cannotSign = new TreeSet<>();
     private final Set<String> withMistypedChain = new TreeSet<>();
 
@@ -41,11 +47,26 @@ final class StatusWarnings {
     /** One sentence for each warning. */
     static List<Advice> of(ClusterReport report, List<ChainEvidence> chains) {
         return all(report, chains).stream()
-                .map(warning -> ConfigurationPaths.complete(report, warning.line()))
+                .map(report::complete)
+                .map(StatusWarnings::line)
                 .toList();
     }
 
-    static List<Warning> all(ClusterReport report, List<ChainEvidence> chains) {
+    private static Advice line(Problem warning) {
+        List<Remedy> steps = warning.advice().remedies();
+        return BRIEF.contains(warning.code())
+                ? Advice.of(warning.cause())
+                        .then(steps.stream().filter(step -> !step.optional()).toList())
+                : Advice.of(warning).then(steps);
+    }
+
+    static Advice orExamine(String first, String member) {
+        return Advice.of(
+                first + ". For details, read the log of " + member + " (journalctl -u raftkms), and run there: ",
+                Remedy.run("doctor").onMember(member).asOptional());
+    }
+
+    static List<Problem> all(ClusterReport report, List<ChainEvidence> chains) {
         StatusWarnings found = new StatusWarnings(report, chains);
         // Without a leader, the fault of the cluster names the connections.
         if (report.leader() != null) {
@@ -96,7 +117,7 @@ final class StatusWarnings {
     private void ofConnectionsTo(ClusterReport.Member member) {
         Diagnoses seen = connections.to(member);
         if (!seen.isEmpty()) {
-            warnings.add(Warning.of(seen.sentence(), ". To fix this: ", seen.advice()));
+            warnings.add(ProblemKind.CONNECTION.seen(seen.sentence(), "To fix this: ", seen.advice()));
         }
     }
 
@@ -105,14 +126,12 @@ final class StatusWarnings {
         Optional<String> leader =
                 Optional.ofNullable(report.leader()).or(() -> report.leading().map(ClusterReport.Member::name));
         if (leader.isPresent() && "".equals(member.facts().follows())) {
-            warnings.add(Warning.of(
+            warnings.add(ProblemKind.MEMBER_CUT_OFF.seen(
                     "member " + name + " is running but has no contact with the leader " + leader.get(),
-                    ": ",
-                    Advice.of(
-                            connections.around(name).isEmpty()
-                                    ? "open the Raft ports in both directions between " + member.address()
-                                            + " and the other members"
-                                    : "fix the connections of " + name + " that this status lists")));
+                    connections.around(name).isEmpty()
+                            ? "open the Raft ports in both directions between " + member.address()
+                                    + " and the other members"
+                            : "fix the connections of " + name + " that this status lists"));
         }
         List<String> mistyped = chains.stream()
                 .filter(chain ->
@@ -120,12 +139,10 @@ final class StatusWarnings {
                 .filter(chain -> isMistyped(chain, chains))
                 .map(ChainEvidence::id)
                 .toList();
-        mistyped.forEach(chain -> warnings.add(Warning.of(
+        mistyped.forEach(chain -> warnings.add(ProblemKind.CONFIGURATION.seen(
                 "member " + name + ": no key is enrolled on chain " + chain,
-                ". ",
-                Advice.of(
-                        "If the chain id is mistyped, correct it in that member's raftkms.toml and run there: ",
-                        Remedy.run("reload").onMember(name)))));
+                "If the chain id is mistyped, correct it in that member's raftkms.toml and run there: ",
+                Remedy.run("reload").onMember(name))));
         if (!mistyped.isEmpty()) {
             withMistypedChain.add(name);
         }
@@ -143,14 +160,12 @@ final class StatusWarnings {
                         name,
                         chain,
                         "it lacks the enrolled key",
-                        ": ",
                         new DefinedTroubles(report, chain).supply(List.of(name)));
             } else if (lacks) {
                 cannotSign(
                         name,
                         chain,
                         "it lacks the enrolled key, or the key does not work",
-                        ". ",
                         Advice.of(
                                 "Test the key on that member: ",
                                 Remedy.run("doctor").onMember(name).asOptional()));
@@ -162,17 +177,16 @@ final class StatusWarnings {
                         name,
                         chain,
                         "it has no share that matches the other members' shares",
-                        "; ",
                         Advice.of(
                                 "unless a resharing is under way, repair that share; see docs/threshold-keys.md#repair-a-lost-share"));
             }
         }
     }
 
-    private void cannotSign(String member, ChainEvidence chain, String why, String joint, Advice advice) {
+    private void cannotSign(String member, ChainEvidence chain, String why, Advice advice) {
         cannotSign.add(member);
-        warnings.add(
-                Warning.of("member " + member + " cannot sign for chain " + chain.id() + ": " + why, joint, advice));
+        warnings.add(ProblemKind.MEMBER_LACKS_KEY.seen(
+                "member " + member + " cannot sign for chain " + chain.id() + ": " + why, advice));
     }
 
     private Stream<KeyReport> needed(ChainEvidence chain) {
@@ -186,9 +200,9 @@ final class StatusWarnings {
     private void ofChain(ChainEvidence chain) {
         chain.definedOn().forEach((member, said) -> {
             if (said.fault() != null) {
-                warnings.add(Warning.brief(
+                warnings.add(ProblemKind.UNKNOWN.seen(
                         "chain " + chain.id() + " on member " + member + ": " + said.fault(),
-                        Warning.adviceFor(said.fault(), member)));
+                        orExamine("follow this message", member)));
             }
         });
         DefinedTroubles defined = new DefinedTroubles(report, chain);
@@ -202,35 +216,30 @@ final class StatusWarnings {
                                 .allMatch(key -> chain.heldBy(own.member(), key.publicKey())
                                         .isPresent()));
         if (secondKey) {
-            warnings.add(Warning.of(
+            warnings.add(ChainState.NOT_ENROLLED.seen(
                     "another key of chain " + chain.id() + " is configured, but not enrolled",
-                    ". ",
-                    Advice.of("To identify the key, run: ", Remedy.run("doctor").asOptional())));
+                    "To identify the key, run: ",
+                    Remedy.run("doctor").asOptional()));
         }
         RequestTroubles requests = new RequestTroubles(report, chain);
         for (HeldLink link : chain.links()) {
             String node = "node " + link.link().validator() + " of " + chain.id();
             if (link.signs() && link.link().answers().late() >= RequestTroubles.LOST) {
-                warnings.add(Warning.of(
+                warnings.add(ProblemKind.SLOW_SIGNING.seen(
                         "the last " + link.link().answers().late() + " signatures for " + node
                                 + " took more than a second each, and may have missed their blocks",
-                        ". ",
-                        Advice.of(
-                                "To measure the disk's speed, run this on the leader's host: ",
-                                Remedy.run("doctor").onLeader().asOptional())));
+                        "To measure the disk's speed, run this on the leader's host: ",
+                        Remedy.run("doctor").onLeader().asOptional()));
             }
             link.unsigned()
                     .filter(last -> last.refused() && last.inRow() >= RequestTroubles.LOST)
                     .filter(last -> link.admitted() && chain.signs())
-                    .ifPresent(last -> warnings.add(Warning.brief(
+                    .ifPresent(last -> warnings.add(ProblemKind.STANDBY_UNFIT.seen(
                             link.holder() + " refuses the votes of " + node
                                     + ", while another node's votes are signed: " + last.sentence(),
-                            Advice.of(
-                                    "check that this node is in sync with the chain. To see what each node asks for,"
-                                            + " run: ",
-                                    Remedy.run("cluster status")
-                                            .chain(chain.id())
-                                            .asOptional()))));
+                            "check that this node is in sync with the chain. To see what each node asks for,"
+                                    + " run: ",
+                            Remedy.run("cluster status").chain(chain.id()).asOptional())));
             // The votes between them are signed, so the chain's line does not show these.
             if (link.signs()) {
                 UnsignedRequests proposal = link.link().reasons().proposal();
@@ -253,9 +262,8 @@ final class StatusWarnings {
         if (last != null
                 && last.refused()
                 && (last.inRow() >= RequestTroubles.LOST || last.agoMs() < HeldLink.QUIET_MS)) {
-            warnings.add(Warning.of(
+            warnings.add(ChainState.REFUSED.seen(
                     "the last " + what + " of " + link.link().chainId() + " was refused: " + last.sentence(),
-                    ": ",
                     last.reasonCode() == ReasonCode.PAUSED
                             ? requests.advice(last, link.holder())
                             : last.advice(requests.situation(link.holder()))));

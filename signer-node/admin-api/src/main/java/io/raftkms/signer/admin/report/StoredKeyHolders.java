@@ -1,7 +1,7 @@
 package io.raftkms.signer.admin.report;
 
-import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.message.Remedy;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -65,18 +65,15 @@ public record StoredKeyHolders(
     }
 
     /** The chains report their own keys, so this is only about a key without a chain. */
-    Optional<Warning> warning() {
+    Optional<Problem> warning() {
         return used || lacking.isEmpty()
                 ? Optional.empty()
-                : Optional.of(Warning.of(
-                        MessageCode.KEY_NOT_STORED + " key " + address + ", which no chain uses, is missing on "
-                                + String.join(", ", lacking),
-                        ". ",
-                        Advice.of(
-                                "If you no longer need it, run "
-                                        + Remedy.named("key delete") + " on " + String.join(", ", holders)
-                                        + ". To keep it, run this command"
-                                        + (shared ? ", and then the repair that it prints: " : ": "),
-                                push())));
+                : Optional.of(MessageCode.KEY_NOT_STORED.seen(
+                        "key " + address + ", which no chain uses, is missing on " + String.join(", ", lacking),
+                        "If you no longer need it, run "
+                                + Remedy.named("key delete") + " on " + String.join(", ", holders)
+                                + ". To keep it, run this command"
+                                + (shared ? ", and then the repair that it prints: " : ": "),
+                        push()));
     }
 }

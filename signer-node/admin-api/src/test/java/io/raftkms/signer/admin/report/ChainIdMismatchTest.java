@@ -3,6 +3,7 @@ package io.raftkms.signer.admin.report;
 import static io.raftkms.signer.admin.report.ReportSketch.CHAIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkms.consensus.message.Verdict;
 import io.raftkms.signer.admin.api.ChainObservation;
 import io.raftkms.signer.admin.api.OtherChain;
 import java.util.List;

@@ -2,6 +2,8 @@ package io.raftkms.signer.admin.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkms.consensus.message.Problem;
+import io.raftkms.consensus.message.Verdict;
 import io.raftkms.consensus.reach.ConnectionDiagnosis;
 import io.raftkms.consensus.reach.ConnectionStage;
 import io.raftkms.consensus.reach.Diagnoses;
@@ -45,13 +47,13 @@ class ConnectionsTest {
         return new ReachFacts(openMs, raftOpenMs, Map.of("c", 500L), List.of(), List.of());
     }
 
-    private List<Problem> problems() {
+    private List<ProblemReport> problems() {
         return AdminJson.read(AdminJson.bytes(cluster.report()), ClusterReport.class)
                 .overview()
                 .problems();
     }
 
-    private static void assertNoStart(Problem problem) {
+    private static void assertNoStart(ProblemReport problem) {
         assertThat(problem.remedies()).noneMatch(step -> step.action().equals("start_member"));
         assertThat(problem.next()).doesNotContainPattern("\\b(re)?start\\b").doesNotContain("recover.md");
     }
@@ -69,8 +71,8 @@ class ConnectionsTest {
         assertNoStart(NotReady.noLeader("b", cluster.report().members(), true));
     }
 
-    private static void assertNoStart(NotReady why) {
-        assertNoStart(Problem.of(Verdict.DOWN, null, why));
+    private static void assertNoStart(Problem why) {
+        assertNoStart(ProblemReport.of(why));
     }
 
     @Test
@@ -164,7 +166,7 @@ class ConnectionsTest {
         assertThat(Overview.awaitsFirstProbes(cluster.report())).isTrue();
 
         cluster.drain();
-        assertThat(problems()).extracting(Problem::member).containsExactly("c");
+        assertThat(problems()).extracting(ProblemReport::member).containsExactly("c");
         assertThat(Overview.awaitsFirstProbes(cluster.report())).isFalse();
     }
 

@@ -2,6 +2,7 @@ package io.raftkms.signer.admin.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkms.consensus.message.Problem;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -43,6 +44,6 @@ class ExpiredCertificatesTest {
                                 new ClusterReport.Member("a", "1", "a:1", "leader", true, null, null, facts, false),
                                 new ClusterReport.Member("b", "2", "b:1", "unknown", false, null, null, null, false)),
                         NOW)
-                .map(NotReady::cause);
+                .map(Problem::cause);
     }
 }

@@ -4,6 +4,7 @@ import static io.raftkms.signer.admin.report.ReportSketch.key;
 import static io.raftkms.signer.admin.report.ReportSketch.link;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkms.consensus.message.Verdict;
 import io.raftkms.signer.admin.api.LedgerReport;
 import io.raftkms.signer.signing.reason.ReasonCode;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.raftkms.signer.admin.report;
 
+import io.raftkms.consensus.message.Problem;
 import java.util.List;
 
 /** Builds a {@link MemberFacts}. What a test leaves out is empty or absent. */
@@ -14,6 +15,7 @@ public final class MemberFactsBuilder {
     private Long timeMs;
     private List<String> warnings;
     private ReachFacts reach;
+    private List<ProblemReport> problems;
     private String follows;
     private List<RelayReport> relays = List.of();
     private String httpListen;
@@ -100,6 +102,11 @@ public final class MemberFactsBuilder {
         return this;
     }
 
+    public MemberFactsBuilder problems(List<Problem> found) {
+        problems = found.stream().map(ProblemReport::of).toList();
+        return this;
+    }
+
     public MemberFacts build() {
         return new MemberFacts(
                 version,
@@ -119,6 +126,7 @@ public final class MemberFactsBuilder {
                 httpListen,
                 null,
                 reach,
-                null);
+                null,
+                problems);
     }
 }

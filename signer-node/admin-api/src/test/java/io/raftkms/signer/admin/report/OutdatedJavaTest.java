@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.tuple;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.raftkms.consensus.message.Verdict;
 import io.raftkms.signer.admin.api.AdminJson;
 import io.raftkms.signer.admin.api.RemedyReport;
 import java.io.IOException;

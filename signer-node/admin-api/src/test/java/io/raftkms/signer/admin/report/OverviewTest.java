@@ -1,11 +1,12 @@
 package io.raftkms.signer.admin.report;
 
-import static io.raftkms.signer.admin.report.Verdict.DEGRADED;
-import static io.raftkms.signer.admin.report.Verdict.DOWN;
-import static io.raftkms.signer.admin.report.Verdict.OK;
+import static io.raftkms.consensus.message.Verdict.DEGRADED;
+import static io.raftkms.consensus.message.Verdict.DOWN;
+import static io.raftkms.consensus.message.Verdict.OK;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.raftkms.consensus.message.Verdict;
 import io.raftkms.signer.admin.api.AdminJson;
 import io.raftkms.signer.admin.api.RemedyReport;
 import java.nio.charset.StandardCharsets;
@@ -95,7 +96,7 @@ class OverviewTest {
             names = {"SIGNING", "PREPARED", "MOVED_OUT", "PAUSED", "NOT_CONFIGURED"})
     void everyOtherStateIsDown(ChainState state) {
         assertThat(problemsOf(state))
-                .extracting(Problem::severity, Problem::state)
+                .extracting(ProblemReport::severity, ProblemReport::state)
                 .containsExactly(tuple(DOWN, state.word()));
     }
 
@@ -103,11 +104,11 @@ class OverviewTest {
     void preparedChainIsNoProblemAndOneWithoutConfigurationIsNoOutage() {
         assertThat(problemsOf(ChainState.PREPARED)).isEmpty();
         assertThat(problemsOf(ChainState.NOT_CONFIGURED))
-                .extracting(Problem::severity)
+                .extracting(ProblemReport::severity)
                 .containsExactly(DEGRADED);
     }
 
-    private static List<Problem> problemsOf(ChainState state) {
+    private static List<ProblemReport> problemsOf(ChainState state) {
         ClusterReport report = new SampleCluster(1).report();
         String json = AdminJson.text(report.chains().get(0)).replace("\"signing\"", "\"" + state.word() + "\"");
         ChainStatus chain = AdminJson.read(json.getBytes(StandardCharsets.UTF_8), ChainStatus.class);
@@ -133,7 +134,7 @@ class OverviewTest {
         assertThat(overview.problems().get(0).chainId()).isEqualTo("chain-2");
         assertThat(overview.problems()).allMatch(problem -> !problem.remedies().isEmpty());
         assertThat(overview.problems())
-                .flatExtracting(Problem::remedies)
+                .flatExtracting(ProblemReport::remedies)
                 .extracting(RemedyReport::action, RemedyReport::name)
                 .contains(tuple("start_member", "c"));
     }

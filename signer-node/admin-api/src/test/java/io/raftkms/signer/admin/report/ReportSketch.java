@@ -1,5 +1,6 @@
 package io.raftkms.signer.admin.report;
 
+import io.raftkms.consensus.message.Verdict;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.signer.RecordedKey;
@@ -157,6 +158,7 @@ final class ReportSketch {
                 null,
                 null,
                 arrivals.get(name),
+                null,
                 null,
                 null);
         boolean answers = !silent.contains(name);

@@ -6,7 +6,7 @@ import io.raftkms.signer.admin.report.ChainState;
 import io.raftkms.signer.admin.report.ChainStatus;
 import io.raftkms.signer.admin.report.ClusterReport;
 import io.raftkms.signer.admin.report.Overview;
-import io.raftkms.signer.admin.report.Problem;
+import io.raftkms.signer.admin.report.ProblemReport;
 import io.raftkms.signer.admin.report.RelayReport;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -58,7 +58,7 @@ final class OverviewText {
 
     /** Begins with an empty line, unless nothing is wrong. The worst problem is shown in full, even if it is longer. */
     List<String> problems(int mostRows) {
-        List<List<Problem>> groups = groups();
+        List<List<ProblemReport>> groups = groups();
         List<String> lines = new ArrayList<>();
         int shown = 0;
         for (; shown < groups.size(); shown++) {
@@ -88,9 +88,9 @@ final class OverviewText {
                 .sum();
     }
 
-    private List<List<Problem>> groups() {
-        Map<List<String>, List<Problem>> groups = new LinkedHashMap<>();
-        for (Problem problem : overview.problems()) {
+    private List<List<ProblemReport>> groups() {
+        Map<List<String>, List<ProblemReport>> groups = new LinkedHashMap<>();
+        for (ProblemReport problem : overview.problems()) {
             String shape = words(problem).stream()
                     .map(word -> isName(word) || DIGIT.matcher(word).find() ? "*" : word)
                     .collect(Collectors.joining(" "));
@@ -106,14 +106,14 @@ final class OverviewText {
         return chains.contains(word) || relays.contains(word);
     }
 
-    private static List<String> words(Problem problem) {
+    private static List<String> words(ProblemReport problem) {
         return Stream.of(problem.cause().split(" ", -1))
                 .map(word -> PUNCTUATION.matcher(word).replaceAll(""))
                 .toList();
     }
 
-    private List<String> block(List<Problem> group) {
-        Problem first = group.get(0);
+    private List<String> block(List<ProblemReport> group) {
+        ProblemReport first = group.get(0);
         List<String> lines = new ArrayList<>(List.of(""));
         if (first.chainId() == null) {
             lines.addAll(wrapped("", title(first), first));
@@ -128,14 +128,14 @@ final class OverviewText {
         return lines;
     }
 
-    private static String title(Problem problem) {
+    private static String title(ProblemReport problem) {
         if (problem.chainId() != null) {
             return problem.chainId() + ": " + ChainState.ofWord(problem.state()).label();
         }
         return (problem.member() == null ? "" : "member " + problem.member() + ": ") + problem.cause();
     }
 
-    private static String brief(List<Problem> group) {
+    private static String brief(List<ProblemReport> group) {
         String more = group.size() == 1 ? "" : " (and " + (group.size() - 1) + " more)";
         String title = title(group.get(0));
         int room = WIDTH - more.length();
@@ -143,7 +143,7 @@ final class OverviewText {
     }
 
     /** {@code likewise 39 more: juno-1, osmosis-1, ...} in one row. */
-    private String others(List<Problem> group) {
+    private String others(List<ProblemReport> group) {
         StringBuilder line = new StringBuilder(INDENT + "likewise " + (group.size() - 1) + " more");
         String separator = ": ";
         List<String> names = group.stream()
@@ -166,7 +166,7 @@ final class OverviewText {
     }
 
     /** What tells a problem from the first of its group. Both have the same number of words. */
-    private Optional<String> name(Problem problem, Problem first) {
+    private Optional<String> name(ProblemReport problem, ProblemReport first) {
         if (problem.chainId() != null) {
             return Optional.of(problem.chainId());
         }
@@ -185,7 +185,7 @@ final class OverviewText {
                 .or(() -> different.stream().findFirst());
     }
 
-    private List<String> wrapped(String indent, String text, Problem problem) {
+    private List<String> wrapped(String indent, String text, ProblemReport problem) {
         List<String> lines = new ArrayList<>();
         StringBuilder line = new StringBuilder(indent);
         String separator = "";
@@ -202,7 +202,7 @@ final class OverviewText {
         return lines;
     }
 
-    private static String glued(String text, Problem problem) {
+    private static String glued(String text, ProblemReport problem) {
         String glued = LAST_COMMAND
                 .matcher(text)
                 .replaceAll(command -> Matcher.quoteReplacement(command.group().replace(' ', GLUE)));

@@ -1,8 +1,8 @@
 package io.raftkms.signer.cli.status;
 
+import io.raftkms.signer.admin.report.ProblemReport;
 import io.raftkms.signer.operator.relay.RelayStatus;
 import io.raftkms.signer.operator.relay.RelayStatus.Chain;
-import io.raftkms.signer.operator.relay.RelayStatus.Problem;
 import io.raftkms.signer.operator.text.Table;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -21,8 +21,8 @@ final class RelayStatusText {
         if (!status.members().isEmpty()) {
             lines.add(members(status));
         }
-        Map<String, List<Problem>> byAdvice = status.problems().stream()
-                .collect(Collectors.groupingBy(Problem::next, LinkedHashMap::new, Collectors.toList()));
+        Map<String, List<ProblemReport>> byAdvice = status.problems().stream()
+                .collect(Collectors.groupingBy(ProblemReport::next, LinkedHashMap::new, Collectors.toList()));
         byAdvice.forEach((next, problems) -> {
             lines.add("");
             problems.forEach(problem ->

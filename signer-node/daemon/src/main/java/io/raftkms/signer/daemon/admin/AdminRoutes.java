@@ -2,12 +2,12 @@ package io.raftkms.signer.daemon.admin;
 
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Problem;
 import io.raftkms.signer.admin.api.AdminJson;
 import io.raftkms.signer.admin.api.FailureReport;
 import io.raftkms.signer.admin.calls.AdminReply;
 import io.raftkms.signer.admin.calls.AdminRoute;
 import io.raftkms.signer.admin.calls.Served;
-import io.raftkms.signer.admin.report.NotReady;
 import io.raftkms.signer.daemon.metrics.SignerMetrics;
 import io.raftkms.signer.daemon.status.ClusterView;
 import io.vertx.core.Vertx;
@@ -84,7 +84,7 @@ public final class AdminRoutes {
     }
 
     private Router reports(Served served) {
-        Router router = health(vertx, () -> view.notReady().map(NotReady::cause), metrics::text);
+        Router router = health(vertx, () -> view.notReady().map(Problem::cause), metrics::text);
         router.putMetadata(SERVED, served);
         get(router, AdminRoute.STATUS, view::report);
         new StatusRoutes(view).addTo(router);

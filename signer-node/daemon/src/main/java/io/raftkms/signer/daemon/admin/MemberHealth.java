@@ -1,8 +1,8 @@
 package io.raftkms.signer.daemon.admin;
 
+import io.raftkms.consensus.message.Problem;
 import io.raftkms.signer.admin.report.ClusterReport;
 import io.raftkms.signer.admin.report.MemberPlace;
-import io.raftkms.signer.admin.report.NotReady;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
@@ -20,7 +20,7 @@ final class MemberHealth {
     /** Returns why the member that made the report is not in service, or empty if it is. */
     synchronized Optional<String> fault(ClusterReport report) {
         if (!report.health().healthy()) {
-            return report.health().fault().map(NotReady::cause);
+            return report.health().fault().map(Problem::cause);
         }
         String member = "member " + report.self();
         if (report.keyGaps().cannotSign().contains(report.self())) {

@@ -4,12 +4,14 @@ import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.storage.DataDirectory;
 import io.raftkms.consensus.storage.DurableFiles;
 import io.raftkms.consensus.storage.SavedFile;
 import io.raftkms.consensus.tls.RelayIdentity;
 import io.raftkms.signer.admin.api.RevokeReport;
 import io.raftkms.signer.admin.api.RevokeRequest;
+import io.raftkms.signer.admin.report.ProblemKind;
 import io.raftkms.signer.daemon.calls.PeerCalls;
 import io.raftkms.signer.daemon.calls.RelayNames;
 import io.raftkms.signer.daemon.status.ClusterView;
@@ -50,7 +52,7 @@ public final class RevokedRelays implements PeerService<Set<String>, Boolean> {
     /** The list that each other member has confirmed since this one started. */
     private final Map<MemberId, Set<String>> confirmed = new ConcurrentHashMap<>();
 
-    private final Optional<String> unreadable;
+    private final Optional<Problem> unreadable;
     private volatile Set<String> names = Set.of();
 
     /** @param blocking writes the file */
@@ -58,25 +60,27 @@ public final class RevokedRelays implements PeerService<Set<String>, Boolean> {
         this.member = member;
         this.file = data.revokedRelays();
         this.blocking = blocking;
-        String problem = null;
+        Problem problem = null;
         try {
             names = RelayNames.parse(String.join("\n", SavedFile.lines(file)));
         } catch (NoSuchFileException none) {
             LOG.debug("no relay is revoked");
         } catch (IOException | IllegalArgumentException e) {
-            problem = "member " + member.self().name() + " serves no relay, because it cannot read " + file + " ("
-                    + e.getMessage() + "). Copy that file from another member, and restart this member";
-            LOG.error(problem);
+            problem = ProblemKind.DISK.seen(
+                    "member " + member.self().name() + " serves no relay, because it cannot read " + file + " ("
+                            + e.getMessage() + ")",
+                    "Copy that file from another member, and restart this member");
+            LOG.error("{}", problem);
         }
         unreadable = Optional.ofNullable(problem);
     }
 
     /** Why the relay of this name may not ask for anything here; empty if it may. */
     public Optional<String> whyBarred(String name) {
-        return names.contains(name) ? Optional.of("relay " + name + " is revoked") : unreadable;
+        return names.contains(name) ? Optional.of("relay " + name + " is revoked") : unreadable.map(Problem::toString);
     }
 
-    public Optional<String> warning() {
+    public Optional<Problem> warning() {
         return unreadable;
     }
 
@@ -110,7 +114,9 @@ public final class RevokedRelays implements PeerService<Set<String>, Boolean> {
         if (unreadable.isPresent() || all.size() > RelayNames.MOST) {
             throw new CommandException(
                     MessageCode.FILE_NOT_WRITTEN,
-                    unreadable.orElse(file + " already contains the maximum of " + RelayNames.MOST + " names"));
+                    unreadable
+                            .map(Problem::toString)
+                            .orElse(file + " already contains the maximum of " + RelayNames.MOST + " names"));
         }
         try {
             DurableFiles.replace(file, (String.join("\n", all) + "\n").getBytes(StandardCharsets.US_ASCII));

@@ -1,11 +1,11 @@
 package io.raftkms.signer.daemon.admin;
 
+import io.raftkms.consensus.message.Problem;
 import io.raftkms.signer.admin.api.AdminJson;
 import io.raftkms.signer.admin.calls.AdminReply;
 import io.raftkms.signer.admin.report.ChainStatus;
 import io.raftkms.signer.admin.report.ClusterHealth;
 import io.raftkms.signer.admin.report.ClusterReport;
-import io.raftkms.signer.admin.report.NotReady;
 import io.raftkms.signer.daemon.status.ClusterView;
 import io.vertx.core.Future;
 import io.vertx.ext.web.Router;
@@ -58,7 +58,7 @@ final class StatusRoutes {
     private static Optional<String> fault(ClusterReport report) {
         return report.health()
                 .fault()
-                .map(NotReady::cause)
+                .map(Problem::cause)
                 .or(() -> Optional.of(report.unfinishedRecoveries())
                         .filter(chains -> !chains.isEmpty())
                         .map(chains -> "the recovery is unfinished for " + String.join(", ", chains)));

@@ -10,12 +10,14 @@ import io.raftkms.consensus.ledger.LedgerState;
 import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.rule.KnownVersions;
 import io.raftkms.signer.admin.api.UpgradeReport;
 import io.raftkms.signer.admin.api.UpgradeRequest;
 import io.raftkms.signer.admin.calls.AdminRoute;
 import io.raftkms.signer.admin.calls.Nothing;
+import io.raftkms.signer.admin.report.ProblemKind;
 import io.raftkms.signer.daemon.calls.PeerCalls;
 import io.raftkms.signer.signing.peer.UnreadableException;
 import io.vertx.ext.web.Router;
@@ -141,7 +143,7 @@ public final class UpgradeCommands implements RouteGroup {
             }
         }
 
-        /** One sentence for each member that does not report that it knows the version. */
+        /** One problem for each member that does not report that it knows the version. */
         CompletableFuture<List<String>> obstacles(int version) {
             return answers()
                     .thenApply(answers -> answers.stream()
@@ -271,7 +273,7 @@ public final class UpgradeCommands implements RouteGroup {
     }
 
     /** On the leader of a cluster that has keys from before the newest rule for marks: what it lacks. */
-    public static Optional<String> warning(ClusterMember member) {
+    public static Optional<Problem> warning(ClusterMember member) {
         LedgerState ledger = member.ledger();
         if (!member.leadership().ready() || ledger.keys().isEmpty() || ledger.hasConfirmations()) {
             return Optional.empty();
@@ -279,7 +281,9 @@ public final class UpgradeCommands implements RouteGroup {
         String lacks = ledger.version() < KnownVersions.firstWithUnconfirmedMarks()
                 ? "an imported or raised mark is trusted without the chain's confirmation"
                 : "RPC cannot confirm a mark, and a validator that returns after 100,000 blocks is refused";
-        return Optional.of(lacks + " until the upgrade is finalized. When all members run this release, run: "
-                + Remedy.run("cluster finalize-upgrade"));
+        return Optional.of(ProblemKind.UPGRADE_UNFINISHED.seen(
+                lacks + " until the upgrade is finalized",
+                "When all members run this release, run: ",
+                Remedy.run("cluster finalize-upgrade")));
     }
 }

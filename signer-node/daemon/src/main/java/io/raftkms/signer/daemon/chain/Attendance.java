@@ -1,7 +1,9 @@
 package io.raftkms.signer.daemon.chain;
 
+import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.signer.admin.api.ChainObservation.KeyObservation;
+import io.raftkms.signer.admin.report.ProblemKind;
 import io.raftkms.signer.daemon.chain.WatchedKey.CommitResult;
 import io.raftkms.signer.marks.rpc.Commit;
 import io.raftkms.signer.marks.rpc.ValidatorSet;
@@ -66,8 +68,8 @@ final class Attendance {
         if (present) {
             count(Vote.PRESENT);
             warning()
-                    .ifPresent(before ->
-                            LOG.info("{}; the commit of block {} contains the vote again", before, commit.height()));
+                    .ifPresent(before -> LOG.info(
+                            "{}; the commit of block {} contains the vote again", before.cause(), commit.height()));
             endRow();
         } else {
             missed(commit.height(), result == CommitResult.LATE);
@@ -82,7 +84,7 @@ final class Attendance {
         lateInARow = signed ? lateInARow + 1 : 0;
         upTo = height;
         if (late + missing == IN_A_ROW) {
-            warning().ifPresent(LOG::warn);
+            warning().map(Problem::cause).ifPresent(LOG::warn);
         }
     }
 
@@ -110,18 +112,21 @@ final class Attendance {
         outside = false;
     }
 
-    /** A sentence while votes are missing. */
-    Optional<String> warning() {
+    /** A problem while votes are missing. */
+    Optional<Problem> warning() {
         if (late + missing < IN_A_ROW) {
             return Optional.empty();
         }
-        return Optional.of("chain " + chainId + ": " + (late + missing) + " commits in a row, up to block " + upTo
-                + ", lack the vote of " + address + " (signed here, but too late: " + late + "; not signed here: "
-                + missing + ")");
+        return Optional.of(ProblemKind.MISSED_BLOCKS.seen(
+                "chain " + chainId + ": " + (late + missing) + " commits in a row, up to block " + upTo
+                        + ", lack the vote of " + address + " (signed here, but too late: " + late
+                        + "; not signed here: "
+                        + missing + ")",
+                advice()));
     }
 
     /** What to do about the {@link #warning}. */
-    String advice() {
+    private String advice() {
         return missing > 0
                 ? "Check that the node runs, is in sync and is connected to the signer"
                 : "Check the node's peers, and the signing latency in `" + Remedy.named("top") + "`";

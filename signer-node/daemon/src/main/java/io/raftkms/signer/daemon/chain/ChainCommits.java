@@ -1,6 +1,7 @@
 package io.raftkms.signer.daemon.chain;
 
 import io.raftkms.consensus.message.Advice;
+import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
@@ -8,6 +9,7 @@ import io.raftkms.signer.admin.api.ChainObservation;
 import io.raftkms.signer.admin.api.ChainObservation.KeyObservation;
 import io.raftkms.signer.admin.api.OtherChain;
 import io.raftkms.signer.admin.report.DefinedChain;
+import io.raftkms.signer.admin.report.ProblemKind;
 import io.raftkms.signer.daemon.chain.CommitWatch.CommitCounts;
 import io.raftkms.signer.daemon.chain.HaltWatch.Progress;
 import io.raftkms.signer.daemon.chain.HaltWatch.Tip;
@@ -119,7 +121,7 @@ final class ChainCommits {
     /** The first of the commits in a row that were unfinished and lacked a vote. */
     private Optional<Long> unfinishedFrom = Optional.empty();
 
-    private volatile List<String> warnings = List.of();
+    private volatile List<Problem> warnings = List.of();
     private volatile Optional<Seen> seen = Optional.empty();
 
     /** The result of the last check, from which any thread can make an observation. */
@@ -163,8 +165,8 @@ final class ChainCommits {
         return settings;
     }
 
-    /** Lines for the status, each with its severity; none if nothing is wrong. Any thread may ask. */
-    List<String> warnings() {
+    /** Problems for the status; none if nothing is wrong. Any thread may ask. */
+    List<Problem> warnings() {
         return warnings;
     }
 
@@ -555,11 +557,11 @@ final class ChainCommits {
                         .toList());
     }
 
-    private List<String> describe() {
-        List<String> lines = new ArrayList<>();
-        alarms.values().forEach(alarm -> alarm.line().ifPresent(lines::add));
-        keys.values().forEach(key -> key.warnings().forEach(text -> lines.add("WARNING: " + text)));
-        searches.values().forEach(older -> older.warning().ifPresent(text -> lines.add("WARNING: " + text)));
+    private List<Problem> describe() {
+        List<Problem> found = new ArrayList<>();
+        alarms.values().forEach(alarm -> alarm.warning().ifPresent(found::add));
+        keys.values().forEach(key -> key.warnings().forEach(found::add));
+        searches.values().forEach(older -> older.warning().ifPresent(found::add));
         // If the node of a prepared chain falls silent, the chain's line in the status has the remedy.
         boolean fellSilent =
                 keys.isEmpty() && halt.tip().isPresent() && !node.failures().isEmpty();
@@ -567,14 +569,15 @@ final class ChainCommits {
         boolean mistaken = keys.isEmpty() && otherChain().isPresent() && DefinedChain.isIn(ledger.applied(), chainId);
         trouble(TOLD_FAILURES)
                 .filter(why -> !fellSilent && !mistaken)
-                .ifPresent(why -> lines.add("WARNING: " + notCompared(why) + ". " + repair()));
+                .ifPresent(why -> found.add(ProblemKind.RPC_FAILING.seen(notCompared(why), repair())));
         if (next != NOT_BEGUN
                 && retry.failures() == 0
                 && nanoTime.getAsLong() - allAnsweredNanos > SPARE_PATIENCE_NANOS) {
             node.failures()
-                    .forEach(why -> lines.add("WARNING: chain " + chainId + ": one rpc address cannot be read: " + why
-                            + ". Check that node, or remove its address from the chain"));
+                    .forEach(why -> found.add(ProblemKind.SPARE_RPC_FAILING.seen(
+                            "chain " + chainId + ": one rpc address cannot be read: " + why,
+                            "Check that node, or remove its address from the chain")));
         }
-        return List.copyOf(lines);
+        return found.stream().map(problem -> problem.ofChain(chainId)).toList();
     }
 }

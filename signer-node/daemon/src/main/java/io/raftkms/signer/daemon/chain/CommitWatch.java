@@ -1,8 +1,10 @@
 package io.raftkms.signer.daemon.chain;
 
 import io.raftkms.consensus.cluster.ClusterMember;
+import io.raftkms.consensus.message.Problem;
 import io.raftkms.signer.admin.api.BlockStrip;
 import io.raftkms.signer.admin.api.ChainObservation;
+import io.raftkms.signer.admin.report.ProblemKind;
 import io.raftkms.signer.daemon.chain.WatchedKey.CommitResult;
 import io.raftkms.signer.daemon.metrics.MetricFamily;
 import io.raftkms.signer.daemon.metrics.MetricFamily.Series;
@@ -69,13 +71,11 @@ public final class CommitWatch {
         this.counts = new CommitCounts(metrics);
     }
 
-    /** Lines for the status, each with its severity, in the order of the chains; none if nothing is wrong. */
-    public List<String> warnings() {
+    /** Problems for the status, in the order of the chains; none if nothing is wrong. */
+    public List<Problem> warnings() {
         return Stream.concat(
                         chains.values().stream().flatMap(chain -> chain.warnings().stream()),
-                        unwatched.stream()
-                                .map(id -> "WARNING: chain " + id + ": " + UNUSABLE
-                                        + ", so the chain is not read. Correct the chain's rpc setting"))
+                        unwatched.stream().map(CommitWatch::unusable))
                 .toList();
     }
 
@@ -133,6 +133,13 @@ public final class CommitWatch {
         } else {
             tasks.runHere(checks);
         }
+    }
+
+    private static Problem unusable(String id) {
+        String cause = "chain " + id + ": " + UNUSABLE + ", so the chain is not read";
+        return ProblemKind.CONFIGURATION
+                .seen(cause, "Correct the chain's rpc setting")
+                .ofChain(id);
     }
 
     /** A chain whose settings have changed is read anew. */

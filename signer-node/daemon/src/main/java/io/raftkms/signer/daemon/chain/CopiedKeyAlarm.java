@@ -2,6 +2,7 @@ package io.raftkms.signer.daemon.chain;
 
 import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.admin.report.NextStep;
@@ -44,10 +45,10 @@ final class CopiedKeyAlarm {
     void raise(long height) throws IOException, InterruptedException {
         boolean begins = sentence.isEmpty() || height - last > QUIET_BLOCKS;
         last = height;
-        sentence = MessageCode.COPIED_KEY + " chain " + key.key().chainId() + ": the commit of block " + height
-                + " contains a signature from " + key.address() + " that this cluster did not create";
+        sentence = "chain " + key.key().chainId() + ": the commit of block " + height + " contains a signature from "
+                + key.address() + " that this cluster did not create";
         if (begins) {
-            LOG.error("ALARM: {}. {}", sentence, advice(key.key().chainId(), stops));
+            LOG.error("{}", problem(stops).line());
         }
         // The pause comes first: below a raised mark, a repeated comparison no longer finds the signature foreign.
         pause();
@@ -71,17 +72,19 @@ final class CopiedKeyAlarm {
     }
 
     /**
-     * The line for the status; empty once the key was paused and resumed, which ends the remedy. A signer that still runs
+     * The problem for the status; empty once the key was paused and resumed, which ends the remedy. A signer that still runs
      * raises the alarm again.
      */
-    Optional<String> line() {
+    Optional<Problem> warning() {
         if (wasPaused && !key.isPaused()) {
             sentence = "";
         }
         wasPaused = !sentence.isEmpty() && key.isPaused();
-        return Optional.of(sentence)
-                .filter(found -> !found.isEmpty())
-                .map(found -> "ALARM: " + found + ". " + advice(key.key().chainId(), key.isPausedForSecondSigner()));
+        return sentence.isEmpty() ? Optional.empty() : Optional.of(problem(key.isPausedForSecondSigner()));
+    }
+
+    private Problem problem(boolean pauses) {
+        return MessageCode.COPIED_KEY.seen(sentence, advice(key.key().chainId(), pauses));
     }
 
     /**

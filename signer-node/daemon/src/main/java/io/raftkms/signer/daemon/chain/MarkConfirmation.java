@@ -408,9 +408,9 @@ final class MarkConfirmation {
 
     private Progress alarm(ConfirmationRule.Alarm alarm) throws IOException, InterruptedException {
         run.suspect = true;
-        String sentence = MessageCode.COPIED_KEY + " chain " + key.chainId() + ": " + sighting(alarm.vote())
+        String sentence = "chain " + key.chainId() + ": " + sighting(alarm.vote())
                 + ". Another signer created that signature after this cluster received the key, so the key is paused";
-        LOG.error("ALARM: {}. {}", sentence, CopiedKeyAlarm.advice(key.chainId(), true));
+        LOG.error("ALARM: {} {}. {}", MessageCode.COPIED_KEY, sentence, CopiedKeyAlarm.advice(key.chainId(), true));
         ledger.submit(alarm.command());
         return new Progress(Progress.Kind.ALARM, sentence);
     }

@@ -1,6 +1,9 @@
 package io.raftkms.signer.daemon.chain;
 
 import io.raftkms.consensus.cluster.ClusterMember;
+import io.raftkms.consensus.message.Advice;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.rule.DoubleSignRule;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
@@ -10,6 +13,7 @@ import io.raftkms.protocol.signbytes.CanonicalMessage.CanonicalVote;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.signer.admin.api.RpcAddresses;
+import io.raftkms.signer.admin.report.ProblemKind;
 import io.raftkms.signer.daemon.chain.MarkConfirmation.Progress;
 import io.raftkms.signer.marks.evidence.RpcSources;
 import io.raftkms.signer.marks.rpc.ChainRpc;
@@ -61,7 +65,7 @@ public final class MarkConfirmations {
     private final LongSupplier nanoTime;
     private final LedgerCalls ledger;
     private final Map<KeyId, Reading> readings = new ConcurrentSkipListMap<>();
-    private final Map<KeyId, String> alarms = new ConcurrentSkipListMap<>();
+    private final Map<KeyId, Problem> alarms = new ConcurrentSkipListMap<>();
     private final Map<KeyId, SeenMark> marks = new ConcurrentSkipListMap<>();
 
     /** A mark, and when a request for a jump first met it. */
@@ -117,26 +121,28 @@ public final class MarkConfirmations {
 
     /** What the confirmation of a key waits for, or its alarm; empty if its chain is not being read. */
     public Optional<String> progress(KeyId key) {
-        return Optional.ofNullable(readings.get(key))
-                .map(reading -> reading.confirmation().progress().sentence())
-                .or(() -> Optional.ofNullable(alarms.get(key)));
+        return Optional.ofNullable(alarms.get(key))
+                .map(Problem::cause)
+                .or(() -> Optional.ofNullable(readings.get(key))
+                        .map(reading -> reading.confirmation().progress().sentence()));
     }
 
-    /** Lines for the status, each with its severity; none if nothing is wrong. */
-    public List<String> warnings() {
-        Stream<String> blocked = readings.entrySet().stream()
+    /** Problems for the status; none if nothing is wrong. */
+    public List<Problem> warnings() {
+        Stream<Problem> blocked = readings.entrySet().stream()
                 .filter(entry -> !entry.getValue().confirmation().isWithoutRpc() || needsRpc(entry.getKey()))
-                .flatMap(entry -> Stream.of(entry.getValue().confirmation().progress())
-                        .filter(progress -> progress.kind() == Progress.Kind.BLOCKED)
-                        .map(progress -> "WARNING: chain " + entry.getKey().chainId()
-                                + ": RPC cannot confirm the high-water mark: " + progress.sentence()
-                                + (progress.readFailed()
-                                        ? ". " + RpcRepair.of(entry.getValue().sources())
-                                        : "")));
-        Stream<String> copied = alarms.entrySet().stream()
-                .map(alarm -> "ALARM: " + alarm.getValue() + ". "
-                        + CopiedKeyAlarm.advice(alarm.getKey().chainId(), true));
-        return Stream.concat(copied, blocked).toList();
+                .flatMap(entry -> blocked(entry.getKey().chainId(), entry.getValue()).stream());
+        return Stream.concat(alarms.values().stream(), blocked).toList();
+    }
+
+    private static Optional<Problem> blocked(String chainId, Reading reading) {
+        Progress progress = reading.confirmation().progress();
+        String cause = "chain " + chainId + ": RPC cannot confirm the high-water mark: " + progress.sentence();
+        Advice advice = progress.readFailed() ? RpcRepair.of(reading.sources()) : Advice.NONE;
+        return progress.kind() == Progress.Kind.BLOCKED
+                ? Optional.of(
+                        ProblemKind.CONFIRMATION_BLOCKED.seen(cause, advice).ofChain(chainId))
+                : Optional.empty();
     }
 
     private boolean needsRpc(KeyId key) {
@@ -256,7 +262,9 @@ public final class MarkConfirmations {
                 idle = reading.confirmation().step(since.get()) ? 0 : Math.min(idle + 1, READS_UNTIL_IDLE);
                 Progress progress = reading.confirmation().progress();
                 if (progress.kind() == Progress.Kind.ALARM) {
-                    alarms.put(key, progress.sentence());
+                    Problem alarm = MessageCode.COPIED_KEY.seen(
+                            progress.sentence(), CopiedKeyAlarm.advice(key.chainId(), true));
+                    alarms.put(key, alarm.ofChain(key.chainId()));
                 } else if (awaited(key).isPresent()) {
                     TimeUnit.NANOSECONDS.sleep(
                             (idle < READS_UNTIL_IDLE ? BETWEEN_READS : BETWEEN_IDLE_READS).toNanos());

@@ -1,5 +1,7 @@
 package io.raftkms.signer.daemon.chain;
 
+import io.raftkms.consensus.message.Problem;
+import io.raftkms.signer.admin.report.ProblemKind;
 import io.raftkms.signer.marks.evidence.RetryPause;
 import io.raftkms.signer.marks.rpc.ChainRpc;
 import io.raftkms.signer.marks.rpc.ChainSignatures;
@@ -27,7 +29,7 @@ final class OlderBlocks {
     private final LongSupplier nanoTime;
     private final RetryPause retry;
     private boolean searched;
-    private Optional<String> warning = Optional.empty();
+    private Optional<Problem> warning = Optional.empty();
 
     /** @param rowStart the first height whose commit is compared for this key */
     OlderBlocks(WatchedKey key, long rowStart, LongSupplier nanoTime) {
@@ -54,21 +56,23 @@ final class OlderBlocks {
                 .or(() ->
                         search.newest() < rowStart - 1 ? Optional.of(behind.apply(search.newest())) : Optional.empty());
         searched = trouble.isEmpty();
-        warning = trouble.map(why -> "chain " + chainId + ": older blocks have not been searched for signatures of "
-                + key.address() + ", so the key's mark may be too low. The search will be retried. It failed"
-                + " with: " + why + ". " + RpcRepair.CHECK_NODE);
+        warning = trouble.map(why -> ProblemKind.BLOCKS_NOT_SEARCHED.seen(
+                "chain " + chainId + ": older blocks have not been searched for signatures of "
+                        + key.address() + ", so the key's mark may be too low. The search will be retried. It failed"
+                        + " with: " + why,
+                RpcRepair.CHECK_NODE));
         if (!searched) {
             retry.failed();
             if (retry.failures() == 1) {
-                warning.ifPresent(LOG::warn);
+                warning.map(Problem::toString).ifPresent(LOG::warn);
             }
         } else if (retry.failures() > 0) {
             LOG.info("chain {}: older blocks have now been searched for signatures of {}", chainId, key.address());
         }
     }
 
-    /** A sentence while the last search has failed. */
-    Optional<String> warning() {
+    /** A problem while the last search has failed. */
+    Optional<Problem> warning() {
         return warning;
     }
 }

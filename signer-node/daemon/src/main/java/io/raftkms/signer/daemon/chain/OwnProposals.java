@@ -1,11 +1,13 @@
 package io.raftkms.signer.daemon.chain;
 
+import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.consensus.rule.Reservation;
 import io.raftkms.protocol.signbytes.CanonicalMessage;
 import io.raftkms.protocol.signbytes.CanonicalMessage.CanonicalProposal;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.protocol.signbytes.Step;
+import io.raftkms.signer.admin.report.ProblemKind;
 import io.raftkms.signer.marks.rpc.Commit;
 import java.util.Collection;
 import java.util.List;
@@ -90,13 +92,14 @@ final class OwnProposals {
         return newest - lastLost < Attendance.WINDOW ? lost : 0;
     }
 
-    /** A sentence until a proposal becomes a block again. */
-    Optional<String> warning() {
+    /** A problem until a proposal becomes a block again. */
+    Optional<Problem> warning() {
         return lost < Attendance.IN_A_ROW
                 ? Optional.empty()
-                : Optional.of(
+                : Optional.of(ProblemKind.LOST_PROPOSALS.seen(
                         "chain " + chainId + ": " + lost + " proposals of " + address + " in a row, up to height "
                                 + lastLost
-                                + ", were signed but did not become blocks. Check the node's peers, and read its log at that height");
+                                + ", were signed but did not become blocks",
+                        "Check the node's peers, and read its log at that height"));
     }
 }

@@ -1,6 +1,7 @@
 package io.raftkms.signer.daemon.chain;
 
 import io.raftkms.consensus.cluster.ClusterMember;
+import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.signer.config.ChainSettings;
 import io.raftkms.signer.config.ChainSettings.CommitSettings;
@@ -34,7 +35,7 @@ public final class ProposalWatch {
     private final ProposalListener listener;
     private final LongSupplier nanoTime;
     private final Map<String, Subscription> subscriptions = new HashMap<>();
-    private final Map<String, String> troubles = new ConcurrentSkipListMap<>();
+    private final Map<String, Problem> troubles = new ConcurrentSkipListMap<>();
 
     /**
      * @param configured chains of this member's configuration; a reload changes them
@@ -122,16 +123,15 @@ public final class ProposalWatch {
         }
     }
 
-    /** Lines for the status; none if nothing is wrong. */
-    public List<String> warnings() {
-        return troubles.values().stream()
-                .map(trouble -> trouble + ". " + RpcRepair.CHECK_NODE)
-                .toList();
+    /** Problems for the status; none if nothing is wrong. */
+    public List<Problem> warnings() {
+        return List.copyOf(troubles.values());
     }
 
     private void tell(String chain, String reason) {
         String text = "chain " + chain + ": proposals cannot be read from rpc, so prevotes are not guessed: " + reason;
-        if (!text.equals(troubles.put(chain, text))) {
+        Problem problem = RpcRepair.noGuesses(chain, text);
+        if (!problem.equals(troubles.put(chain, problem))) {
             LOG.warn("{}; trying again", text);
         }
     }

@@ -2,7 +2,9 @@ package io.raftkms.signer.daemon.chain;
 
 import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.Placeholder;
+import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.message.Remedy;
+import io.raftkms.signer.admin.report.ProblemKind;
 import io.raftkms.signer.marks.evidence.RpcSources;
 import org.jspecify.annotations.NullMarked;
 
@@ -23,5 +25,10 @@ final class RpcRepair {
                         + " 127.0.0.1. If the node uses another port, run `",
                 Remedy.run("chain set").with(sources.chainId(), "--relay-rpc", Placeholder.PORT),
                 "`");
+    }
+
+    /** For a read that only guesses need. */
+    static Problem noGuesses(String chainId, String cause) {
+        return ProblemKind.NO_GUESSES.seen(cause, CHECK_NODE).ofChain(chainId);
     }
 }

@@ -1,7 +1,9 @@
 package io.raftkms.signer.daemon.chain;
 
+import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.files.ConsensusAddress;
+import io.raftkms.signer.admin.report.ProblemKind;
 import io.raftkms.signer.config.ChainSettings;
 import io.raftkms.signer.marks.evidence.RetryPause;
 import io.raftkms.signer.marks.evidence.RpcSources;
@@ -37,7 +39,7 @@ public final class VotingShare implements VotingPower {
     private final LongSupplier nanoTime;
     private final Map<String, Share> shares = new ConcurrentSkipListMap<>();
     /** Why the share of a chain is not known. */
-    private final Map<String, String> troubles = new ConcurrentSkipListMap<>();
+    private final Map<String, Problem> troubles = new ConcurrentSkipListMap<>();
 
     private final Map<String, Source> sources = new HashMap<>();
     private final ChainTasks tasks;
@@ -125,26 +127,28 @@ public final class VotingShare implements VotingPower {
                 String trouble = "chain " + chain
                         + ": no votes are guessed until rpc reports this validator's voting power: "
                         + e.getMessage();
-                if (troubles.put(chain, trouble) == null) {
+                if (troubles.put(chain, RpcRepair.noGuesses(chain, trouble)) == null) {
                     LOG.warn("{}; trying again", trouble);
                 }
             }
         }
     }
 
-    /** Lines for the status; none if nothing is wrong. */
-    public List<String> warnings() {
+    /** Problems for the status; none if nothing is wrong. */
+    public List<Problem> warnings() {
         return Stream.concat(
-                        troubles.values().stream().map(trouble -> trouble + ". " + RpcRepair.CHECK_NODE),
+                        troubles.values().stream(),
                         shares.entrySet().stream()
                                 .filter(entry -> entry.getValue().isThird())
                                 .map(entry -> warning(entry.getKey(), entry.getValue())))
                 .toList();
     }
 
-    private static String warning(String chain, Share share) {
-        return "chain " + chain + ": guess_votes has no effect, because this validator has "
-                + Math.round(share.part * 100)
-                + " % of the voting power, and the chain cannot continue without its votes. Turn guess_votes off for this chain";
+    private static Problem warning(String chain, Share share) {
+        return ProblemKind.CONFIGURATION.seen(
+                "chain " + chain + ": guess_votes has no effect, because this validator has "
+                        + Math.round(share.part * 100)
+                        + " % of the voting power, and the chain cannot continue without its votes",
+                "Turn guess_votes off for this chain");
     }
 }

@@ -2,6 +2,7 @@ package io.raftkms.signer.daemon.chain;
 
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.chain.RpcEvidence;
+import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.consensus.rule.Pause;
@@ -10,6 +11,7 @@ import io.raftkms.protocol.signbytes.CanonicalMessage.CanonicalVote;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.signer.admin.api.ChainObservation.KeyObservation;
+import io.raftkms.signer.admin.report.ProblemKind;
 import io.raftkms.signer.marks.plan.Authorship;
 import io.raftkms.signer.marks.plan.SecondSignerRule;
 import io.raftkms.signer.marks.plan.SecondSignerRule.Facts;
@@ -146,12 +148,9 @@ final class WatchedKey {
                 set, haltedAt.filter(uncounted::isAt).isPresent(), proposals.recentlyLostInARow());
     }
 
-    /** A sentence for each thing that is wrong. */
-    Stream<String> warnings() {
-        return Stream.of(
-                        attendance.warning().map(seen -> seen + ". " + attendance.advice()),
-                        proposals.warning(),
-                        claimedAt.map(this::claimWarning))
+    /** A problem for each thing that is wrong. */
+    Stream<Problem> warnings() {
+        return Stream.of(attendance.warning(), proposals.warning(), claimedAt.map(this::claimWarning))
                 .flatMap(Optional::stream);
     }
 
@@ -164,11 +163,14 @@ final class WatchedKey {
         sinceClaim = 0;
     }
 
-    private String claimWarning(long height) {
-        return "chain " + key.chainId() + ": the RPC node lists a vote of " + address() + " in the commit of block "
-                + height + ", but this cluster did not sign that vote. The commit's aggregate signature does not"
-                + " prove that the vote exists, so the key is not paused. If a block explorer shows the vote too,"
-                + " another signer has the key: pause the chain, and stop that signer";
+    private Problem claimWarning(long height) {
+        return ProblemKind.SUSPECT_VOTE.seen(
+                "chain " + key.chainId() + ": the RPC node lists a vote of " + address() + " in the commit of block "
+                        + height
+                        + ", but this cluster did not sign that vote. The commit's aggregate signature does not"
+                        + " prove that the vote exists, so the key is not paused",
+                "If a block explorer shows the vote too,"
+                        + " another signer has the key: pause the chain, and stop that signer");
     }
 
     void remember(KeyState now) {

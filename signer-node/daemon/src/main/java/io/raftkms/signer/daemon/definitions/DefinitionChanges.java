@@ -10,7 +10,7 @@ import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.rule.KnownVersions;
 import io.raftkms.signer.daemon.calls.PeerCalls.AppendReply;
-import io.raftkms.signer.daemon.definitions.DefinitionFollower.Problem;
+import io.raftkms.signer.daemon.definitions.DefinitionFollower.Rejection;
 import io.raftkms.signer.home.definitions.DefinitionStatement.Content;
 import io.raftkms.signer.home.definitions.DefinitionTrust;
 import io.raftkms.signer.home.definitions.SignedDefinition;
@@ -131,7 +131,7 @@ final class DefinitionChanges {
                     "the definition " + name + " is too long, or its name does not match");
         }
         // A definition that the members refuse would still replace the good one in the ledger.
-        requireNone(follower.problem(name).filter(Problem::unwritten));
+        requireNone(follower.problem(name).filter(Rejection::unwritten));
         trust.distrust(wanted).ifPresent(why -> {
             throw new CommandException(
                     MessageCode.DEFINITION_REFUSED,
@@ -183,10 +183,10 @@ final class DefinitionChanges {
         }
     }
 
-    private static void requireNone(Optional<Problem> problem) {
+    private static void requireNone(Optional<Rejection> problem) {
         if (problem.isPresent()) {
             throw new CommandException(
-                    MessageCode.DEFINITION_REFUSED, problem.get().sentence());
+                    MessageCode.DEFINITION_REFUSED, problem.get().why().cause());
         }
     }
 

@@ -8,6 +8,7 @@ import io.raftkms.consensus.PlainCause;
 import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.consensus.ledger.Definition;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.storage.DataDirectory;
 import io.raftkms.consensus.tls.MemberCertificates;
 import io.raftkms.consensus.tls.PemFiles;
@@ -49,7 +50,7 @@ final class DefinitionFollower implements AutoCloseable {
      *
      * @param unwritten whether it only could not be stored, so that it is tried again at each check
      */
-    record Problem(String sentence, boolean unwritten) {}
+    record Rejection(Problem why, boolean unwritten) {}
 
     private final ClusterMember member;
     private final MemberSettings settings;
@@ -58,7 +59,7 @@ final class DefinitionFollower implements AutoCloseable {
     private final DefinitionSignal signal;
     private final DefinitionWriter writer;
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
-    private final Map<String, Problem> problems = new ConcurrentSkipListMap<>();
+    private final Map<String, Rejection> problems = new ConcurrentSkipListMap<>();
     private final Thread thread = DaemonThreads.named("definitions").newThread(this::follow);
 
     // Only for the thread.
@@ -95,11 +96,11 @@ final class DefinitionFollower implements AutoCloseable {
         listeners.add(listener);
     }
 
-    List<String> warnings() {
-        return problems.values().stream().map(Problem::sentence).toList();
+    List<Problem> warnings() {
+        return problems.values().stream().map(Rejection::why).toList();
     }
 
-    Optional<Problem> problem(String name) {
+    Optional<Rejection> problem(String name) {
         return Optional.ofNullable(problems.get(name));
     }
 
@@ -189,7 +190,7 @@ final class DefinitionFollower implements AutoCloseable {
         for (Definition one : now.values()) {
             if (all
                     || !one.equals(before.get(one.name()))
-                    || problem(one.name()).filter(Problem::unwritten).isPresent()) {
+                    || problem(one.name()).filter(Rejection::unwritten).isPresent()) {
                 judge(one).ifPresent(trusted::add);
             }
         }
@@ -263,11 +264,11 @@ final class DefinitionFollower implements AutoCloseable {
     }
 
     private void report(Definition entry, String why, boolean unwritten) {
-        Problem problem = new Problem(
-                MessageCode.DEFINITION_NOT_ACCEPTED + " this member has not accepted the " + entry + ": " + why,
+        Rejection problem = new Rejection(
+                MessageCode.DEFINITION_NOT_ACCEPTED.seen("this member has not accepted the " + entry + ": " + why),
                 unwritten);
         if (!problem.equals(problems.put(entry.name(), problem))) {
-            LOG.warn("{}", problem.sentence());
+            LOG.warn("{}", problem.why());
         }
     }
 

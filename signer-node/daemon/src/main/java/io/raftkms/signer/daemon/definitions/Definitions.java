@@ -5,6 +5,7 @@ import io.raftkms.consensus.MemberSettings;
 import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.tls.MemberCertificates;
 import io.raftkms.signer.admin.api.ChainDefinition;
 import io.raftkms.signer.admin.api.RelayDefinition;
@@ -77,8 +78,8 @@ public final class Definitions implements PeerService<Command.Define, AppendRepl
         }
     }
 
-    /** One sentence for each definition in the log that this member has not accepted. */
-    public List<String> warnings() {
+    /** One problem for each definition in the log that this member has not accepted. */
+    public List<Problem> warnings() {
         return follower.warnings();
     }
 

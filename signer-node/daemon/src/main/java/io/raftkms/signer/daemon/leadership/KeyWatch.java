@@ -6,6 +6,7 @@ import io.raftkms.consensus.RaftRole;
 import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.consensus.ledger.LedgerState;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.signer.admin.report.LackingKey;
@@ -13,6 +14,7 @@ import io.raftkms.signer.daemon.PeriodicCheck;
 import io.raftkms.signer.daemon.status.Successors;
 import io.raftkms.signer.signing.keys.VerifiedKey;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -68,7 +70,7 @@ public final class KeyWatch {
     private String trouble = "";
     private boolean othersHaveMore = true;
     private String told = "";
-    private volatile List<String> unsigned = List.of();
+    private volatile List<Problem> unsigned = List.of();
     private int compared;
     private Set<KeyId> held = Set.of();
     /** The enrolled keys that a reload has just taken away, and when the last of them went. */
@@ -102,8 +104,8 @@ public final class KeyWatch {
         PeriodicCheck.start(scheduler, FAILURE_CHECK_INTERVAL, "the key check", this::checkForFailure);
     }
 
-    /** One sentence for each chain on which nothing is signed because this member leads and only others have its key. */
-    public List<String> warnings() {
+    /** One problem for each chain on which nothing is signed because this member leads and only others have its key. */
+    public List<Problem> warnings() {
         return unsigned;
     }
 
@@ -236,17 +238,19 @@ public final class KeyWatch {
     /** @param elsewhere keys with which this leader cannot sign, and the members that could */
     private void lacking(Map<KeyId, List<String>> elsewhere) {
         tellUnsigned(elsewhere.entrySet().stream()
-                .map(one -> MessageCode.KEYS_APART + " nothing is signed on chain "
-                        + one.getKey().chainId()
-                        + ": its key works on " + String.join(", ", one.getValue()) + ", but not on the leader "
-                        + member.self().name() + ". Leadership does not move, because no member holds more keys than"
-                        + " the leader. Put the keys of all chains on at least one member, preferably on every"
-                        + " member")
-                .sorted()
+                .map(one -> MessageCode.KEYS_APART.seen(
+                        "nothing is signed on chain "
+                                + one.getKey().chainId()
+                                + ": its key works on " + String.join(", ", one.getValue()) + ", but not on the leader "
+                                + member.self().name()
+                                + ". Leadership does not move, because no member holds more keys than"
+                                + " the leader",
+                        "Put the keys of all chains on at least one member, preferably on every" + " member"))
+                .sorted(Comparator.comparing(Problem::cause))
                 .toList());
     }
 
-    private synchronized void tellUnsigned(List<String> now) {
+    private synchronized void tellUnsigned(List<Problem> now) {
         if (!now.equals(unsigned)) {
             unsigned = now;
             now.forEach(alarm -> LOG.error("ALARM: {}", alarm));
@@ -269,10 +273,10 @@ public final class KeyWatch {
      *
      * @param patience as in {@link VerifiedKey#trouble}
      */
-    public static Optional<String> trouble(KeyId key, VerifiedKey health, Duration patience) {
+    public static Optional<Problem> trouble(KeyId key, VerifiedKey health, Duration patience) {
         return health.trouble(patience)
-                .map(cause ->
-                        MessageCode.KEY_UNUSABLE + " the key of chain " + key.chainId() + " does not sign: " + cause);
+                .map(cause -> MessageCode.KEY_UNUSABLE.seen(
+                        "the key of chain " + key.chainId() + " does not sign: " + cause));
     }
 
     private Optional<String> firstTrouble(Map<KeyId, VerifiedKey> keys) {
@@ -283,6 +287,7 @@ public final class KeyWatch {
         return lacking.or(() -> ledger.keys().stream()
                 .filter(enrolled -> !enrolled.sealed())
                 .flatMap(enrolled -> trouble(enrolled.key(), keys.get(enrolled.key()), PATIENCE).stream())
+                .map(Problem::cause)
                 .findFirst());
     }
 }

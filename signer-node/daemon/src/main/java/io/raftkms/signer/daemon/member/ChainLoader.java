@@ -1,7 +1,6 @@
 package io.raftkms.signer.daemon.member;
 
 import com.google.protobuf.ByteString;
-import io.raftkms.consensus.message.CommandException.Failure;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.ConsensusPublicKey;
@@ -142,7 +141,7 @@ final class ChainLoader {
                             && !ring.keysOf(node.chainId()).isEmpty())
                     .toList();
             List<SecondShareFile> secondShares = SecondShareFile.in(used, secrets);
-            secondShares.forEach(second -> LOG.warn("{}", second.warning()));
+            secondShares.forEach(second -> LOG.warn("{}", second.failure().problem()));
             return new OfFile(
                     used,
                     ring,
@@ -159,9 +158,7 @@ final class ChainLoader {
 
     /** A fault as one sentence, with what to do. */
     static String sentence(KeyFaultException fault) {
-        Failure failure = fault.failure();
-        return failure.code() + " " + failure.detail()
-                + failure.toDo().map(toDo -> ". " + toDo).orElse("");
+        return fault.failure().problem().toString();
     }
 
     /** Builds one {@link LoadedChains}. */

@@ -5,9 +5,11 @@ import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.tls.PemFiles;
 import io.raftkms.signer.admin.calls.AdminTransport;
 import io.raftkms.signer.admin.report.MemberFacts;
+import io.raftkms.signer.admin.report.ProblemKind;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.daemon.PeriodicCheck;
 import io.raftkms.signer.daemon.admin.AdminServer;
@@ -53,7 +55,7 @@ final class ClockWatch {
     private final Clock clock;
     private final LongSupplier nanoTime;
     private final Map<MemberId, Long> aheadMillis = new ConcurrentHashMap<>();
-    private volatile Optional<String> warning = Optional.empty();
+    private volatile Optional<Problem> warning = Optional.empty();
 
     /** @param clock the clock that is compared */
     ClockWatch(ClusterMember member, Clock clock, LongSupplier nanoTime, ScheduledExecutorService scheduler) {
@@ -115,7 +117,7 @@ final class ClockWatch {
     }
 
     /** How far this clock is from the others; empty if it agrees with most of them, or if none is known. */
-    Optional<String> warning() {
+    Optional<Problem> warning() {
         return warning;
     }
 
@@ -153,10 +155,10 @@ final class ClockWatch {
             }
         });
         boolean most = 2 * differing.size() > known.size();
-        tell(most ? Optional.of(sentence(differing)) : Optional.empty());
+        tell(most ? Optional.of(ProblemKind.CLOCK.seen(sentence(differing), "check NTP")) : Optional.empty());
     }
 
-    private void tell(Optional<String> now) {
+    private void tell(Optional<Problem> now) {
         if (now.isPresent() && warning.isEmpty()) {
             LOG.warn("{}", now.get());
         } else if (now.isEmpty() && warning.isPresent()) {
@@ -174,7 +176,6 @@ final class ClockWatch {
                                 Math.abs(one.getValue()) / MILLIS,
                                 one.getValue() > 0 ? "behind" : "ahead of",
                                 one.getKey()))
-                        .collect(Collectors.joining(", "))
-                + "; check NTP";
+                        .collect(Collectors.joining(", "));
     }
 }

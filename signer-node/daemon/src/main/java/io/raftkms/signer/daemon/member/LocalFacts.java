@@ -1,6 +1,7 @@
 package io.raftkms.signer.daemon.member;
 
 import io.raftkms.consensus.message.Advice;
+import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.names.SocketAddressText;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KnownVersions;
@@ -10,6 +11,8 @@ import io.raftkms.signer.admin.report.ConfigurationPaths;
 import io.raftkms.signer.admin.report.LinkFacts;
 import io.raftkms.signer.admin.report.MemberFacts;
 import io.raftkms.signer.admin.report.MemberPlace;
+import io.raftkms.signer.admin.report.ProblemKind;
+import io.raftkms.signer.admin.report.ProblemReport;
 import io.raftkms.signer.admin.report.ProcedureFacts;
 import io.raftkms.signer.daemon.JavaWatch;
 import io.raftkms.signer.daemon.PeriodicCheck;
@@ -34,7 +37,7 @@ final class LocalFacts {
     private final List<ChainKey> recovered;
     private final List<ChainKey> awaited;
     private final List<ChainKey> grown;
-    private volatile List<String> strayKeyFiles = List.of();
+    private volatile List<Problem> strayKeyFiles = List.of();
     /** Null until the HTTP server listens. */
     private volatile String httpListen;
 
@@ -56,7 +59,8 @@ final class LocalFacts {
             try {
                 parts.keys().takeInventory();
                 strayKeyFiles = parts.keys().strayFiles().stream()
-                        .map(StrayKeyFile::warning)
+                        .map(stray -> ProblemKind.STRAY_KEY.seen(
+                                stray.cause(), StrayKeyFile.ADVICE))
                         .toList();
             } finally {
                 running.set(false);
@@ -76,6 +80,8 @@ final class LocalFacts {
     }
 
     MemberFacts read() {
+        List<Problem> alarms = alarms();
+        List<Problem> warnings = warnings();
         return new MemberFacts(
                 startup.version(),
                 LinkFacts.of(parts.links().links().status(), startup.clock().instant()),
@@ -83,9 +89,9 @@ final class LocalFacts {
                 parts.health().disk().facts(),
                 place(),
                 parts.health().certificates().facts(),
-                alarms(),
+                alarms.stream().map(Problem::line).toList(),
                 startup.clock().millis(),
-                warnings(),
+                warnings.stream().map(Problem::toString).toList(),
                 null,
                 parts.links().relays().relays(),
                 file,
@@ -108,7 +114,10 @@ final class LocalFacts {
                 httpListen,
                 null,
                 null,
-                javaWatch.outdated().orElse(null));
+                javaWatch.outdated().orElse(null),
+                Stream.concat(alarms.stream(), warnings.stream())
+                        .map(ProblemReport::of)
+                        .toList());
     }
 
     /** The command that enrols a key, ready to be pasted. */
@@ -134,7 +143,7 @@ final class LocalFacts {
                 parts.cluster().shares().status().facts());
     }
 
-    private List<String> alarms() {
+    private List<Problem> alarms() {
         return Stream.concat(
                         parts.chains().confirmations().warnings().stream(),
                         parts.chains().commits().warnings().stream())
@@ -142,8 +151,8 @@ final class LocalFacts {
                 .toList();
     }
 
-    private List<String> warnings() {
-        List<String> all = new ArrayList<>(parts.keys().warnings());
+    private List<Problem> warnings() {
+        List<Problem> all = new ArrayList<>(parts.keys().warnings());
         all.addAll(parts.placement().keyWatch().warnings());
         all.addAll(parts.cluster().shares().status().warnings());
         all.addAll(parts.cluster().definitions().warnings());
@@ -159,7 +168,15 @@ final class LocalFacts {
         return all.stream().map(this::pasteable).toList();
     }
 
-    private String pasteable(String text) {
-        return ConfigurationPaths.fill(text, file);
+    /** The failure of a key can name a command in its cause. */
+    private Problem pasteable(Problem one) {
+        Advice advice = one.advice().at(file).mapText(text -> ConfigurationPaths.fill(text, file));
+        return new Problem(
+                one.code(),
+                one.severity(),
+                one.subject(),
+                one.headline(),
+                ConfigurationPaths.fill(one.cause(), file),
+                advice);
     }
 }

@@ -2,11 +2,13 @@ package io.raftkms.signer.daemon.member;
 
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.PlainCause;
+import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.network.Network;
 import io.raftkms.signer.admin.api.ChainDefinition;
 import io.raftkms.signer.admin.report.MemberFacts;
+import io.raftkms.signer.admin.report.ProblemKind;
 import io.raftkms.signer.config.ChainSettings;
 import io.raftkms.signer.daemon.leadership.KeyWatch;
 import io.raftkms.signer.devices.KeyStores;
@@ -248,18 +250,18 @@ public final class MemberKeys implements OwnKeys, ChainOptions, AutoCloseable {
                 .toList();
     }
 
-    /** One sentence for each provider that could not be opened, and for each key that does not sign now. */
-    List<String> warnings() {
+    /** One problem for each provider that could not be opened, and for each key that does not sign now. */
+    List<Problem> warnings() {
         LoadedChains now = current();
-        List<String> all = new ArrayList<>();
-        now.file().ring().unopened().forEach(fault -> all.add(ChainLoader.sentence(fault)));
+        List<Problem> all = new ArrayList<>();
+        now.file().ring().unopened().forEach(fault -> all.add(fault.failure().problem()));
         all.addAll(held.warnings());
-        now.file().secondShares().forEach(second -> all.add(second.warning()));
+        now.file().secondShares().forEach(second -> all.add(second.failure().problem()));
         now.byId().forEach((id, key) -> KeyWatch.trouble(id, key, Duration.ZERO).ifPresent(all::add));
         now.nextKeys()
                 .forEach((chainId, next) -> next.fault()
-                        .ifPresent(
-                                fault -> all.add("chain " + chainId + ", the key of the pending rotation: " + fault)));
+                        .ifPresent(fault -> all.add(ProblemKind.ROTATION.seen(
+                                "chain " + chainId + ", the key of the pending rotation: " + fault))));
         return all;
     }
 

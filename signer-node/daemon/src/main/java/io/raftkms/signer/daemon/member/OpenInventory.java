@@ -2,6 +2,7 @@ package io.raftkms.signer.daemon.member;
 
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.message.CommandException.Failure;
+import io.raftkms.consensus.message.Problem;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.signer.admin.report.StoredKeyFacts;
@@ -33,7 +34,7 @@ import java.util.stream.Stream;
  *
  * @param named addresses of the keys that the chains name, also for a pending rotation
  * @param unusedShares by public key, the open shares that belong to no chain
- * @param warnings one sentence for each file that a restart could not open, and for each unused form
+ * @param warnings one problem for each file that a restart could not open, and for each unused form
  */
 record OpenInventory(
         LoadedChains chains,
@@ -42,7 +43,7 @@ record OpenInventory(
         Map<ByteString, VerifiedKey> unusedShares,
         List<UnusedForm> unusedForms,
         List<StoredKeyFacts> facts,
-        List<String> warnings) {
+        List<Problem> warnings) {
 
     /**
      * Reads from the disk.
@@ -62,11 +63,11 @@ record OpenInventory(
         Stream.concat(chains.definedKeys().values().stream(), chains.nextKeys().values().stream())
                 .forEach(key -> named.add(address(key.id().publicKey())));
 
-        List<String> warnings = new ArrayList<>();
-        inventory.unlisted().map(OpenInventory::sentence).ifPresent(warnings::add);
+        List<Problem> warnings = new ArrayList<>();
+        inventory.unlisted().map(OpenInventory::problem).ifPresent(warnings::add);
         for (StoredKey file : inventory.files()) {
             if (!isWatched(file, chains)) {
-                KeyInventory.trouble(file).map(OpenInventory::sentence).ifPresent(warnings::add);
+                KeyInventory.trouble(file).map(OpenInventory::problem).ifPresent(warnings::add);
             }
         }
 
@@ -84,7 +85,7 @@ record OpenInventory(
                     unusedShares.put(
                             share.publicKey().bytes(), new VerifiedKey(new ThresholdKey(share), share.publicKey()));
                 } catch (KeyFaultException e) {
-                    warnings.add(sentence(e.failure()));
+                    warnings.add(problem(e.failure()));
                 }
             }
             String form = file.isShare() ? StoredKeyFacts.SHARE : StoredKeyFacts.WHOLE;
@@ -130,9 +131,8 @@ record OpenInventory(
         return known.isPresent() ? known.get() : stores.read((ThresholdSettings) file.settings());
     }
 
-    private static String sentence(Failure failure) {
-        return failure.code() + " a stored key will not open after a restart: " + failure.detail()
-                + failure.toDo().map(toDo -> ". " + toDo).orElse("");
+    private static Problem problem(Failure failure) {
+        return failure.code().seen("a stored key will not open after a restart: " + failure.detail(), failure.advice());
     }
 
     private static String address(ConsensusPublicKey key) {

@@ -5,6 +5,7 @@ import io.raftkms.consensus.cluster.Submission;
 import io.raftkms.consensus.ledger.Answer;
 import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.ledger.LedgerState;
+import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
@@ -13,6 +14,7 @@ import io.raftkms.consensus.rule.MarkTrust;
 import io.raftkms.consensus.storage.DataDirectory;
 import io.raftkms.consensus.storage.RestoreMark;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.signer.admin.report.ProblemKind;
 import io.raftkms.signer.daemon.PeriodicCheck;
 import io.raftkms.signer.marks.origin.SignedHeights;
 import io.raftkms.signer.signing.leader.SignedHeightsRecord;
@@ -54,7 +56,7 @@ final class SignedHeightsFile implements SignedHeightsRecord {
     private final Set<KeyId> distrusted = ConcurrentHashMap.newKeySet();
 
     private volatile Optional<SignedHeights> written;
-    private volatile String failure;
+    private volatile Problem failure;
 
     /** @param home directory of the configuration */
     SignedHeightsFile(ClusterMember member, Path home) {
@@ -126,7 +128,7 @@ final class SignedHeightsFile implements SignedHeightsRecord {
     }
 
     /** What operators must know: without the file, a loss of {@code data/} would go unnoticed. */
-    Optional<String> warning() {
+    Optional<Problem> warning() {
         return Optional.ofNullable(failure);
     }
 
@@ -215,8 +217,10 @@ final class SignedHeightsFile implements SignedHeightsRecord {
             }
             failure = null;
         } catch (IOException e) {
-            String now = "cannot update " + SignedHeights.FILE + " in " + home + ": " + e.getMessage()
-                    + ". If data/ is lost, this member will have no record of the heights that it has signed. Check the free space and the permissions of that directory";
+            Problem now = ProblemKind.DISK.seen(
+                    "cannot update " + SignedHeights.FILE + " in " + home + ": " + e.getMessage()
+                            + ". If data/ is lost, this member will have no record of the heights that it has signed",
+                    "Check the free space and the permissions of that directory");
             if (!now.equals(failure)) {
                 LOG.warn("{}", now);
             }

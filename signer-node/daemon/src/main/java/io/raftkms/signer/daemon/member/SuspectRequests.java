@@ -1,7 +1,10 @@
 package io.raftkms.signer.daemon.member;
 
+import io.raftkms.consensus.message.Advice;
+import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.protocol.privval.PrivvalRequest;
+import io.raftkms.signer.admin.report.ProblemKind;
 import io.raftkms.signer.signing.link.LinkEvents;
 import io.raftkms.signer.signing.link.LinkSettings.LinkId;
 import io.raftkms.signer.signing.link.LinkState;
@@ -27,11 +30,13 @@ final class SuspectRequests implements LinkEvents {
     private static final Logger LOG = LoggerFactory.getLogger(SuspectRequests.class);
     private static final String TWO_AT_ONE_POSITION = "refused to sign twice at one position";
     /** Only the status fills in the path, so the log does not get this. */
-    private static final String WHO_ASKED = ": `" + Remedy.named("audit conflicts -c FILE")
-            + "` shows which node sent the request. Either that node contradicted itself, or an undeclared node"
-            + " uses the key";
+    private static final Advice WHO_ASKED = Advice.of(
+            "`",
+            Remedy.run("audit conflicts"),
+            "` shows which node sent the request. Either that node contradicted itself, or an undeclared node"
+                    + " uses the key");
 
-    private record Seen(String sentence, long atNanos) {}
+    private record Seen(Problem problem, long atNanos) {}
 
     private final LongSupplier nanoTime;
     /** By link, and by chain for conflicts: a node cannot make it grow. */
@@ -54,7 +59,7 @@ final class SuspectRequests implements LinkEvents {
                     link.toString(),
                     "refused " + link.validator() + ": "
                             + why.map(Reason::sentence).orElse("the request is for a different chain"),
-                    "; correct the chain id or the node's address in raftkms.toml");
+                    Advice.of("correct the chain id or the node's address in raftkms.toml"));
         } else if (request instanceof PrivvalRequest.OfChain) {
             last.remove(link.toString());
         }
@@ -68,13 +73,14 @@ final class SuspectRequests implements LinkEvents {
         }
     }
 
-    /** One sentence for each kind of mistake that was seen lately. */
-    List<String> warnings() {
-        return last.values().stream().filter(this::isRecent).map(Seen::sentence).toList();
+    /** One problem for each kind of mistake that was seen lately. */
+    List<Problem> warnings() {
+        return last.values().stream().filter(this::isRecent).map(Seen::problem).toList();
     }
 
-    private void remember(String kind, String sentence, String advice) {
-        Seen before = last.put(kind, new Seen(sentence + advice, nanoTime.getAsLong()));
+    private void remember(String kind, String sentence, Advice advice) {
+        Seen before =
+                last.put(kind, new Seen(ProblemKind.SUSPECT_REQUEST.seen(sentence, advice), nanoTime.getAsLong()));
         if (before == null || !isRecent(before)) {
             LOG.warn("{}; " + Remedy.named("status") + " shows what to do", sentence);
         }

@@ -1,6 +1,7 @@
 package io.raftkms.signer.daemon.member;
 
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.files.ConsensusAddress;
@@ -55,21 +56,23 @@ record UnusedForm(VerifiedKey inUse, List<StoredKey> files) {
         return ConsensusAddress.of(inUse.publicKey()).hex();
     }
 
-    String warning() {
-        String found = MessageCode.SHARES_MIXED + " key " + address()
+    Problem warning() {
+        String found = "key " + address()
                 + (isShare()
                         ? " signs as a whole key, but this member also has a share of it"
                         : " signs with shares, but this member still has the whole key");
         if (files.isEmpty()) {
-            return found + ". Delete the key's table under [providers], and run: " + Remedy.run("reload");
+            return MessageCode.SHARES_MIXED.seen(
+                    found, "Delete the key's table under [providers], and run: ", Remedy.run("reload"));
         }
-        return found + " in "
-                + files.stream().map(file -> file.path().toString()).collect(Collectors.joining(", ")) + ". "
-                + (files.stream().anyMatch(StoredKey::isConfigured)
-                        ? "Delete its table under [providers], and reload. "
-                        : "")
-                + (isShare() ? "Unless you are converting the key to shares, check" : "Check")
-                + " your offline backup, and run on this member: "
-                + Remedy.run("key delete").with(address(), "--backup-exists");
+        return MessageCode.SHARES_MIXED.seen(
+                found + " in "
+                        + files.stream().map(file -> file.path().toString()).collect(Collectors.joining(", ")),
+                (files.stream().anyMatch(StoredKey::isConfigured)
+                                ? "Delete its table under [providers], and reload. "
+                                : "")
+                        + (isShare() ? "Unless you are converting the key to shares, check" : "Check")
+                        + " your offline backup, and run on this member: ",
+                Remedy.run("key delete").with(address(), "--backup-exists"));
     }
 }

@@ -1,8 +1,10 @@
 package io.raftkms.signer.daemon.rotation;
 
 import io.raftkms.consensus.ledger.Command;
+import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.files.ConsensusAddress;
+import io.raftkms.signer.admin.report.ProblemKind;
 import io.raftkms.signer.marks.rpc.ChainRpc;
 import io.raftkms.signer.marks.rpc.ValidatorSet;
 import java.io.IOException;
@@ -33,7 +35,7 @@ final class PendingRotation {
     private final KeyId next;
     private final Supplier<Optional<ChainRpc>> reader;
     private final LongSupplier nanoTime;
-    private volatile Optional<String> obstacle = Optional.empty();
+    private volatile Optional<Problem> obstacle = Optional.empty();
 
     /** @param reader empty if the chain has no RPC */
     PendingRotation(KeyId old, KeyId next, Supplier<Optional<ChainRpc>> reader, LongSupplier nanoTime) {
@@ -62,10 +64,11 @@ final class PendingRotation {
             ChainRpc chain = reader.get().orElseThrow(() -> new IOException("the chain has no rpc address"));
             ValidatorSet set = newestSet(chain, reached, afterBlock ? LAG : Duration.ZERO);
             if (set.contains(address(next)) && set.contains(address(old))) {
-                obstacle = Optional.of(
+                obstacle = problem(
                         "both keys are in the validator set, so another validator may have registered"
                                 + " the new public key. The cluster signs only with the old key as long as that key is in"
-                                + " the set, so the chain gets no vote for the new key's power. Look up in a block explorer which validator has the new key");
+                                + " the set, so the chain gets no vote for the new key's power",
+                        "Look up in a block explorer which validator has the new key");
                 return Optional.empty();
             }
             Optional<Command.Rotate> due = Optional.empty();
@@ -76,8 +79,9 @@ final class PendingRotation {
             obstacle = Optional.empty();
             return due;
         } catch (IOException e) {
-            obstacle = Optional.of("the validator set cannot be read, so the cluster would miss the key change: "
-                    + e.getMessage() + ". Check the chain's RPC node");
+            obstacle = problem(
+                    "the validator set cannot be read, so the cluster would miss the key change: " + e.getMessage(),
+                    "Check the chain's RPC node");
             return Optional.empty();
         }
     }
@@ -101,13 +105,19 @@ final class PendingRotation {
     }
 
     void refused(String reason) {
-        obstacle = Optional.of("the chain has changed keys, but the ledger refused the rotation: " + reason
-                + ". Resolve that cause; the cluster repeats the attempt");
+        obstacle = problem(
+                "the chain has changed keys, but the ledger refused the rotation: " + reason,
+                "Resolve that cause; the cluster repeats the attempt");
     }
 
     /** What the last read has shown to be in the way. */
-    Optional<String> warning() {
-        return obstacle.map(why -> "chain " + old.chainId() + ", pending key rotation: " + why);
+    Optional<Problem> warning() {
+        return obstacle;
+    }
+
+    Optional<Problem> problem(String why, String advice) {
+        String cause = "chain " + old.chainId() + ", pending key rotation: " + why;
+        return Optional.of(ProblemKind.ROTATION.seen(cause, advice).ofChain(old.chainId()));
     }
 
     static String address(KeyId key) {

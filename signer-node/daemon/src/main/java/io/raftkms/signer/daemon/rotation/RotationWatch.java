@@ -3,6 +3,7 @@ package io.raftkms.signer.daemon.rotation;
 import io.raftkms.consensus.PlainCause;
 import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.consensus.ledger.Command;
+import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.signer.admin.api.ChainDefinition;
@@ -75,12 +76,12 @@ public final class RotationWatch {
             this.rotation = rotation;
         }
 
-        Optional<String> warning() {
+        Optional<Problem> warning() {
             return rotation.warning()
                     .or(() -> slow
-                            ? Optional.of(
-                                    "chain " + rotation.old().chainId() + ", pending key rotation: RPC is slow, so"
-                                            + " the validator would miss a few blocks at the key change. Give the chain a faster RPC node")
+                            ? rotation.problem(
+                                    "RPC is slow, so the validator would miss a few blocks at the key change",
+                                    "Give the chain a faster RPC node")
                             : Optional.empty());
         }
     }
@@ -175,8 +176,8 @@ public final class RotationWatch {
         redefineIfDone(one);
     }
 
-    /** One sentence for each rotation that has something in its way. */
-    public List<String> warnings() {
+    /** One problem for each rotation that has something in its way. */
+    public List<Problem> warnings() {
         return rotating.get().keySet().stream()
                 .sorted()
                 .flatMap(chainId -> find(chainId).stream())

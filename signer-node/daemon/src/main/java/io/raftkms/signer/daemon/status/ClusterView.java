@@ -10,6 +10,7 @@ import io.raftkms.consensus.ledger.LedgerState;
 import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.ratis.CallFailure;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.signer.admin.api.ChainSelection;
@@ -23,6 +24,7 @@ import io.raftkms.signer.admin.report.ExpiredCertificates;
 import io.raftkms.signer.admin.report.MemberFacts;
 import io.raftkms.signer.admin.report.MembersReport;
 import io.raftkms.signer.admin.report.NotReady;
+import io.raftkms.signer.admin.report.ProblemKind;
 import io.raftkms.signer.admin.report.SigningVerdict;
 import io.raftkms.signer.admin.report.UnusedKey;
 import io.raftkms.signer.daemon.calls.PeerCalls;
@@ -141,7 +143,7 @@ public final class ClusterView {
             return;
         }
         MemberId leader = leader().orElseThrow(() -> new CommandException(
-                MessageCode.NO_LEADER, notReady().map(NotReady::cause).orElse("no leader")));
+                MessageCode.NO_LEADER, notReady().map(Problem::cause).orElse("no leader")));
         if (leader.equals(member.self())) {
             throw new CommandException(MessageCode.NO_LEADER, "this member is the leader but is not ready yet");
         }
@@ -278,9 +280,9 @@ public final class ClusterView {
     }
 
     /** Why a vote on one of the chains would not be signed now, by the {@link #recent} report; else empty. */
-    public Optional<NotReady> notReady() {
+    public Optional<Problem> notReady() {
         ClusterReport report = recent();
-        return report.ready() ? Optional.empty() : Optional.of(new NotReady(report.cause(), report.next()));
+        return report.ready() ? Optional.empty() : Optional.of(ProblemKind.UNKNOWN.seen(report.cause(), report.next()));
     }
 
     private void askAgain(GroupStatus group, MemberFacts own) {

@@ -9,7 +9,9 @@ import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.consensus.ledger.LedgerState;
 import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.CommandException.Failure;
+import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.signer.admin.report.ChainState;
 import io.raftkms.signer.admin.report.ClusterReport;
 import io.raftkms.signer.admin.report.DefinedChain;
 import io.raftkms.signer.admin.report.KeyJudge;
@@ -41,7 +43,7 @@ record MemberReadiness(
      * @param health why the cluster is not healthy
      * @param vote why a vote on one of the chains would not be signed, given the report that has this health
      */
-    record Faults(Optional<NotReady> health, Function<ClusterReport, Optional<NotReady>> vote) {}
+    record Faults(Optional<Problem> health, Function<ClusterReport, Optional<Problem>> vote) {}
 
     /**
      * @param leader the leader that this member hears
@@ -54,14 +56,14 @@ record MemberReadiness(
             MemberFacts own,
             List<ClusterReport.Member> members,
             boolean othersAsked) {
-        Optional<NotReady> apart = apart(own, leader, members);
+        Optional<Problem> apart = apart(own, leader, members);
         if (apart.isPresent()) {
             return new Faults(apart, report -> apart);
         }
-        Optional<NotReady> leaderless = leader.isEmpty()
+        Optional<Problem> leaderless = leader.isEmpty()
                 ? Optional.of(NotReady.noLeader(member.self().name(), members, othersAsked))
                 : now.role() == RaftRole.LEADER && !now.ready()
-                        ? Optional.of(new NotReady("the leader is not ready yet", "try again in a moment"))
+                        ? Optional.of(ChainState.NO_LEADER.seen("the leader is not ready yet", "try again in a moment"))
                         : Optional.empty();
         // A listener or a witness signs nothing; it is ready while it follows a leader.
         if (member.self().isWitness() || member.group().listeners().contains(member.self())) {
@@ -77,7 +79,7 @@ record MemberReadiness(
         Optional<Failure> lacking = worse ? LackingKey.first(ledger, configured) : replaced;
         Optional<Failure> needed =
                 replaced.or(() -> worse ? LackingKey.firstInUse(ledger, configured) : Optional.empty());
-        Optional<NotReady> mistyped = NotReady.mistyped(ledger, configured, enrolling);
+        Optional<Problem> mistyped = NotReady.mistyped(ledger, configured, enrolling);
         // Another member leads if it can sign with more keys. Otherwise the leader signs no better than this one.
         Optional<ClusterReport.Member> signer = leader.flatMap(id -> answering(id, members))
                 .or(() -> worse ? Optional.empty() : answering(member.self(), members));
@@ -91,16 +93,13 @@ record MemberReadiness(
                         .or(() -> keyless ? Optional.of(NotReady.noKey()) : ofKeys(report, signer, configured)));
     }
 
-    private Optional<NotReady> ofKeys(ClusterReport report, Optional<ClusterReport.Member> signer, List<KeyId> keys) {
+    private Optional<Problem> ofKeys(ClusterReport report, Optional<ClusterReport.Member> signer, List<KeyId> keys) {
         KeyJudge judge = new KeyJudge(report, signer, enrolling);
-        return keys.stream()
-                .flatMap(key -> judge.find(key).stream())
-                .findFirst()
-                .map(KeyJudge.Fault::why);
+        return keys.stream().flatMap(key -> judge.find(key).stream()).findFirst();
     }
 
     /** Why this member takes no part in signing, whatever its keys are. */
-    private Optional<NotReady> apart(MemberFacts own, Optional<MemberId> leader, List<ClusterReport.Member> members) {
+    private Optional<Problem> apart(MemberFacts own, Optional<MemberId> leader, List<ClusterReport.Member> members) {
         return Optional.ofNullable(own.drill())
                 .filter(drill -> drill.members().contains(member.self().name()))
                 .map(NotReady::silent)

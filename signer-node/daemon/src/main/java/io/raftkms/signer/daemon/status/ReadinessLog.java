@@ -1,5 +1,6 @@
 package io.raftkms.signer.daemon.status;
 
+import io.raftkms.consensus.message.Problem;
 import io.raftkms.signer.admin.report.ChainState;
 import io.raftkms.signer.admin.report.ChainStatus;
 import io.raftkms.signer.admin.report.ClusterReport;
@@ -39,9 +40,9 @@ public final class ReadinessLog {
 
     private void check() {
         ClusterReport report = status.get();
-        Optional<NotReady> unready = report.unready();
-        if (firstLine.isNews(unready.map(NotReady::headline))) {
-            unready.ifPresentOrElse(cause -> LOG.warn("{}", cause.line()), () -> LOG.info("READY"));
+        Optional<Problem> unready = report.unready();
+        if (firstLine.isNews(unready.map(Problem::headline))) {
+            unready.ifPresentOrElse(cause -> LOG.warn("{}", NotReady.line(cause)), () -> LOG.info("READY"));
         }
         if (unready.isEmpty()) {
             List<ChainStatus> now = report.chains();

@@ -6,6 +6,7 @@ import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings;
 import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.message.Advice;
+import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.consensus.rule.KeyId;
@@ -51,11 +52,10 @@ class NotReadyTest {
 
     @Test
     void helloIsWaitedFor() {
-        assertThat(NotReady.hello(
+        assertThat(NotReady.line(NotReady.hello(
                                 "c (no answer)",
                                 "a",
-                                new SampleCluster(1).lose("c").report().members())
-                        .line())
+                                new SampleCluster(1).lose("c").report().members())))
                 .containsSubsequence("NOT READY: ", "hello from c (no answer)", "systemctl start raftkms");
     }
 
@@ -65,7 +65,7 @@ class NotReadyTest {
         MemberSettings.Member joiner = new MemberSettings.Member(FakeMember.SELF, "10.0.0.4", 26670, 26671, true);
 
         member.logIsEmpty();
-        assertThat(view(Optional.of(joiner)).notReady().orElseThrow().line())
+        assertThat(NotReady.line(view(Optional.of(joiner)).notReady().orElseThrow()))
                 .containsSubsequence(
                         "NOT READY: ",
                         "raftkms cluster" + " add",
@@ -77,7 +77,7 @@ class NotReadyTest {
     void invitedMemberIsToBeAddedByItsName() {
         MemberId invited = new MemberId("d", "6a6f696e1fda2932");
 
-        NotReady why = NotReady.toBeAdded(new MemberSettings.Member(invited, "10.0.0.14", 26670, 26671));
+        Problem why = NotReady.toBeAdded(new MemberSettings.Member(invited, "10.0.0.14", 26670, 26671));
 
         assertThat(why.next()).contains("cluster add d=10.0.0.14:26670,26671");
     }
@@ -127,9 +127,9 @@ class NotReadyTest {
     void anotherKeyThanTheEnrolledOne() {
         enrol(SECOND);
 
-        NotReady cause = notReady();
+        Problem cause = notReady();
 
-        assertThat(cause.line()).startsWith("NOT READY: RK-1205 ");
+        assertThat(NotReady.line(cause)).startsWith("NOT READY: RK-1205 ");
         assertThat(cause.next()).contains("raftkms reload").doesNotContain("state init", "state import");
     }
 
@@ -138,7 +138,7 @@ class NotReadyTest {
         member.lead(1);
 
         // on-host.sh parses this part of the line.
-        assertThat(notReady().line()).startsWith("NOT READY: key of chain chain-1 is not enrolled:");
+        assertThat(NotReady.line(notReady())).startsWith("NOT READY: key of chain chain-1 is not enrolled:");
         assertThat(notReady().next()).endsWith("raftkms chain take-over chain-1 -c FILE");
     }
 
@@ -161,7 +161,7 @@ class NotReadyTest {
         ClusterView view = view(
                 Optional.empty(), key -> Advice.of(Remedy.run("state recover").with("recovery.json")));
 
-        NotReady why = view.notReady().orElseThrow();
+        Problem why = view.notReady().orElseThrow();
         assertThat(why.cause()).contains("chain-1", "is not enrolled");
         assertThat(why.next()).isEqualTo("raftkms state recover recovery.json -c FILE");
     }
@@ -241,7 +241,7 @@ class NotReadyTest {
         assertThat(view().recent().health().cause()).startsWith("RK-1011 ");
     }
 
-    private NotReady notReady() {
+    private Problem notReady() {
         return view().notReady().orElseThrow();
     }
 

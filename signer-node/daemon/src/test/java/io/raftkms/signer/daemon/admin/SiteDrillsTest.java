@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.Silence;
+import io.raftkms.consensus.message.Problem;
 import io.raftkms.signer.FakeMember;
 import io.raftkms.signer.ManualScheduler;
 import io.raftkms.signer.ServedCall;
@@ -18,7 +19,6 @@ import io.raftkms.signer.admin.report.MemberPlace;
 import io.raftkms.signer.admin.report.SampleShares;
 import io.raftkms.signer.admin.report.SiteLoss;
 import io.raftkms.signer.admin.report.SiteWarnings;
-import io.raftkms.signer.admin.report.Warning;
 import io.raftkms.signer.daemon.calls.PeerCalls;
 import io.raftkms.signer.daemon.calls.PeerCalls.DrillReply;
 import io.raftkms.signer.daemon.calls.PeerCalls.DrillStep;
@@ -105,7 +105,7 @@ class SiteDrillsTest {
 
         assertThatThrownBy(() -> SiteLoss.membersToTakeAway(report, "fra")).hasMessageContaining("no remaining voter");
         assertThat(SiteWarnings.of(report))
-                .map(Warning::cause)
+                .map(Problem::cause)
                 .singleElement()
                 .asString()
                 .startsWith("only member a still has the key");

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.ledger.Command;
+import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
@@ -125,6 +126,7 @@ class AggregatedCommitsTest {
         lookAt(509);
 
         assertThat(watch.warnings())
+                .map(Problem::line)
                 .singleElement()
                 .asString()
                 .startsWith("WARNING")
@@ -166,7 +168,11 @@ class AggregatedCommitsTest {
         lookAt(505);
 
         assertThat(state().mark()).isEqualTo(HeightRoundStep.endOf(502));
-        assertThat(watch.warnings()).singleElement().asString().contains("block 503");
+        assertThat(watch.warnings())
+                .map(Problem::line)
+                .singleElement()
+                .asString()
+                .contains("block 503");
     }
 
     @Test

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.ledger.Command;
+import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.Reservation;
@@ -289,14 +290,14 @@ class ChainObservationTest {
             decide(height, 0, ANOTHER_BLOCK);
         }
         assertThat(own().proposalsLostInARow()).isEqualTo(3);
-        assertThat(watch.warnings()).anyMatch(line -> line.contains("3 proposals of " + address));
+        assertThat(watch.warnings()).map(Problem::line).anyMatch(line -> line.contains("3 proposals of " + address));
 
         decide(104, 1, ANOTHER_BLOCK);
         assertThat(own().proposalsLostInARow()).as("round 0 has decided").isEqualTo(3);
 
         decide(105, 0, Requests.BLOCK);
         assertThat(own().proposalsLostInARow()).isZero();
-        assertThat(watch.warnings()).noneMatch(line -> line.contains("proposals"));
+        assertThat(watch.warnings()).map(Problem::line).noneMatch(line -> line.contains("proposals"));
     }
 
     @Test
@@ -406,6 +407,7 @@ class ChainObservationTest {
         assertThat(seen().halted()).isNull();
         assertThat(seen().trouble()).contains("behind the chain");
         assertThat(watch.warnings())
+                .map(Problem::line)
                 .anyMatch(line -> line.contains("chain chain-1: one rpc address cannot be read: node 127.0.0.1:"));
 
         other.recover();
@@ -414,7 +416,7 @@ class ChainObservationTest {
             watch.check();
             assertThat(seen().halted()).isFalse();
         });
-        assertThat(watch.warnings()).noneMatch(line -> line.contains("node 127.0.0.1"));
+        assertThat(watch.warnings()).map(Problem::line).noneMatch(line -> line.contains("node 127.0.0.1"));
     }
 
     @Test
@@ -425,7 +427,11 @@ class ChainObservationTest {
 
         assertThat(seen().halted()).isNull();
         assertThat(own().inValidatorSet()).isNull();
-        assertThat(watch.warnings()).singleElement().asString().contains("no block after 100");
+        assertThat(watch.warnings())
+                .map(Problem::line)
+                .singleElement()
+                .asString()
+                .contains("no block after 100");
     }
 
     @Test
@@ -457,7 +463,11 @@ class ChainObservationTest {
         node.validatorsFrom(112, Map.of(address, 1L, FakeNode.OTHER, 3L));
         lookAt(100);
         lookAt(104);
-        assertThat(watch.warnings()).singleElement().asString().contains("4 commits in a row");
+        assertThat(watch.warnings())
+                .map(Problem::line)
+                .singleElement()
+                .asString()
+                .contains("4 commits in a row");
 
         lookAt(112);
         assertThat(own()).isEqualTo(new KeyObservation(address, false, 0.0, 4, 4, 0, 0, 0, false, 0, 1, 0));

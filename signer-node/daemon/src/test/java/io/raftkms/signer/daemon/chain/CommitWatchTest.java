@@ -10,6 +10,7 @@ import ch.qos.logback.core.read.ListAppender;
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.ledger.KeySelection;
+import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
@@ -129,7 +130,9 @@ class CommitWatchTest {
         both.check();
 
         assertThat(node.asked).contains("/status");
-        assertThat(both.warnings()).anyMatch(line -> line.contains("chain a-odd: an rpc address cannot be used"));
+        assertThat(both.warnings())
+                .map(Problem::line)
+                .anyMatch(line -> line.contains("chain a-odd: an rpc address cannot be used"));
     }
 
     @Test
@@ -154,6 +157,7 @@ class CommitWatchTest {
         String sentence = "RK-2515 chain chain-1: the commit of block %d contains a signature from %s that this"
                 + " cluster did not create";
         assertThat(watch.warnings())
+                .map(Problem::line)
                 .containsExactly("ALARM: " + sentence.formatted(SETTLED + 1, address) + ". "
                         + CopiedKeyAlarm.advice(CHAIN, false));
         assertThat(lines.list)
@@ -175,6 +179,7 @@ class CommitWatchTest {
         lookAt(SETTLED + 1);
 
         assertThat(watch.warnings())
+                .map(Problem::line)
                 .singleElement()
                 .asString()
                 .startsWith("ALARM: ")
@@ -205,12 +210,12 @@ class CommitWatchTest {
         includeVoteOfACopy(SETTLED);
         lookAt(SETTLED + 1);
         lookAt(SETTLED + 1);
-        assertThat(watch.warnings()).anyMatch(line -> line.startsWith("ALARM"));
+        assertThat(watch.warnings()).map(Problem::line).anyMatch(line -> line.startsWith("ALARM"));
 
         member.commit(new Command.Resume(new KeySelection.Every()));
         lookAt(SETTLED + 1);
 
-        assertThat(watch.warnings()).noneMatch(line -> line.startsWith("ALARM"));
+        assertThat(watch.warnings()).map(Problem::line).noneMatch(line -> line.startsWith("ALARM"));
     }
 
     @Test
@@ -419,7 +424,11 @@ class CommitWatchTest {
         include(precommit(SETTLED, 120));
         lookAt(SETTLED + 1);
 
-        assertThat(watch.warnings()).singleElement().asString().startsWith("ALARM: ");
+        assertThat(watch.warnings())
+                .map(Problem::line)
+                .singleElement()
+                .asString()
+                .startsWith("ALARM: ");
         assertThat(isPaused()).isTrue();
     }
 
@@ -433,7 +442,9 @@ class CommitWatchTest {
 
         lookAt(FIRST + 2);
 
-        assertThat(watch.warnings()).anyMatch(line -> line.contains("older blocks have not been searched"));
+        assertThat(watch.warnings())
+                .map(Problem::line)
+                .anyMatch(line -> line.contains("older blocks have not been searched"));
     }
 
     @Test
@@ -443,6 +454,7 @@ class CommitWatchTest {
         node.fail("/commit");
         lookAt(FIRST + 20);
         assertThat(watch.warnings())
+                .map(Problem::line)
                 .singleElement()
                 .asString()
                 .contains("chain chain-1: older blocks have not been searched for signatures of " + address);
@@ -553,7 +565,10 @@ class CommitWatchTest {
             }
         });
         lookAt(FIRST + 50);
-        assertThat(watch.warnings()).as("the search has ended").isEmpty();
+        assertThat(watch.warnings())
+                .map(Problem::line)
+                .as("the search has ended")
+                .isEmpty();
 
         earliest.set(FIRST + 60);
         node.keepsFrom(earliest.get());
@@ -630,7 +645,11 @@ class CommitWatchTest {
 
         String sentence = "chain chain-1: 3 commits in a row, up to block 102, lack the vote of " + address
                 + " (signed here, but too late: 1; not signed here: 2)";
-        assertThat(watch.warnings()).singleElement().asString().startsWith("WARNING: " + sentence + ". Check ");
+        assertThat(watch.warnings())
+                .map(Problem::line)
+                .singleElement()
+                .asString()
+                .startsWith("WARNING: " + sentence + ". Check ");
         assertThat(metrics.text()).contains(total("late", 1), total("missing", 2));
 
         include(reserve(precommit(FIRST + 3, 0)));
@@ -670,6 +689,7 @@ class CommitWatchTest {
         lookAt(FIRST);
 
         assertThat(watch.warnings())
+                .map(Problem::line)
                 .singleElement()
                 .asString()
                 .startsWith("WARNING: chain chain-1: cannot check commits: node 127.0.0.1:")
@@ -716,11 +736,16 @@ class CommitWatchTest {
         CommitWatch named = failingBehindRelay(36_657);
 
         assertThat(usual.warnings())
+                .map(Problem::line)
                 .singleElement()
                 .asString()
                 .contains("chain set chain-1", "--relay-rpc PORT", "--no-relay-rpc");
         assertThat(usual.observations().get(0).trouble()).endsWith(AbsentRpc.WHY);
-        assertThat(named.warnings()).singleElement().asString().contains("cannot check commits");
+        assertThat(named.warnings())
+                .map(Problem::line)
+                .singleElement()
+                .asString()
+                .contains("cannot check commits");
     }
 
     private CommitWatch failingBehindRelay(int rpcPort) {

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.ledger.KeySelection;
+import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
@@ -350,6 +351,7 @@ class MarkConfirmationTest {
         nanos.addAndGet(MarkConfirmation.PATIENCE.toNanos());
 
         await().untilAsserted(() -> assertThat(confirmations.warnings())
+                .map(Problem::line)
                 .singleElement()
                 .asString()
                 .contains("127.0.0.1:36657 behind relay host: " + AbsentRpc.WHY, "--relay-rpc PORT"));

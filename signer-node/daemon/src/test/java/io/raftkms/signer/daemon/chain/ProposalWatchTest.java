@@ -128,7 +128,7 @@ class ProposalWatchTest {
             return !watch.warnings().isEmpty();
         });
 
-        assertThat(watch.warnings().get(0)).contains(CHAIN, "max_subscription_clients 100 reached");
+        assertThat(watch.warnings().get(0).toString()).contains(CHAIN, "max_subscription_clients 100 reached");
     }
 
     @Test
@@ -151,7 +151,7 @@ class ProposalWatchTest {
 
         checkUntilWarned();
 
-        assertThat(watch.warnings().get(0))
+        assertThat(watch.warnings().get(0).toString())
                 .endsWith("the node is on chain \"chain-2\", not chain-1. " + RpcRepair.CHECK_NODE);
         assertThat(asked).isEmpty();
     }
@@ -162,7 +162,8 @@ class ProposalWatchTest {
         member.lead(1);
 
         checkUntilWarned();
-        assertThat(watch.warnings().get(0)).endsWith("/websocket returned HTTP status 429. " + RpcRepair.CHECK_NODE);
+        assertThat(watch.warnings().get(0).toString())
+                .endsWith("/websocket returned HTTP status 429. " + RpcRepair.CHECK_NODE);
         await().during(Duration.ofMillis(500)).until(() -> {
             watch.check();
             return refused.get() == 1;

@@ -1,6 +1,7 @@
 package io.raftkms.signer.daemon.chain;
 
 import io.raftkms.consensus.ledger.Command;
+import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
@@ -163,7 +164,7 @@ final class WatchedChain implements AutoCloseable {
     }
 
     List<String> warnings() {
-        return watch.warnings();
+        return watch.warnings().stream().map(Problem::line).toList();
     }
 
     KeyState state() {

@@ -29,7 +29,8 @@ class ClockWatchTest {
         tells(FakeMember.B, NOW + 5000L);
         tells(FakeMember.C, NOW + 5100L);
         compare();
-        assertThat(watch.warning().orElseThrow()).containsPattern("5\\.0 s behind.* b\\b.*5\\.1 s behind.* c\\b");
+        assertThat(watch.warning().orElseThrow().cause())
+                .containsPattern("5\\.0 s behind.* b\\b.*5\\.1 s behind.* c\\b");
 
         tells(FakeMember.B, NOW);
         tells(FakeMember.C, NOW + 100L);
@@ -51,7 +52,7 @@ class ClockWatchTest {
         tells(FakeMember.B, null);
         tells(FakeMember.C, NOW - 5000L);
         compare();
-        assertThat(watch.warning().orElseThrow())
+        assertThat(watch.warning().orElseThrow().cause())
                 .containsPattern("5\\.0 s ahead.* c\\b")
                 .doesNotContainPattern("\\bb\\b");
 

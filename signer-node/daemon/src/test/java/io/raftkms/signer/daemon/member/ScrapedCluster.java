@@ -2,6 +2,7 @@ package io.raftkms.signer.daemon.member;
 
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.ledger.Command;
+import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.Reservation;
@@ -141,7 +142,7 @@ final class ScrapedCluster implements AutoCloseable {
     }
 
     List<String> warnings() {
-        return watch.warnings();
+        return watch.warnings().stream().map(Problem::line).toList();
     }
 
     /** All scrapes, as the {@code input_series} of a promtool test. */

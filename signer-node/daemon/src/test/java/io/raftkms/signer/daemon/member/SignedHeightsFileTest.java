@@ -196,6 +196,6 @@ class SignedHeightsFileTest {
         record.check();
 
         assertThat(missing).doesNotExist();
-        assertThat(record.warning().orElseThrow()).contains("cannot update signed.json");
+        assertThat(record.warning().orElseThrow().cause()).contains("cannot update signed.json");
     }
 }

@@ -48,11 +48,6 @@ public record SecondShareFile(ConsensusPublicKey key, Path first, Path second) {
         return Failure.of(MessageCode.SECOND_SHARE_FILE, detail(), toDo());
     }
 
-    /** The failure as one line, for the log and the status. */
-    public String warning() {
-        return MessageCode.SECOND_SHARE_FILE + " " + detail() + "; " + toDo();
-    }
-
     private String detail() {
         return second + " is a second share file for key " + ConsensusAddress.of(key)
                 + ". This file is refused and never refreshed. All chains of the key use " + first;

@@ -262,7 +262,7 @@ public final class ConfiguredFiles {
 
     private void warn(StrayKeyFile stray) {
         warnings.add(new Warning(
-                stray.warning(),
+                stray.cause() + ": " + StrayKeyFile.ADVICE,
                 "wait until the cluster signs on every chain that uses this key. If you want a backup of the key,"
                         + " store the backup offline. Then run: shred -u " + Text.shellWord(stray.file())));
     }

@@ -3,6 +3,7 @@ package io.raftkms.signer.operator.doctor;
 import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.message.CommandException.Failure;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.storage.DataDirectory;
@@ -390,9 +391,8 @@ final class FileChecks {
             });
         }
 
-        private static Finding finding(KeyJudge.Fault fault) {
-            NotReady why = fault.why();
-            return fault.state() == ChainState.MOVED_OUT
+        private static Finding finding(Problem why) {
+            return why.code() == ChainState.MOVED_OUT
                     ? Finding.fail(CHECK, why.cause(), why.next())
                     : Finding.warn(CHECK, why.cause(), why.next());
         }

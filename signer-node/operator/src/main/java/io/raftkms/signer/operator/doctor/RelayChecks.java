@@ -3,6 +3,7 @@ package io.raftkms.signer.operator.doctor;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.CommandException.Failure;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Verdict;
 import io.raftkms.consensus.names.HostPort;
 import io.raftkms.consensus.names.SocketAddressText;
 import io.raftkms.consensus.reach.ConnectionDiagnosis;
@@ -10,7 +11,7 @@ import io.raftkms.consensus.tls.RelayTls;
 import io.raftkms.signer.admin.api.RelayState;
 import io.raftkms.signer.admin.calls.AdminClient;
 import io.raftkms.signer.admin.calls.RelayRoute;
-import io.raftkms.signer.admin.report.Verdict;
+import io.raftkms.signer.admin.report.ProblemReport;
 import io.raftkms.signer.config.ConfigurationReading;
 import io.raftkms.signer.config.RelayConfiguration;
 import io.raftkms.signer.config.ValidatorSettings;
@@ -18,7 +19,6 @@ import io.raftkms.signer.home.StartLine;
 import io.raftkms.signer.home.relay.SavedChains;
 import io.raftkms.signer.operator.config.RelayFiles;
 import io.raftkms.signer.operator.relay.RelayHandshakes;
-import io.raftkms.signer.operator.relay.RelayStatus.Problem;
 import io.raftkms.signer.operator.relay.RelayTroubles;
 import io.raftkms.signer.operator.text.Text;
 import java.net.InetAddress;
@@ -139,7 +139,7 @@ final class RelayChecks {
         if (state.notReady() != null && found.isEmpty() && !explained) {
             found.add(Finding.fail("relay", "not ready: " + state.notReady(), RelayTroubles.READ_LOG));
         }
-        for (Problem node : troubles.unconnected()) {
+        for (ProblemReport node : troubles.unconnected()) {
             found.add(
                     Verdict.valueOf(node.verdict()) == Verdict.DOWN
                             ? Finding.fail("node", text(node), node.next())
@@ -156,7 +156,7 @@ final class RelayChecks {
         return found;
     }
 
-    private static String text(Problem problem) {
+    private static String text(ProblemReport problem) {
         return printable((problem.chainId() == null ? "" : problem.chainId() + ": ") + problem.cause());
     }
 

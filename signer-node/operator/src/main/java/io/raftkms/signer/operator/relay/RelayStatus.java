@@ -4,15 +4,18 @@ import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.ExitCode;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.ProblemCode;
 import io.raftkms.consensus.message.Remedy;
+import io.raftkms.consensus.message.Verdict;
 import io.raftkms.consensus.reach.ConnectionStage;
 import io.raftkms.consensus.tls.RelayIdentity;
 import io.raftkms.signer.admin.api.RelayState;
 import io.raftkms.signer.admin.api.RelayState.Member;
 import io.raftkms.signer.admin.calls.AdminClient;
 import io.raftkms.signer.admin.calls.RelayRoute;
+import io.raftkms.signer.admin.report.ProblemKind;
+import io.raftkms.signer.admin.report.ProblemReport;
 import io.raftkms.signer.admin.report.RelayChain;
-import io.raftkms.signer.admin.report.Verdict;
 import io.raftkms.signer.config.RelayConfiguration;
 import io.raftkms.signer.home.StartLine;
 import io.raftkms.signer.home.relay.RelayNodes;
@@ -46,7 +49,7 @@ public record RelayStatus(
         @Nullable Boolean admitted,
         List<Member> members,
         List<Chain> chains,
-        List<Problem> problems) {
+        List<ProblemReport> problems) {
     /** The state of a chain that is prepared or moved out, whose node the relay therefore does not dial. */
     public static final String INACTIVE = "inactive";
 
@@ -68,14 +71,10 @@ public record RelayStatus(
         }
     }
 
-    /**
-     * @param chainId null unless it concerns one chain
-     * @param next what to do
-     */
-    public record Problem(String verdict, @Nullable String chainId, String cause, String next) {
-        Problem(Verdict verdict, @Nullable String chainId, String cause, String next) {
-            this(verdict.name(), chainId, cause, next);
-        }
+    /** @param chainId null unless it concerns one chain */
+    static ProblemReport problem(
+            ProblemCode code, Verdict verdict, @Nullable String chainId, String cause, String next) {
+        return ProblemReport.of(code.seen(cause, next).as(verdict).ofChain(chainId), chainId, null);
     }
 
     /** Reads the relay's home, and asks its process. */
@@ -107,8 +106,12 @@ public record RelayStatus(
                 null,
                 List.of(),
                 withInactive(planned, defined),
-                List.of(new Problem(
-                        Verdict.DOWN, null, seen, "start the relay: " + StartLine.ofRelay(configuration.file()))));
+                List.of(problem(
+                        ProblemKind.RELAY_SILENT,
+                        Verdict.DOWN,
+                        null,
+                        seen,
+                        "start the relay: " + StartLine.ofRelay(configuration.file()))));
     }
 
     static RelayStatus running(
@@ -117,10 +120,11 @@ public record RelayStatus(
         List<Member> members = troubles.members();
         List<Chain> dialed = troubles.dialed();
         boolean answered = members.stream().anyMatch(member -> member.name() != null);
-        List<Problem> problems = new ArrayList<>();
+        List<ProblemReport> problems = new ArrayList<>();
         for (Member member : members) {
             if (member.problem() != null) {
-                problems.add(new Problem(
+                problems.add(problem(
+                        ProblemKind.CONNECTION,
                         answered ? Verdict.DEGRADED : Verdict.DOWN,
                         null,
                         member.problem(),
@@ -130,9 +134,9 @@ public record RelayStatus(
         problems.addAll(troubles.obstacles(!problems.isEmpty()));
         problems.addAll(troubles.unconnected());
         troubles.warnings()
-                .forEach(warning -> problems.add(new Problem(Verdict.DEGRADED, null, warning, examine(configuration))));
-        problems.sort(Comparator.comparing((Problem problem) -> Verdict.valueOf(problem.verdict()))
-                .reversed());
+                .forEach(warning -> problems.add(
+                        problem(ProblemKind.UNKNOWN, Verdict.DEGRADED, null, warning, examine(configuration))));
+        problems.sort(Comparator.comparing(ProblemReport::severity).reversed());
         String verdict =
                 problems.isEmpty() ? Verdict.OK.name() : problems.get(0).verdict();
         return new RelayStatus(

@@ -3,15 +3,17 @@ package io.raftkms.signer.operator.relay;
 import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.message.RemedyPlace;
+import io.raftkms.consensus.message.Verdict;
 import io.raftkms.consensus.tls.RelayIdentity;
 import io.raftkms.signer.admin.api.RelayState;
 import io.raftkms.signer.admin.api.RelayState.Member;
 import io.raftkms.signer.admin.api.RelayState.Node;
+import io.raftkms.signer.admin.report.ChainState;
+import io.raftkms.signer.admin.report.ProblemKind;
+import io.raftkms.signer.admin.report.ProblemReport;
 import io.raftkms.signer.admin.report.RelayChain;
-import io.raftkms.signer.admin.report.Verdict;
 import io.raftkms.signer.config.RelayConfiguration;
 import io.raftkms.signer.operator.relay.RelayStatus.Chain;
-import io.raftkms.signer.operator.relay.RelayStatus.Problem;
 import io.raftkms.signer.signing.link.LinkState;
 import io.raftkms.signer.signing.reason.HolderKind;
 import io.raftkms.signer.signing.reason.ReasonCode;
@@ -82,29 +84,37 @@ public record RelayTroubles(
     }
 
     /** @param explained whether other problems say why members do not answer */
-    public List<Problem> obstacles(boolean explained) {
+    public List<ProblemReport> obstacles(boolean explained) {
         if (state.obstacles() == null) {
             return Stream.ofNullable(state.notReady())
-                    .map(why -> new Problem(Verdict.DOWN, null, why, ASK_A_MEMBER))
+                    .map(why -> RelayStatus.problem(ProblemKind.UNKNOWN, Verdict.DOWN, null, why, ASK_A_MEMBER))
                     .toList();
         }
-        List<Problem> problems = new ArrayList<>();
+        List<ProblemReport> problems = new ArrayList<>();
         for (RelayState.Obstacle obstacle : state.obstacles()) {
             ReasonCode reason = ReasonCode.ofWord(obstacle.reason());
             if (reason != ReasonCode.MEMBERS_UNREACHABLE) {
                 Verdict verdict = reason == ReasonCode.PAUSED ? Verdict.DEGRADED : Verdict.DOWN;
-                problems.add(
-                        new Problem(verdict, obstacle.chainId(), obstacle.cause(), advice(reason, obstacle.chainId())));
+                problems.add(RelayStatus.problem(
+                        ChainState.REFUSED,
+                        verdict,
+                        obstacle.chainId(),
+                        obstacle.cause(),
+                        advice(reason, obstacle.chainId())));
             } else if (!explained) {
-                problems.add(new Problem(
-                        Verdict.DOWN, null, "no member has answered yet", "wait a few seconds, and check again"));
+                problems.add(RelayStatus.problem(
+                        ProblemKind.CONNECTION,
+                        Verdict.DOWN,
+                        null,
+                        "no member has answered yet",
+                        "wait a few seconds, and check again"));
             }
         }
         return problems;
     }
 
     /** The nodes that are not connected. A link that waits for its key does not dial, so it has seen nothing of its node. */
-    public List<Problem> unconnected() {
+    public List<ProblemReport> unconnected() {
         List<Chain> dialed = dialed();
         return nodes().stream()
                 .filter(node -> node.state().equals(LinkState.DIALING.text())
@@ -113,11 +123,12 @@ public record RelayTroubles(
                 .toList();
     }
 
-    private Problem unconnected(Node node, List<Chain> dialed) {
+    private ProblemReport unconnected(Node node, List<Chain> dialed) {
         boolean hasOther = dialed.stream()
                 .anyMatch(other -> other.connected() && other.chainId().equals(node.chainId()));
         ReasonCode reason = ReasonCode.ofWord(node.reason());
-        return new Problem(
+        return RelayStatus.problem(
+                ProblemKind.NODE_ABSENT,
                 hasOther ? Verdict.DEGRADED : Verdict.DOWN,
                 node.chainId(),
                 "no node is connected at " + node.address()

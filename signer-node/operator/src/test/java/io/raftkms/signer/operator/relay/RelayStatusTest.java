@@ -8,6 +8,7 @@ import io.raftkms.signer.admin.api.RelayState;
 import io.raftkms.signer.admin.api.RelayState.Member;
 import io.raftkms.signer.admin.api.RelayState.Node;
 import io.raftkms.signer.admin.api.RelayState.Obstacle;
+import io.raftkms.signer.admin.report.ProblemReport;
 import io.raftkms.signer.admin.report.RelayChain;
 import io.raftkms.signer.config.RelayConfiguration;
 import io.raftkms.signer.operator.relay.RelayStatus.Chain;
@@ -46,7 +47,7 @@ class RelayStatusTest {
         RelayStatus status = of(List.of(ANSWERS, SILENT), List.of(CONNECTED));
 
         assertThat(status.exitCode()).isEqualTo(ExitCode.DEGRADED);
-        assertThat(status.problems()).extracting(RelayStatus.Problem::next).containsExactly(SILENT.next());
+        assertThat(status.problems()).extracting(ProblemReport::next).containsExactly(SILENT.next());
     }
 
     @Test

@@ -10,7 +10,7 @@ import io.raftkms.consensus.reach.ConnectionStage;
 import io.raftkms.consensus.reach.MemberPort;
 import io.raftkms.signer.admin.calls.AdminClient;
 import io.raftkms.signer.admin.report.ClusterReport;
-import io.raftkms.signer.admin.report.Problem;
+import io.raftkms.signer.admin.report.ProblemReport;
 import io.raftkms.signer.program.Program;
 import io.raftkms.signer.program.TestEnvironment;
 import java.io.PrintWriter;
@@ -50,7 +50,7 @@ class BrokenLinksTest {
     }
 
     private void ruleIsMissingAtTheFirstStart(TestMembers members, Firewall firewall) throws Exception {
-        Problem problem = awaitProblemWithoutStart(members, ConnectionStage.REFUSED);
+        ProblemReport problem = awaitProblemWithoutStart(members, ConnectionStage.REFUSED);
         assertThat(doctor(members)).containsPattern("PASS +member b").containsPattern("FAIL +member c");
 
         Matcher ports = ALLOW.matcher(problem.next());
@@ -114,7 +114,7 @@ class BrokenLinksTest {
     }
 
     /** Waits for a problem that names the peer port of c, and advises no start of a member. */
-    private static Problem awaitProblemWithoutStart(TestMembers members, ConnectionStage stage) {
+    private static ProblemReport awaitProblemWithoutStart(TestMembers members, ConnectionStage stage) {
         String port = MemberPort.peerOf(c(members)).toString();
         return soon().until(
                         () -> {

@@ -105,7 +105,7 @@ class ChainRotateCommandTest {
                 .isEqualTo(PosixFilePermissions.fromString("rw-------"));
         scene.start();
         soon().untilAsserted(() -> assertThat(scene.report("a").verdict().warnings())
-                .anyMatch(warning -> warning.contains("missing or unusable on " + down + ";")));
+                .anyMatch(warning -> warning.contains("missing or unusable on " + down + ":")));
 
         String transaction = transaction(works("a", ROTATE));
         assertThat(transaction).contains(PublicKeyText.cosmosJson(next().publicKey()));

@@ -7,7 +7,7 @@ import io.raftkms.consensus.cluster.FreePorts;
 import io.raftkms.consensus.tls.PemFiles;
 import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.signer.admin.report.ClusterReport;
-import io.raftkms.signer.admin.report.Problem;
+import io.raftkms.signer.admin.report.ProblemReport;
 import io.raftkms.signer.config.ConfigurationFile;
 import io.raftkms.signer.config.ConfigurationReading;
 import io.raftkms.signer.daemon.member.StatusScene.Run;
@@ -154,7 +154,7 @@ class NewAuthorityTest {
 
     private long expiryWarnings() {
         return scene.report("a").overview().problems().stream()
-                .map(Problem::cause)
+                .map(ProblemReport::cause)
                 .filter(cause -> cause.contains("RK-1704"))
                 .count();
     }

@@ -9,6 +9,7 @@ import io.raftkms.protocol.signbytes.BlockId;
 import io.raftkms.protocol.signbytes.SignBytes.Vote;
 import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.signer.admin.calls.AdminClient;
+import io.raftkms.signer.admin.report.ChainState;
 import io.raftkms.signer.admin.report.ClusterReport;
 import io.raftkms.signer.admin.report.NotReady;
 import io.raftkms.signer.simulator.SimulatedValidator;
@@ -46,7 +47,7 @@ class NoLeaderTest {
                 ClusterReport report = client.get("/api/status", ClusterReport.class);
                 assertThat(report.ready()).isFalse();
                 assertThat(report.leader()).isNull();
-                assertThat(new NotReady(report.cause(), report.next()).line())
+                assertThat(NotReady.line(ChainState.NO_LEADER.seen(report.cause(), report.next())))
                         .startsWith("NOT READY: waiting for hello from a (no answer");
                 assertThat(report.members())
                         .filteredOn(ClusterReport.Member::reachable)

@@ -2,8 +2,10 @@ package io.raftkms.signer.signing.threshold;
 
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.cluster.ClusterMember;
+import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.message.Placeholder;
+import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.protocol.files.ConsensusAddress;
@@ -133,8 +135,8 @@ public final class ShareStatus {
     }
 
     /** Returns one warning for each problem that the operator should fix. */
-    public List<String> warnings() {
-        List<String> warnings = new ArrayList<>();
+    public List<Problem> warnings() {
+        List<Problem> warnings = new ArrayList<>();
         for (ShareKeyFile file : keys.shareFiles()) {
             Partners partners = partnersOf.apply(file);
             ShareFacts facts = facts(file);
@@ -144,45 +146,50 @@ public final class ShareStatus {
                     partners.others().stream().filter(partners::answers).toList()) {
                 Holding holding = partners.holding(other).orElseThrow();
                 if (holding.getKind() == Holding.Kind.WHOLE_KEY) {
-                    warnings.add(MessageCode.SHARES_MIXED + " " + other.name() + " has the whole " + key
-                            + ", so splitting the key provides no protection; give that member a key share instead");
+                    warnings.add(MessageCode.SHARES_MIXED.seen(
+                            other.name() + " has the whole " + key + ", so splitting the key provides no protection",
+                            "give that member a key share instead"));
                 } else if (holding.getPublicSharesCount() > 0
                         && facts.fitting.size() >= facts.threshold
                         && !facts.fitting.contains(other.name())
                         && !fitsAnotherGeneration(file, facts, other)) {
-                    warnings.add(MessageCode.SHARE_UNFIT + " the share held by " + other.name() + " for " + key
-                            + " is outdated, a copy, or from a different split; on " + facts.threshold
-                            + " other members, run: "
-                            + Remedy.run("cluster shares repair").with(other.name())
-                            + ". If you do not know the cause, replace that member instead");
+                    warnings.add(MessageCode.SHARE_UNFIT.seen(
+                            "the share held by " + other.name() + " for " + key
+                                    + " is outdated, a copy, or from a different split",
+                            "on " + facts.threshold + " other members, run: ",
+                            Remedy.run("cluster shares repair").with(other.name()),
+                            ". If you do not know the cause, replace that member instead"));
                 }
             }
             if (!facts.formerHolders.isEmpty()) {
-                warnings.add(MessageCode.SHARE_OF_REMOVED_MEMBER + " the removed member "
-                        + String.join(", ", facts.formerHolders) + " has a share of " + key
-                        + " that can still be combined with this member's share. " + wayToRefresh(partners, facts));
+                warnings.add(MessageCode.SHARE_OF_REMOVED_MEMBER.seen(
+                        "the removed member "
+                                + String.join(", ", facts.formerHolders) + " has a share of " + key
+                                + " that can still be combined with this member's share",
+                        wayToRefresh(partners, facts)));
             } else if (facts.unfinished) {
-                warnings.add(MessageCode.SHARES_NOT_RENEWED + " a resharing of " + key
-                        + " is not finished, so the old share has not been deleted yet. "
-                        + wayToRefresh(partners, facts));
+                warnings.add(MessageCode.SHARES_NOT_RENEWED.seen(
+                        "a resharing of " + key + " is not finished, so the old share has not been deleted yet",
+                        wayToRefresh(partners, facts)));
             }
             fileWatch
                     .problem(file)
-                    .ifPresent(why -> warnings.add(MessageCode.SHARE_UNSAVED
-                            + " a restart would lose this member's share of " + key + ": " + why));
+                    .ifPresent(why -> warnings.add(MessageCode.SHARE_UNSAVED.seen(
+                            "a restart would lose this member's share of " + key + ": " + why)));
         }
         for (KeyState state : lowered()) {
             // Do not print the position. A compromised leader may have chosen it, so the operator must supply it
             // independently.
-            warnings.add(MessageCode.SHARE_LOWERING + " the mark of chain "
-                    + state.key().chainId()
-                    + " was lowered, but this member refuses to sign below its previous mark. Accept the"
-                    + " change only if you lowered the mark yourself. To accept it, run on this member: "
-                    + Remedy.run("cluster shares accept-lowering")
+            warnings.add(MessageCode.SHARE_LOWERING.seen(
+                    "the mark of chain "
+                            + state.key().chainId()
+                            + " was lowered, but this member refuses to sign below its previous mark",
+                    "Accept the" + " change only if you lowered the mark yourself. To accept it, run on this member: ",
+                    Remedy.run("cluster shares accept-lowering")
                             .chain(state.key().chainId())
-                            .with("--height", Placeholder.HEIGHT)
-                    + ", where HEIGHT is the height that you chose. If you did not lower the mark, the"
-                    + " leader is compromised: stop all members");
+                            .with("--height", Placeholder.HEIGHT),
+                    ", where HEIGHT is the height that you chose. If you did not lower the mark, the"
+                            + " leader is compromised: stop all members"));
         }
         return warnings;
     }
@@ -194,30 +201,34 @@ public final class ShareStatus {
                         && circle.others().containsKey(other));
     }
 
-    private String wayToRefresh(Partners partners, ShareFacts facts) {
+    private Advice wayToRefresh(Partners partners, ShareFacts facts) {
         List<String> silent = Plans.names(partners.others().stream()
                 .filter(other -> !partners.answers(other))
                 .toList());
         if (!silent.isEmpty()) {
-            return "The members will refresh their shares when " + String.join(", ", silent)
-                    + " is reachable again or has been replaced";
+            return Advice.of("The members will refresh their shares when " + String.join(", ", silent)
+                    + " is reachable again or has been replaced");
         }
         if (facts.fitting.size() < facts.threshold) {
-            return "To repair this member's share, run on the other members: "
-                    + Remedy.run("cluster shares repair").with(member.self().name());
+            return Advice.of(
+                    "To repair this member's share, run on the other members: ",
+                    Remedy.run("cluster shares repair").with(member.self().name()));
         }
         return facts.fitting.size() > facts.threshold
-                ? "The members will refresh their shares automatically. If this warning persists, run a refresh to"
-                        + " see the cause: " + Remedy.run("cluster shares refresh")
-                : "A refresh needs one more member with a key share. Either add a member and repair its share, or run"
-                        + " on each share holder: "
-                        + Remedy.run("cluster shares reshare")
+                ? Advice.of(
+                        "The members will refresh their shares automatically. If this warning persists, run a refresh to"
+                                + " see the cause: ",
+                        Remedy.run("cluster shares refresh"))
+                : Advice.of(
+                        "A refresh needs one more member with a key share. Either add a member and repair its share, or run"
+                                + " on each share holder: ",
+                        Remedy.run("cluster shares reshare")
                                 .with(
                                         "--threshold",
                                         facts.threshold,
                                         "--holders",
                                         String.join(",", facts.fitting),
-                                        "--allow-no-spare");
+                                        "--allow-no-spare"));
     }
 
     /** The chains on which this member withholds its share until its operator accepts a lowering. */

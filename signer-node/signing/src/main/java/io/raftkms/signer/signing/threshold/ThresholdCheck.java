@@ -2,6 +2,7 @@ package io.raftkms.signer.signing.threshold;
 
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.files.ConsensusAddress;
@@ -45,36 +46,39 @@ final class ThresholdCheck {
      * Returns a warning if the public shares contradict the file. Only the first generation is checked, because the
      * members dealt all later generations themselves.
      */
-    Optional<String> warning(ShareKeyFile file, Partners partners) {
+    Optional<Problem> warning(ShareKeyFile file, Partners partners) {
         return file.shares().stream()
                 .findFirst()
                 .filter(own -> own.generation() == 1)
-                .flatMap(own -> contradiction(file, own, check(own, partners)))
-                .map(why -> MessageCode.THRESHOLD_WRONG + " the share file of key "
-                        + ConsensusAddress.of(file.publicKey())
-                        + " states threshold " + file.threshold() + ", but " + why);
+                .flatMap(own -> contradiction(file, own, check(own, partners)));
     }
 
-    private static Optional<String> contradiction(ShareKeyFile file, KeyShare own, Result found) {
+    private static Optional<Problem> contradiction(ShareKeyFile file, KeyShare own, Result found) {
+        String stated = "the share file of key " + ConsensusAddress.of(file.publicKey()) + " states threshold "
+                + file.threshold() + ", but ";
         if (found.threshold() == UNKNOWN) {
             long count =
                     found.shares().stream().map(PublicShare::index).distinct().count();
             return count < own.threshold()
                     ? Optional.empty()
-                    : Optional.of("this share and the other members' shares do not combine to form the key. Either"
-                            + " the shares come from different splits, or the actual threshold is above "
-                            + count + ". Import each cosigner's current shard on its own member");
+                    : Optional.of(MessageCode.THRESHOLD_WRONG.seen(
+                            stated + "this share and the other members' shares do not combine to form the key. Either"
+                                    + " the shares come from different splits, or the actual threshold is above "
+                                    + count,
+                            "Import each cosigner's current shard on its own member"));
         }
         if (found.threshold() == own.threshold()) {
             return Optional.empty();
         }
-        return Optional.of((found.threshold() < own.threshold()
-                        ? "any " + found.threshold() + " shares are enough to reconstruct the key"
-                        : "a signature needs " + found.threshold() + " shares")
-                + ". If the cluster is already signing, change the threshold as docs/threshold-keys.md describes."
-                + " Otherwise stop this"
-                + " member, run this command, and start the member again: "
-                + Remedy.local("softsign set-threshold").with("--threshold", found.threshold(), file.path()));
+        String actual = found.threshold() < own.threshold()
+                ? "any " + found.threshold() + " shares are enough to reconstruct the key"
+                : "a signature needs " + found.threshold() + " shares";
+        return Optional.of(MessageCode.THRESHOLD_WRONG.seen(
+                stated + actual,
+                "If the cluster is already signing, change the threshold as docs/threshold-keys.md describes."
+                        + " Otherwise stop this"
+                        + " member, run this command, and start the member again: ",
+                Remedy.local("softsign set-threshold").with("--threshold", found.threshold(), file.path())));
     }
 
     private Result check(KeyShare own, Partners partners) {

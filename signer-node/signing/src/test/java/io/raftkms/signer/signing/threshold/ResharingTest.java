@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.ledger.Command;
+import io.raftkms.consensus.message.Problem;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.protocol.threshold.KeyShare;
 import io.raftkms.protocol.threshold.Shares;
@@ -70,7 +71,9 @@ class ResharingTest {
     }
 
     private List<String> warnings(String name) {
-        return members.get(name).keys.status().warnings();
+        return members.get(name).keys.status().warnings().stream()
+                .map(Problem::toString)
+                .toList();
     }
 
     private void cut(Reshare.Step step, String... names) {

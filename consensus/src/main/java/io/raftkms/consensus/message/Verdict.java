@@ -1,4 +1,4 @@
-package io.raftkms.signer.admin.report;
+package io.raftkms.consensus.message;
 
 /** The first word of {@code status}, {@code top} and the web UI, from best to worst. The names are in JSON: never change them. */
 public enum Verdict {

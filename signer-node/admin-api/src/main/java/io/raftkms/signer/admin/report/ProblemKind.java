@@ -1,0 +1,46 @@
+package io.raftkms.signer.admin.report;
+
+import io.raftkms.consensus.message.ProblemCode;
+import java.util.Locale;
+import org.jspecify.annotations.NullMarked;
+
+/** The codes of problems that are neither a {@link ChainState} nor a message code. They are in JSON: never rename one. */
+@NullMarked
+public enum ProblemKind implements ProblemCode {
+    /** From another release, or from a relay, whose words are not interpreted. */
+    UNKNOWN,
+    MEMBER_STARTING,
+    MEMBER_SILENT,
+    MEMBER_CUT_OFF,
+    MEMBER_LACKS_KEY,
+    CONNECTION,
+    NO_SPARE,
+    DRILL,
+    DRAINED,
+    CERTIFICATE,
+    DISK,
+    CLOCK,
+    CONFIGURATION,
+    UPGRADE_UNFINISHED,
+    STRAY_KEY,
+    ROTATION,
+    SLOW_SIGNING,
+    NO_GUESSES,
+    SUSPECT_REQUEST,
+    SUSPECT_VOTE,
+    RELAY_SILENT,
+    NODE_ABSENT,
+    STANDBY_UNFIT,
+    MISSED_BLOCKS,
+    LOST_PROPOSALS,
+    RPC_FAILING,
+    /** One of several RPC addresses fails. */
+    SPARE_RPC_FAILING,
+    BLOCKS_NOT_SEARCHED,
+    CONFIRMATION_BLOCKED;
+
+    @Override
+    public String word() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+}
