@@ -13,6 +13,7 @@ import io.raftkms.signer.admin.report.LinkFacts;
 import io.raftkms.signer.admin.report.LinkFactsBuilder;
 import io.raftkms.signer.admin.report.MemberFacts;
 import io.raftkms.signer.admin.report.MemberFactsBuilder;
+import io.raftkms.signer.admin.report.NotReady;
 import io.raftkms.signer.daemon.TestParts;
 import java.time.Duration;
 import java.util.List;
@@ -53,7 +54,7 @@ class ClusterViewTest {
         ClusterReport report = view.report().join();
 
         assertThat(report.ready()).isFalse();
-        assertThat(view.notReady().orElseThrow().line())
+        assertThat(NotReady.line(view.notReady().orElseThrow()))
                 .startsWith("NOT READY: every vote of chain-1 is refused: height is too far above");
         assertThat(report.health().healthy()).isTrue();
     }
