@@ -125,7 +125,7 @@ try {
     live: await (await fetch(`${origin}api/live`)).json(),
   };
   await check('begins with the verdict and the last position', () =>
-    shows('h1', /^(OK|DEGRADED): demo-1 signs at \d+\/0\/\w+$/),
+    shows('h1', /^(OK|DEGRADED): demo-1 signs at \d+\/0\/\w+ \(1 not watched\)$/),
   );
   await check('the position rises', async () => {
     const before = await page.locator('h1').textContent();

@@ -42,6 +42,10 @@ groups:
           )
           unless on (job, chain) raftkms_chain_state{state="refused"} offset 1h
 
+      # The chains that have no use for a vote, so that none is lost. The range gives a new leader time to see that too.
+      - record: raftkms:chain_waiting
+        expr: max by (job, chain) (max_over_time(raftkms_chain_waiting[1m])) == 1
+
       # Rounds count too: a chain that cannot agree stays at its height, while its validators keep voting.
       - alert: RaftkmsNotSigning
         expr: >-
@@ -49,11 +53,52 @@ groups:
           unless
           max by (job, chain) (changes(raftkms_last_signed_height[2m]) + changes(raftkms_last_signed_round[2m])) > 0
           unless on (job, chain) raftkms:chain_stopped
+          unless on (job, chain) raftkms:chain_waiting
         for: 1m
         labels:
           severity: critical
         annotations:
           summary: "{{ $labels.chain }}: nothing has been signed for 3 minutes. Run `sudo raftkms status` to see the cause and the fix."
+
+      # Leaving the set may be a jailing, so it is critical for an hour. During an outage, nobody may have seen the validator leave.
+      - alert: RaftkmsLeftValidatorSet
+        expr: >-
+          max by (job, chain) (max_over_time(raftkms_chain_state{state="not_in_validator_set"}[1m]))
+          and on (job, chain) (
+            changes(raftkms_last_signed_height[1h]) > 0 and min_over_time(raftkms_last_signed_height[1h]) > 0
+            or increase(raftkms_commits_total{result=~"in_time|late|missing"}[1h]) > 0
+            or max_over_time(ALERTS{alertname="RaftkmsNotSigning", alertstate="firing"}[1h])
+            unless on (job, chain) raftkms_chain_state{state="not_in_validator_set"} offset 1h
+          )
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.chain }}: the validator has left the validator set, and may be jailed. Run `sudo raftkms status` to see what to fix before you unjail it."
+
+      - alert: RaftkmsOutsideValidatorSet
+        expr: raftkms:chain_waiting and on (job, chain) max_over_time(raftkms_chain_state{state="not_in_validator_set"}[1m])
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.chain }}: the validator is jailed or inactive, and its node is healthy. Run `sudo raftkms status` to see how it can return."
+
+      - alert: RaftkmsChainHalted
+        expr: raftkms:chain_waiting and on (job, chain) max_over_time(raftkms_chain_state{state="halted"}[1m])
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.chain }} is halted, and waits for other validators. Your vote is delivered, so keep the node running. Run `sudo raftkms status` to see the height."
+
+      - alert: RaftkmsWaitingForGenesis
+        expr: raftkms:chain_waiting and on (job, chain) raftkms_last_signed_height == 0 and on (job, chain) raftkms_chain_state{state=~"mark_unconfirmed|waiting_for_node"}
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.chain }}: the node seems to wait for genesis. If the genesis time has passed, read the node's log, and run `sudo raftkms status`."
 
       # The position can advance while votes are lost: a key may fail after the reservation, or one of two keys may be idle.
       # The last two states have their own alerts. One member that is cut off does not count, and neither does a change of the cause.
@@ -62,6 +107,7 @@ groups:
           raftkms:chain_in_use and on (job, chain) raftkms_chain_state
           unless on (job, chain) raftkms_chain_state{state=~"signing|missing_from_commits|network_mismatch"}
           unless on (job, chain) raftkms:chain_stopped
+          unless on (job, chain) raftkms:chain_waiting
           unless on (job, chain) ALERTS{alertname="RaftkmsNotSigning", alertstate="firing"}
         for: 5m
         labels:
@@ -77,6 +123,7 @@ groups:
           / sum by (job, chain) (increase(raftkms_commits_total{result=~"in_time|late|missing"}[5m])) >= 0.2
           and on (job, chain) raftkms:chain_in_use
           unless on (job, chain) raftkms:chain_stopped
+          unless on (job, chain) raftkms:chain_waiting
           unless on (job, chain) ALERTS{alertname="RaftkmsNotSigning", alertstate="firing"}
         for: 5m
         labels:

@@ -111,6 +111,11 @@ public final class ChainModel {
         nodes.get(node).setPeers(true);
     }
 
+    /** Says whether a node gets every block too late, so that it votes only for nil. */
+    public void setAlwaysLate(int node, boolean late) {
+        nodes.get(node).setAlwaysLate(late);
+    }
+
     public boolean hasPeers(int node) {
         return nodes.get(node).hasPeers();
     }

@@ -54,6 +54,7 @@ final class NodeModel {
     private Optional<View> frozen;
 
     private boolean peers = true;
+    private boolean alwaysLate;
     private State state = State.STOPPED;
     private boolean connected;
     private String key = "";
@@ -179,6 +180,10 @@ final class NodeModel {
         sent = Optional.empty();
     }
 
+    void setAlwaysLate(boolean late) {
+        alwaysLate = late;
+    }
+
     void setConnected(boolean live) {
         connected = live;
     }
@@ -293,7 +298,7 @@ final class NodeModel {
         if (before.isPresent() && round.position(step).compareTo(forgotUpTo) <= 0) {
             return before.get().isNil() ? round.candidate(step) : Block.NIL;
         }
-        return sometimesLate && random.nextInt(LATE_ONE_IN) == 0 ? Block.NIL : round.candidate(step);
+        return alwaysLate || (sometimesLate && random.nextInt(LATE_ONE_IN) == 0) ? Block.NIL : round.candidate(step);
     }
 
     private Optional<Request> ask(Position at, Block block) {

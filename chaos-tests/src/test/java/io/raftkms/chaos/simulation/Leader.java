@@ -92,7 +92,7 @@ final class Leader {
         return ((Answer.Decided) apply(new Command.Reserve(key, request, connection))).decision();
     }
 
-    private Answer apply(Command command) {
+    Answer apply(Command command) {
         Transition step = ledger.apply(new Entry(ledger.version(), command), ++index);
         ledger = step.next();
         return step.answer();

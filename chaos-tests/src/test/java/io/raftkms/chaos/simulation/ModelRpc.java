@@ -64,6 +64,7 @@ final class ModelRpc {
     private final Layout layout;
     private final Deque<Moment> delayed = new ArrayDeque<>();
     private boolean independent;
+    private boolean open = true;
     private Mode mode = Mode.CURRENT;
 
     ModelRpc(ChainModel chain, Layout layout, IndependentNode server, InstantSource time) {
@@ -89,6 +90,11 @@ final class ModelRpc {
         mode = next == Mode.LAGGING && (!independent || layout.addressed() > 0) ? Mode.CURRENT : next;
         delayed.clear();
         tick();
+    }
+
+    /** No node opens its RPC port before the genesis time. */
+    void setOpen(boolean now) {
+        open = now;
     }
 
     /** The operator names a healthy independent node. */
@@ -216,7 +222,7 @@ final class ModelRpc {
                 readAt);
     }
 
-    private RpcSources sources() {
+    RpcSources sources() {
         boolean known = mode != Mode.ABSENT;
         return new RpcSources(
                 Fixtures.CHAIN,
@@ -226,8 +232,7 @@ final class ModelRpc {
                 true);
     }
 
-    private CompletableFuture<RpcReply> askRelay(
-            RelayPort relay, String chainId, RpcQuestion question, Duration limit) {
+    CompletableFuture<RpcReply> askRelay(RelayPort relay, String chainId, RpcQuestion question, Duration limit) {
         URI uri = URI.create(
                 switch (question.method()) {
                     case STATUS -> "/status";
@@ -236,7 +241,7 @@ final class ModelRpc {
                     case VALIDATORS -> "/validators" + (question.height() == 0 ? "" : "?height=" + question.height());
                 });
         return RpcAnswers.ofNode(chain, relays.indexOf(relay), uri)
-                .filter(any -> independent || !fails(uri))
+                .filter(any -> open && (independent || !fails(uri)))
                 .map(response -> CompletableFuture.completedFuture(
                         new RpcReply(response.status(), response.body().getBytes(StandardCharsets.UTF_8))))
                 .orElseGet(() -> CompletableFuture.failedFuture(
@@ -275,7 +280,8 @@ final class ModelRpc {
     }
 
     private boolean fails(URI uri) {
-        return mode == Mode.UNREADABLE
+        return !open
+                || mode == Mode.UNREADABLE
                 || (mode == Mode.HIDES_VOTES && uri.getPath().equals(VOTES));
     }
 }

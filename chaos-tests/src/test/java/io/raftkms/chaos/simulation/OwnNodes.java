@@ -3,10 +3,19 @@ package io.raftkms.chaos.simulation;
 import io.raftkms.chaos.chain.ChainModel;
 import io.raftkms.consensus.rule.Decision;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.signer.admin.report.LinkFacts;
+import io.raftkms.signer.admin.report.MemberFacts;
+import io.raftkms.signer.signing.link.LinkReasons;
+import io.raftkms.signer.signing.link.UnsignedRequests;
+import io.raftkms.signer.signing.reason.ReasonCode;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -27,7 +36,16 @@ final class OwnNodes {
     private final Map<Integer, Refusal> refused = new HashMap<>();
     private long lastConnection;
 
-    OwnNodes(ChainModel chain, int count) {
+    /** What a link remembers across connections. */
+    private final Map<Integer, HeightRoundStep> lastAsked = new HashMap<>();
+
+    private final Map<Integer, Instant> askedAt = new HashMap<>();
+    private final Map<Integer, Instant> signedAt = new HashMap<>();
+    private final Map<Integer, Instant> changedAt = new HashMap<>();
+    private final InstantSource clock;
+
+    OwnNodes(ChainModel chain, int count, InstantSource clock) {
+        this.clock = clock;
         this.chain = chain;
         IntStream.range(0, count).forEach(surviving::add);
     }
@@ -60,6 +78,7 @@ final class OwnNodes {
 
     void stop(int node) {
         chain.stopNode(node);
+        changedAt.put(node, clock.instant());
         connections.remove(node);
         signed.remove(node);
         refused.remove(node);
@@ -75,13 +94,52 @@ final class OwnNodes {
     }
 
     void record(int node, HeightRoundStep asked, Decision decision) {
+        lastAsked.put(node, asked);
+        askedAt.put(node, clock.instant());
         if (decision instanceof Decision.Refuse refuse) {
             signed.remove(node);
             refused.put(node, new Refusal(asked, refuse));
         } else {
             refused.remove(node);
             signed.put(node, asked);
+            signedAt.put(node, clock.instant());
         }
+    }
+
+    /** The report of the link to a node that has been started at least once. */
+    LinkFacts link(int node) {
+        boolean up = connections.containsKey(node);
+        String asked = Objects.toString(lastAsked.get(node), null);
+        UnsignedRequests last = Optional.ofNullable(refused.get(node))
+                .map(one -> new UnsignedRequests(
+                        ReasonCode.of(one.decision().reason()).word(),
+                        "refused",
+                        "vote",
+                        true,
+                        1,
+                        age(askedAt.get(node)),
+                        asked,
+                        one.decision().last().toString(),
+                        false,
+                        null))
+                .orElse(null);
+        Long signedMs = Optional.ofNullable(signedAt.get(node)).map(this::age).orElse(null);
+        return new LinkFacts(
+                Fixtures.CHAIN,
+                "tcp://node-" + node + ":26658",
+                up ? "admitted" : "dialing",
+                age(changedAt.get(node)) / 1000,
+                1,
+                asked,
+                up ? null : "connection refused",
+                null,
+                new MemberFacts.Answers(signedMs, 0, last == null ? 0 : 1, null, last != null, null),
+                new LinkReasons(up ? null : ReasonCode.NODE_NOT_LISTENING.word(), last, null, null),
+                null);
+    }
+
+    private long age(Instant then) {
+        return Duration.between(then, clock.instant()).toMillis();
     }
 
     /** The links of a new cluster remember no request. */

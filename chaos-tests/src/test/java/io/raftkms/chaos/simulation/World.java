@@ -71,6 +71,9 @@ final class World {
     Signer signer = Signer.NONE;
     Instant now = Instant.parse("2026-01-01T00:00:00Z");
     boolean halted;
+
+    /** While this is false, no request of a node arrives. */
+    boolean linked = true;
     /** Whether the operator has been told that the signer with the file may run. */
     boolean fileMayRun = true;
     /** Whether that signer has signed since the cluster last sealed the key. */
@@ -97,6 +100,12 @@ final class World {
     }
 
     World(Fixtures fixtures, Layout layout, boolean needsValidator, Random random) throws IOException {
+        this(fixtures, layout, needsValidator, true, random);
+    }
+
+    /** @param launched false for a chain before its genesis, whose nodes have never run */
+    World(Fixtures fixtures, Layout layout, boolean needsValidator, boolean launched, Random random)
+            throws IOException {
         this.fixtures = fixtures;
         this.layout = layout;
         this.needsValidator = needsValidator;
@@ -106,12 +115,15 @@ final class World {
         LiveChain.Settings settings = new LiveChain.Settings(
                 Fixtures.CHAIN, Duration.ofSeconds(1), power, first, layout.nodes(), Duration.ZERO, random.nextLong());
         chain = new ChainModel(settings, fixtures.key.publicKey().hex(), book, () -> now, new Random(settings.seed()));
-        nodes = new OwnNodes(chain, layout.nodes());
+        nodes = new OwnNodes(chain, layout.nodes(), () -> now);
         rpc = new ModelRpc(chain, layout, fixtures.independentNode, () -> now);
         leader = new Leader(fixtures.key, version, FirstMarks.ANY, false, Optional.empty());
         fileSigner = fixtures.newSigner("validator");
         copyFile();
         log.add(layout + ", power " + power + " %, log version " + version + ", first height " + first);
+        if (!launched) {
+            return;
+        }
         chain.start();
         if (random.nextBoolean()) {
             rpc.set(ModelRpc.Mode.values()[random.nextInt(ModelRpc.Mode.values().length)]);
@@ -210,7 +222,9 @@ final class World {
         for (int tick = 0; tick < ticks; tick++) {
             now = now.plus(TICK);
             chain.advance();
-            nodes.started().forEach(node -> chain.next(node).ifPresent(request -> serve(node, request)));
+            nodes.started().stream()
+                    .filter(node -> linked)
+                    .forEach(node -> chain.next(node).ifPresent(request -> serve(node, request)));
             if (!nodesAreHealthy() || chain.jailed()) {
                 lastHindered = chain.height();
             }

@@ -4,8 +4,8 @@ package io.raftkms.consensus.message;
 public enum Verdict {
     /** Every chain that should sign does, and nothing needs attention. */
     OK,
-    /** Something needs attention, but no chain has stopped unless an operator stopped it. */
+    /** Something needs attention, but no vote is lost unless an operator has stopped its chain. */
     DEGRADED,
-    /** The cluster has no leader, or at least one chain should sign and does not, as in an unfinished recovery. */
+    /** The cluster has no leader, or votes of a chain are lost or may be, as in an unfinished recovery. */
     DOWN
 }

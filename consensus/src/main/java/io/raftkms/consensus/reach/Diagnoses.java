@@ -112,7 +112,8 @@ public final class Diagnoses {
                 ? "check that the addresses of " + member + " are right"
                 : "check that the address of " + member + " is right";
         String open = "allow TCP from " + from + " to " + port + " on " + host + " in every firewall, and " + address;
-        String start = "if " + is + "stopped, run systemctl start raftkms on " + host + ". Otherwise, ";
+        String start = "if " + is + "starting, wait. If " + is + "stopped, run systemctl start raftkms on " + host
+                + ". Otherwise, ";
         List<Remedy> starts = alike.stream()
                 .flatMap(one -> one.to().member().stream())
                 .distinct()
@@ -178,8 +179,8 @@ public final class Diagnoses {
                         + member + " does not trust, or the clock on " + host + " is wrong. Check that clock, and"
                         + " read the reason in the log of " + member);
             case NOT_READY ->
-                Advice.of(is + "running, but may be busy, or the path drops its large replies. If this lasts, read"
-                        + " the log of " + member + ", and check the MTU between " + from + " and " + host);
+                Advice.of(is + "running, but may be starting or busy. If this lasts, read the log of " + member
+                        + ", and check the load on both hosts");
             case CONNECTED -> Advice.NONE;
         };
     }

@@ -106,7 +106,8 @@ public final class ConnectionProbe {
             if (seen.stage() == ConnectionStage.LARGE_PACKETS_LOST) {
                 // A member that was only busy for a moment passes this time.
                 Seen again = attempt(to, limit);
-                seen = again.stage() == ConnectionStage.STALLED ? seen : again;
+                boolean stalls = again.stage() == ConnectionStage.STALLED || again.stage() == seen.stage();
+                seen = stalls ? new Seen(withTinyPacket(to.address(), limit)) : again;
             }
         } catch (IOException notConnected) {
             seen = new Seen(stageOfConnect(notConnected));
@@ -269,9 +270,16 @@ public final class ConnectionProbe {
         Socket socket = HostConnection.open(address.host(), address.port(), limit);
         try (socket) {
             socket.setSoTimeout(Math.toIntExact(limit.toMillis()));
+            long sentNanos = System.nanoTime();
             socket.getOutputStream().write(TINY_HELLO);
             int first = socket.getInputStream().read();
-            return first == TLS_ALERT || first < 0 ? ConnectionStage.LARGE_PACKETS_LOST : ConnectionStage.OTHER_PROGRAM;
+            if (first != TLS_ALERT && first >= 0) {
+                return ConnectionStage.OTHER_PROGRAM;
+            }
+            // If even this reply is slow, one of the two processes is busy, and the size of the packets proves nothing.
+            return System.nanoTime() - sentNanos < limit.toNanos() / 4
+                    ? ConnectionStage.LARGE_PACKETS_LOST
+                    : ConnectionStage.STALLED;
         } catch (IOException noReply) {
             return ConnectionStage.STALLED;
         }

@@ -115,6 +115,15 @@ class HostNamesTest {
     }
 
     @Test
+    void addressAsTextWaitsForNoThread() {
+        HostNames names = new HostNames(this::lookUp, EVER);
+        known.put("127.0.0.1", OLD);
+        addresses(names, "127.0.0.1").join();
+
+        assertThat(names.addresses("127.0.0.1", neverRun -> {})).isCompletedWithValue(List.of(OLD));
+    }
+
+    @Test
     void failsForANameThatNeverHadAnAddress() {
         HostNames names = new HostNames(this::lookUp, EVER);
 

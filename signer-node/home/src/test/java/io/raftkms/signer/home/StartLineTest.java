@@ -54,4 +54,21 @@ class StartLineTest {
 
         assertThat(line()).isEqualTo("systemctl start raftkms");
     }
+
+    @Test
+    void memberWhoseProcessExistsIsNotToBeStarted(@TempDir Path home) throws Exception {
+        Path file = Files.createFile(home.resolve("raftkms.toml"));
+        Process starting = new ProcessBuilder("sh", "-c", "echo; read line", "raftkms", "start", "-c", "raftkms.toml")
+                .directory(home.toFile())
+                .start();
+        try {
+            assertThat(starting.getInputStream().read()).isPositive();
+            assertThat(StartLine.ifSilent(file))
+                    .contains("process " + starting.pid())
+                    .doesNotContain(StartLine.of(file));
+        } finally {
+            starting.destroyForcibly().waitFor();
+        }
+        assertThat(StartLine.ifSilent(file)).contains(StartLine.of(file));
+    }
 }

@@ -10,7 +10,9 @@ import ch.qos.logback.classic.spi.Configurator;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.encoder.Encoder;
+import ch.qos.logback.core.filter.Filter;
 import ch.qos.logback.core.spi.ContextAwareBase;
+import ch.qos.logback.core.spi.FilterReply;
 import io.raftkms.signer.config.LogFormat;
 import io.raftkms.signer.config.LogSettings;
 import java.nio.charset.StandardCharsets;
@@ -110,9 +112,21 @@ public final class LogSetup {
         unblocked.setContext(context);
         unblocked.setQueueSize(QUEUED_LINES);
         unblocked.setNeverBlock(true);
+        unblocked.addFilter(new NotReadyRaft());
         unblocked.addAppender(console);
         unblocked.start();
         return unblocked;
+    }
+
+    /** Ratis logs an error for each entry that arrives while it starts or stops. The leader simply sends the entry again. */
+    static final class NotReadyRaft extends Filter<ILoggingEvent> {
+        @Override
+        public FilterReply decide(ILoggingEvent event) {
+            boolean ordinary = event.getLoggerName().startsWith("org.apache.ratis")
+                    && event.getThrowableProxy() != null
+                    && event.getThrowableProxy().getClassName().endsWith(".ServerNotReadyException");
+            return ordinary ? FilterReply.DENY : FilterReply.NEUTRAL;
+        }
     }
 
     /**

@@ -86,7 +86,12 @@ public final class ProcessFailStop implements FailStop {
             LockSupport.unpark(deadline);
             // The caller's text may advise a repair that a shortage does not need.
             String text = code == fault || isDefect(fault) ? detail : DiskFault.rootReason(cause);
-            LOG.error("{} {}: {}", code, code.title(), text, isDefect(code) ? cause : null);
+            if (code == MessageCode.MEMBER_REMOVED) {
+                // The planned end of every replacement.
+                LOG.warn("{} {}: {}", code, code.title(), text);
+            } else {
+                LOG.error("{} {}: {}", code, code.title(), text, isDefect(code) ? cause : null);
+            }
             FailureText.print(new CommandException(code, text), err, false);
             LogSetup.flush();
         } finally {

@@ -15,11 +15,12 @@ import java.util.Optional;
  *     a stuck node looks; false if the chain makes blocks, or waits for a transaction; null if RPC fails, shows only nodes
  *     that are behind, or was not watched long enough
  * @param waitsAt the height that the chain cannot decide, {@code height + 1} or its first one; null unless {@code halted} is true
- * @param haltCorroborated whether the halt rests on more than one node's word: a second node has the same newest block, or
- *     the other validators keep starting new rounds; false from older releases
+ * @param haltCorroborated whether the halt rests on more than the word of the validator's own nodes. Releases
+ *     without {@code nodes} also counted a second own node
  * @param trouble why RPC cannot be read, as {@code node HOST:PORT: reason}; null while one address works
  * @param keys the enrolled keys that are not sealed
  * @param otherChain a node that reports another chain id, if that is part of the trouble; null from older releases
+ * @param nodes null from older releases
  */
 public record ChainObservation(
         String chainId,
@@ -30,12 +31,13 @@ public record ChainObservation(
         boolean haltCorroborated,
         String trouble,
         List<KeyObservation> keys,
-        @JsonInclude(JsonInclude.Include.NON_NULL) OtherChain otherChain) {
+        @JsonInclude(JsonInclude.Include.NON_NULL) OtherChain otherChain,
+        NodeFacts nodes) {
     public ChainObservation {
         keys = keys == null ? List.of() : List.copyOf(keys);
     }
 
-    /** For a chain of which no node reports another chain id. */
+    /** For a chain of whose nodes nothing else is known. */
     public ChainObservation(
             String chainId,
             Long height,
@@ -45,7 +47,7 @@ public record ChainObservation(
             boolean haltCorroborated,
             String trouble,
             List<KeyObservation> keys) {
-        this(chainId, height, blockAgeMillis, halted, waitsAt, haltCorroborated, trouble, keys, null);
+        this(chainId, height, blockAgeMillis, halted, waitsAt, haltCorroborated, trouble, keys, null, null);
     }
 
     /** @param address upper-case hex */

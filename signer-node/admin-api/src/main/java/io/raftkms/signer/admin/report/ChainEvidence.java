@@ -5,6 +5,7 @@ import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.signer.admin.api.ChainObservation;
 import io.raftkms.signer.admin.api.ChainObservation.KeyObservation;
 import io.raftkms.signer.admin.api.KeyReport;
+import io.raftkms.signer.admin.api.NodeFacts;
 import io.raftkms.signer.signing.link.UnsignedRequests;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -14,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.DoubleStream;
 import java.util.stream.Stream;
 
 /**
@@ -38,6 +40,11 @@ record ChainEvidence(
         Optional<ChainObservation> observed,
         Map<String, DefinedChain> definedOn,
         Optional<DefinedChain> definition) {
+    private static final int RECENT_BLOCKS = 10;
+
+    /** Covers a failed round, and the time that reports travel. */
+    private static final long ALWAYS_RECENT_MS = 20_000;
+
     /** A key in the configuration of a member. */
     record HeldKey(String member, MemberFacts.Key key) {}
 
@@ -166,9 +173,38 @@ record ChainEvidence(
                 .findFirst();
     }
 
-    /** Whether the last request of a connected node was signed recently. */
+    /**
+     * Whether the last request of a connected node was signed a few blocks ago at most. While RPC works, the commits count
+     * these blocks. While it fails, the chain's usual pace does. Only without any RPC does the time alone decide.
+     */
     boolean signs() {
-        return links.stream().anyMatch(HeldLink::signs);
+
+        boolean overdue = rpcTrouble().isPresent() && nodes().blockMillis() > 0 && !keepsPace();
+        return isIdle() || (!overdue && links.stream().anyMatch(HeldLink::signs));
+    }
+
+    /** Whether the last signature is a few blocks old at most, at the usual pace of the chain. */
+    boolean keepsPace() {
+        long limit = Math.max(ALWAYS_RECENT_MS, RECENT_BLOCKS * nodes().blockMillis());
+        return lastSignedMs().filter(age -> age <= limit).isPresent();
+    }
+
+    /** Whether the chain waits for a transaction, and the node has voted for its newest block. */
+    boolean isIdle() {
+        return nodes().idle()
+                && isAnswered()
+                && links.stream()
+                        .flatMap(link -> StandbyNodes.askedHeight(link).stream())
+                        .anyMatch(height -> height.equals(observed.orElseThrow().height()));
+    }
+
+    NodeFacts nodes() {
+        return observed.map(ChainObservation::nodes).orElse(NodeFacts.UNKNOWN);
+    }
+
+    /** Whether the leader would notice missed blocks and a second signer. */
+    boolean isWatched() {
+        return observed.isPresent() && rpcTrouble().isEmpty();
     }
 
     boolean nodeAsks() {
@@ -210,15 +246,31 @@ record ChainEvidence(
     }
 
     /**
-     * Whether the chain itself is halted, and not just the node that is read. That takes more than one node's word, unless
-     * the chain cannot go on without this cluster's votes.
+     * Whether the chain itself is halted, and not just the node that is read. The validator's own nodes cannot show
+     * that, unless the chain cannot go on without their votes.
      */
     boolean isHaltProven() {
-        double share = observedKeys().stream()
+        return haltedAt().isPresent()
+                && (hasAThird()
+                        || observed.filter(seen -> seen.haltCorroborated() && seen.nodes() != null)
+                                .isPresent());
+    }
+
+    boolean hasAThird() {
+        return votingShares().sum() >= 1.0 / 3;
+    }
+
+    /** Whether a vote that only the validator's nodes have could be what the chain waits for. */
+    boolean mayNeedHeldVote() {
+        return !nodes().voteDelivered()
+                && !nodes().roundsFail()
+                && (isHaltProven() || votingShares().findAny().isEmpty());
+    }
+
+    private DoubleStream votingShares() {
+        return observedKeys().stream()
                 .flatMap(key -> Stream.ofNullable(key.votingShare()))
-                .mapToDouble(Double::doubleValue)
-                .sum();
-        return haltedAt().isPresent() && (observed.orElseThrow().haltCorroborated() || share >= 1.0 / 3);
+                .mapToDouble(Double::doubleValue);
     }
 
     /**

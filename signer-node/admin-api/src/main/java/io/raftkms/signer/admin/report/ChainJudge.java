@@ -2,6 +2,7 @@ package io.raftkms.signer.admin.report;
 
 import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.Problem;
+import io.raftkms.consensus.message.ProblemCode;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
@@ -16,6 +17,7 @@ import io.raftkms.signer.signing.reason.ReasonCode;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Decides whether one chain signs. It looks only at a report, so every member says the same, and a command can judge the
@@ -31,6 +33,7 @@ import java.util.Optional;
  * <tr><td>RPC shows the validator outside the set<td>not in the validator set
  * <tr><td>the last request was refused, or the last ones got no answer<td>{@link RequestTroubles}
  * <tr><td>no node is connected<td>{@link NodeTroubles#absent}
+ * <tr><td>RPC shows that the node is catching up, or stuck<td>{@link NodeTroubles#behind}
  * <tr><td>RPC shows no new block, and the node does not count the signed votes<td>missing from the commits
  * <tr><td>RPC shows no new block, and {@linkplain ChainEvidence#isHaltProven the halt is proven}<td>chain halted
  * <tr><td>RPC shows no new block<td>waiting for its node, which may be stuck
@@ -38,12 +41,12 @@ import java.util.Optional;
  * <tr><td>RPC shows that signed votes are missing<td>missing from the commits
  * <tr><td>RPC shows that votes are missing which were not signed<td>waiting for its node
  * <tr><td>RPC shows that signed proposals do not become blocks<td>missing from the commits
- * <tr><td>a connected node's last request was signed in the last three minutes<td>signing
+ * <tr><td>a connected node's last request was {@linkplain ChainEvidence#signs signed recently}<td>signing
  * <tr><td>the mark is unconfirmed<td>mark unconfirmed
  * <tr><td>otherwise<td>{@link NodeTroubles#idle}
  * </table>
  *
- * <p>While the chain is halted, the line also names the nodes that have the {@link HeldVote}.
+ * <p>While a halted chain may need it, the line also names the nodes that have the {@link HeldVote}.
  */
 final class ChainJudge {
     /** Single votes miss their block on every chain. This many in a row have a cause. */
@@ -57,6 +60,14 @@ final class ChainJudge {
 
     /** A restart or two of the node leave gaps that need no action once they are over. */
     private static final int RECURRING_GAPS = 3;
+
+    /** With these problems, the chain has no use for a vote, so none is lost. */
+    private static final Set<ProblemCode> WAITS =
+            Set.of(ChainState.NOT_IN_VALIDATOR_SET, ProblemKind.WAITING_FOR_OTHERS, ProblemKind.WAITING_FOR_GENESIS);
+
+    /** With these problems, a node has no current blocks to show, which is no failure of RPC. */
+    private static final Set<ProblemCode> WITHOUT_BLOCKS =
+            Set.of(ProblemKind.NODE_SYNCING, ProblemKind.WAITING_FOR_GENESIS);
 
     private final ClusterReport report;
     private final ChainEvidence chain;
@@ -121,8 +132,13 @@ final class ChainJudge {
                 chain.nextKey().orElse(null),
                 networks.configured().orElse(null),
                 addresses(),
-                chain.rpcTrouble().orElse(null),
-                why.map(found -> found.code().word()).orElse(null));
+                chain.rpcTrouble()
+                        .filter(any -> why.map(Problem::code)
+                                .filter(WITHOUT_BLOCKS::contains)
+                                .isEmpty())
+                        .orElse(null),
+                why.map(found -> found.code().word()).orElse(null),
+                why.map(found -> WAITS.contains(found.code())).orElseGet(chain::isIdle));
     }
 
     /** The asked member's prefix comes first. Older members report none. */
@@ -195,18 +211,29 @@ final class ChainJudge {
                 .or(() -> outsideTheSet(request))
                 .or(() -> request.map(this::withVote))
                 .or(() -> nodes.absent().map(this::withVote))
+                .or(() -> nodes.behind().map(this::withVote))
                 .or(() -> notCounted().map(this::withVote))
                 .or(this::halted)
                 .or(this::missesOften)
                 .or(this::missing)
                 .or(this::notAsked)
                 .or(this::proposalsLost)
-                .or(() ->
-                        chain.signs() ? nodes.ofOneKey() : unconfirmed().or(() -> Optional.of(withVote(nodes.idle()))));
+                .or(() -> chain.signs() ? nodes.ofOneKey() : Optional.of(quiet()));
+    }
+
+    private ChainTrouble quiet() {
+        ChainTrouble quiet = unconfirmed().orElseGet(() -> withVote(nodes.idle()));
+        return nodes.beforeGenesis().map(quiet::with).orElse(quiet);
+    }
+
+    /** Advice to keep a node as it is would otherwise forbid the cure of a broken node. */
+    private Optional<HeldVote> neededVote() {
+        return vote.filter(held -> chain.mayNeedHeldVote());
     }
 
     private ChainTrouble withVote(ChainTrouble trouble) {
-        return vote.map(held -> trouble.with(held.addTo(trouble.why(), ". If that is not the cause: ")))
+        return neededVote()
+                .map(held -> trouble.with(held.addTo(trouble.why(), ". If that is not the cause: ")))
                 .orElse(trouble);
     }
 
@@ -237,7 +264,8 @@ final class ChainJudge {
 
     /** Whatever got the validator jailed must be fixed before it is unjailed, so that comes first in the advice. */
     private Optional<ChainTrouble> outsideTheSet(Optional<ChainTrouble> request) {
-        Optional<ChainTrouble> first = request.or(nodes::absent);
+        Optional<ChainTrouble> first =
+                request.or(nodes::absent).or(nodes::behind).or(() -> halted().filter(stuck -> !chain.isHaltProven()));
         return chain.observedKeys().stream()
                 .filter(key -> Boolean.FALSE.equals(key.inValidatorSet()))
                 .findFirst()
@@ -252,11 +280,14 @@ final class ChainJudge {
                             .outsideTheSet(
                                     key.blocksSeen() > 0 || chain.lastSignedMs().isPresent());
                     Problem why = first.map(ChainTrouble::why)
-                            .map(also -> ChainState.NOT_IN_VALIDATOR_SET.because(
-                                    headline,
-                                    headline + ", and " + also.cause(),
-                                    Advice.of(unjail.sentence() + ". Fix the other problem first: ", also.advice())
-                                            .then(unjail.remedies())))
+                            .map(also -> also.code()
+                                    .because(
+                                            headline,
+                                            headline + ", and " + also.cause(),
+                                            Advice.of(
+                                                            unjail.sentence() + ". Fix the other problem first: ",
+                                                            also.advice())
+                                                    .then(unjail.remedies())))
                             .orElseGet(() -> ChainState.NOT_IN_VALIDATOR_SET.seen(headline, unjail));
                     return new ChainTrouble(
                             ChainState.NOT_IN_VALIDATOR_SET,
@@ -311,12 +342,16 @@ final class ChainJudge {
 
     private Optional<ChainTrouble> halted() {
         return chain.haltedAt().map(height -> {
+            String headline = "chain " + chain.id() + " is halted at height " + height;
+            if (chain.isHaltProven() && chain.nodes().voteDelivered()) {
+                return ChainTrouble.outside(ChainState.HALTED, withDeliveredVote(headline));
+            }
             String unsigned = chain.lastUnsigned()
                             .filter(link -> !chain.signs()
                                     && vote.filter(HeldVote::contested).isEmpty())
                             .map(link -> ", and " + nodes.notRepeated(link).cause())
                             .orElse("")
-                    + vote.map(held -> "; " + held.cause()).orElse("");
+                    + neededVote().map(held -> "; " + held.cause()).orElse("");
             KeyReport key = chain.inUse().stream()
                     .max(Comparator.comparing(one -> one.unconfirmed() != null))
                     .orElseThrow();
@@ -326,11 +361,16 @@ final class ChainJudge {
             boolean missedSwitch =
                     chain.isAnswered() && !answered && key.unconfirmed() == null && key.lowering() == null;
             NextStep next = requests.nextStep(key);
-            Advice ifHalted = vote.map(held -> held.isAnswered() || !held.isConnected()
+            Advice ifHalted = neededVote()
+                    .map(held -> held.isAnswered() || !held.isConnected()
                             ? Advice.of(held.advice(), ". If the chain has halted for an upgrade, upgrade the node")
                             : Advice.of(next.halted(false), ". If the halt goes on, ", held.advice()))
-                    .orElseGet(() -> missedSwitch ? next.afterMissedSwitch() : next.halted(answered));
-            boolean needsNothing = answered && vote.isEmpty();
+                    .orElseGet(() -> missedSwitch
+                            ? next.afterMissedSwitch()
+                            : next.halted(answered
+                                    || vote.filter(HeldVote::isAnswered).isPresent()));
+            boolean needsNothing = neededVote().isEmpty()
+                    && (answered || vote.filter(HeldVote::isAnswered).isPresent());
             if (!chain.isHaltProven()) {
                 return mayBeStuck(
                         height,
@@ -338,10 +378,9 @@ final class ChainJudge {
                         needsNothing || vote.filter(HeldVote::isAnswered).isPresent(),
                         needsNothing
                                 ? Advice.of(
-                                        "keep the node running, and upgrade it if the chain has halted for an upgrade")
+                                        "keep the node running with its data, and upgrade it if the chain has halted for an upgrade")
                                 : ifHalted);
             }
-            String headline = "chain " + chain.id() + " is halted at height " + height;
             // The chain may be waiting for this very node, and two nodes can share a fault.
             return ChainTrouble.outside(
                     ChainState.HALTED,
@@ -354,18 +393,34 @@ final class ChainJudge {
         });
     }
 
+    /** With a third of the voting power, a node that votes against every block makes the rounds fail by itself. */
+    private Problem withDeliveredVote(String headline) {
+        if (chain.nodes().roundsFail() && chain.hasAThird()) {
+            return ChainState.HALTED.because(
+                    headline,
+                    headline + ": the validators vote, but agree on no block. The cause can be this validator's node"
+                            + " or the other validators",
+                    Advice.of("look for an invalid or late block in the node's log, and compare its binary with that of"
+                            + " the other validators"));
+        }
+        return ProblemKind.WAITING_FOR_OTHERS.because(
+                headline,
+                headline + ", and waits for other validators: this validator's vote is delivered",
+                Advice.of("nothing to do. Keep the node running"));
+    }
+
     /** @param answered whether a restart helps only if the chain is ahead */
     private ChainTrouble mayBeStuck(long height, String unsigned, boolean answered, Advice ifHalted) {
         String headline = "the node of " + chain.id() + " may be stuck at height " + height;
         Advice next = Advice.of(
                 "compare that height with a block explorer. If the chain is ahead, the validator is missing"
-                        + " blocks: check the node's peers and its log, and then restart the node. If the chain is at that height too, ",
+                        + " blocks: " + NodeTroubles.UNSTICK + ". If the chain is at that height too, ",
                 ifHalted);
         return ChainTrouble.outside(
                 ChainState.WAITING_FOR_NODE,
-                ChainState.WAITING_FOR_NODE.because(
+                ProblemKind.NODE_STUCK_OR_CHAIN_HALTED.because(
                         headline,
-                        headline + ": it gets no new block, and no other node confirms a halt" + unsigned,
+                        headline + ": it gets no new block, and no independent node confirms a halt" + unsigned,
                         answered ? next.then(Remedy.restartNode(chain.id()).asOptional()) : next));
     }
 
@@ -422,16 +477,17 @@ final class ChainJudge {
         return chain.observedKeys().stream()
                 .filter(key -> chain.signs() && key.missedInARow() >= MISSED_IN_A_ROW)
                 .findFirst()
-                .map(key -> ChainTrouble.outside(
-                        ChainState.WAITING_FOR_NODE,
-                        ProblemKind.MISSED_BLOCKS.because(
-                                "the node of " + chain.id() + " is not keeping up with the chain",
-                                "the last " + key.missedInARow() + " commits of " + chain.id()
-                                        + " lack the validator's vote, and this cluster did not sign at least one of"
-                                        + " these votes",
-                                Advice.of(
-                                        "if the node has just come back, wait for three blocks. Otherwise compare the height"
-                                                + " in the node's /status with the chain's height"))));
+                .map(
+                        key -> ChainTrouble.outside(
+                                ChainState.WAITING_FOR_NODE,
+                                ProblemKind.MISSED_BLOCKS.because(
+                                        "the node of " + chain.id() + " is not keeping up with the chain",
+                                        "the last " + key.missedInARow() + " commits of " + chain.id()
+                                                + " lack the validator's vote, and this cluster did not sign at least one of"
+                                                + " these votes",
+                                        Advice.of(
+                                                "if the node has just come back, wait for three blocks. Otherwise compare the height"
+                                                        + " in the node's /status with the chain's height, and check its peers and its log"))));
     }
 
     private Optional<ChainTrouble> unconfirmed() {

@@ -29,6 +29,7 @@ import java.util.Objects;
  * @param addresses the validator's address for each of the chain's keys
  * @param rpcTrouble why the leader cannot read the chain's RPC; else null, and absent from the JSON
  * @param code that of the problem, which can say more than the state; null while the chain signs
+ * @param waits whether the chain has no use for a vote now, so that none is lost although nothing is signed
  */
 public record ChainStatus(
         String chainId,
@@ -49,7 +50,8 @@ public record ChainStatus(
         @JsonInclude(JsonInclude.Include.NON_NULL) String network,
         List<Address> addresses,
         @JsonInclude(JsonInclude.Include.NON_NULL) String rpcTrouble,
-        String code) {
+        String code,
+        boolean waits) {
     public ChainStatus {
         addresses = addresses == null ? List.of() : addresses;
         remedies = remedies == null ? List.of() : remedies;

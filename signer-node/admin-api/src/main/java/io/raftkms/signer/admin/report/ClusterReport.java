@@ -94,6 +94,14 @@ public record ClusterReport(
         return Overview.of(this);
     }
 
+    /** What the members have found in the commits, each line with its severity, without the consequences of other problems. */
+    public List<String> commitLines() {
+        Problems problems = new Problems(this, chains());
+        return answering().stream()
+                .flatMap(member -> problems.commitLines(member).stream())
+                .toList();
+    }
+
     /** How many chains sign; in the JSON too. */
     @JsonProperty("summary")
     public ChainSummary summary() {

@@ -38,6 +38,9 @@ public final class Connections {
     /** Running members call each other every two seconds. */
     private static final long RECENT_MS = 6000;
 
+    /** The hello and the start of Raft take this long on a busy host. */
+    private static final long START_MS = 30_000;
+
     private final String self;
     private final List<Member> members;
 
@@ -70,6 +73,15 @@ public final class Connections {
                                                 RECENT_MS,
                                                 silentMs - (other.name().equals(self) ? LATE_MS : SKEW_MS)))
                                 .isPresent());
+    }
+
+    /** Whether the member has only just opened its ports, and no connection of it is known to fail. */
+    boolean isStarting(String name) {
+        return around(name).isEmpty()
+                && named(name)
+                        .flatMap(Connections::reach)
+                        .filter(own -> own.peerOpenMs() < START_MS)
+                        .isPresent();
     }
 
     /** Whether the member has opened its Raft port; empty if it does not answer, or runs an older release. */
@@ -169,7 +181,7 @@ public final class Connections {
     static Advice unprobed(List<String> silent) {
         return Advice.of(
                         "if " + String.join(" or ", silent)
-                                + " is stopped, start it on its host (systemctl start raftkms, or ",
+                                + " is starting, wait. If it is stopped, start it on its host (systemctl start raftkms, or ",
                         Remedy.run("start").asOptional(),
                         " as the member's user). Otherwise, test the connections with: ",
                         Remedy.run("doctor").asOptional())

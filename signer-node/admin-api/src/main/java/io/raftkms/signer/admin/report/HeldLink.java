@@ -129,10 +129,11 @@ record HeldLink(Holder holder, String title, String holderHost, long heardMs, bo
         return TimeUnit.SECONDS.toMillis(link.sinceSeconds()) + heardMs;
     }
 
-    /** Whether the node asks here, and its last request was signed recently. */
+    /** Whether the node asks here, and its last request was signed recently. A node that has reconnected must ask soon. */
     boolean signs() {
         return admitted()
                 && signedMs().filter(age -> age < QUIET_MS).isPresent()
+                && (signedOnThisConnection() || connectedMs() < StandbyNodes.GRACE_MS)
                 && unsignedMs().isEmpty();
     }
 }

@@ -104,7 +104,7 @@ record HeldVote(String chainId, long height, List<HeldLink> links, boolean certa
                 + (several ? " these nodes" : " this node")
                 + (isConnected() ? " running" : "")
                 + ". A node with the vote must get its peers back if it has lost them, and must not be wiped or synced"
-                + " again");
+                + " again before another validator has the vote");
         return isConnected() ? keep : keep.then(Remedy.startNode(chainId));
     }
 

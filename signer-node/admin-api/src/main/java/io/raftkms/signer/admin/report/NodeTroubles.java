@@ -5,6 +5,7 @@ import io.raftkms.consensus.message.Placeholder;
 import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.signer.admin.api.KeyReport;
+import io.raftkms.signer.admin.api.NodeFacts;
 import io.raftkms.signer.signing.reason.ReasonCode;
 import java.util.Comparator;
 import java.util.List;
@@ -15,6 +16,9 @@ import java.util.stream.Collectors;
 /** Why no node asks for the votes of a chain, as far as the links show it. */
 final class NodeTroubles {
     static final String IF_WAITING = "If the chain is halted and waiting for this validator, restart the node";
+
+    static final String UNSTICK = "check the node's peers and its log, and then restart the node. If the log shows a"
+            + " wrong app hash, install the right binary, and roll the node back or sync it again";
 
     private final ClusterReport report;
     private final ChainEvidence chain;
@@ -58,6 +62,36 @@ final class NodeTroubles {
                 .map(this::failed)
                 .or(() -> Optional.of(waiting(
                         ProblemKind.NODE_ABSENT.seen(nobody, advice(ReasonCode.NODE_NOT_LISTENING, current.get(0))))));
+    }
+
+    /** Present if RPC shows that the nodes do not follow the chain. A node that RPC does not show may still sign. */
+    Optional<ChainTrouble> behind() {
+        NodeFacts seen = chain.nodes();
+        String node = "the node of " + chain.id();
+        // A node syncs only after a start, so it has asked for nothing over its present connection.
+        if (seen.syncingAt() != null && !(chain.keepsPace() && chain.isAnswered())) {
+            return Optional.of(waiting(ProblemKind.NODE_SYNCING.because(
+                    node + " is catching up",
+                    node + " is catching up at block " + seen.syncingAt() + ", and does not vote until it is in sync",
+                    Advice.of("wait while that height rises. If it does not, check the node's peers and its log"))));
+        }
+        return Optional.ofNullable(seen.stuckAt())
+                .map(height -> waiting(ProblemKind.NODE_STUCK.because(
+                        node + " is stuck",
+                        node + " is stuck at block " + height + ", while the chain goes on",
+                        Advice.of(UNSTICK).then(Remedy.restartNode(chain.id()).asOptional()))));
+    }
+
+    /** Present if a new chain's node is connected, and has neither asked for a vote nor opened its RPC port. */
+    Optional<Problem> beforeGenesis() {
+        if (!chain.nodes().beforeGenesis() || chain.lastUnsigned().isPresent()) {
+            return Optional.empty();
+        }
+        String headline = "the node of " + chain.id() + " seems to wait for genesis";
+        return Optional.of(ProblemKind.WAITING_FOR_GENESIS.because(
+                headline,
+                headline + ": it is connected, but has not asked for a vote, and no node serves RPC yet",
+                Advice.of("nothing to do before the genesis time. If that time has passed, read the node's log")));
     }
 
     private Problem noLink() {
@@ -176,17 +210,19 @@ final class NodeTroubles {
         if (!chain.isAnswered()) {
             check = Advice.of(check, ". " + IF_WAITING).then(chain.restartIfWaiting());
         }
+        if (chain.rpcTrouble().isPresent()) {
+            return Advice.of(
+                    check,
+                    ". RPC cannot show the exact cause: " + chain.rpcTrouble().get());
+        }
         if (!chain.isDefined()) {
             return Advice.of(
                     check, "; set rpc in the chain's [[chain]] table so that the status can show the exact cause");
         }
-        String unreadable = chain.observed()
-                .map(seen -> seen.trouble())
-                .map(why -> "RPC cannot be read (" + why + "); ")
-                .orElse("");
+
         return Advice.of(
                 check,
-                "; " + unreadable + "set rpc so that the status can show the exact cause: ",
+                "; set rpc so that the status can show the exact cause: ",
                 Remedy.run("chain set")
                         .with(chain.id(), "--rpc", Placeholder.URL)
                         .asOptional());

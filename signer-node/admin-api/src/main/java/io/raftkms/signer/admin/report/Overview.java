@@ -2,6 +2,7 @@ package io.raftkms.signer.admin.report;
 
 import io.raftkms.consensus.message.Verdict;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -16,21 +17,30 @@ import java.util.stream.Stream;
  * @param signing how many chains sign
  * @param total how many chains are expected to sign, paused ones included
  * @param problems the worst first
+ * @param unwatched on how many of the expected chains the leader would notice no missed block, for lack of working RPC
  */
 public record Overview(
-        String verdict, String headline, String cluster, long signing, long total, List<ProblemReport> problems) {
+        String verdict,
+        String headline,
+        String cluster,
+        long signing,
+        long total,
+        List<ProblemReport> problems,
+        long unwatched) {
     static Overview of(ClusterReport report) {
         List<ChainStatus> chains = report.chains();
         List<ProblemReport> problems = new Problems(report, chains).all();
         Verdict verdict = problems.isEmpty() ? Verdict.OK : problems.get(0).severity();
         ChainSummary count = ChainSummary.of(report, chains);
+        long unwatched = unwatched(report, chains);
         return new Overview(
                 verdict.name(),
-                verdict + ": " + signing(report, count, chains) + leftOut(chains),
+                verdict + ": " + signing(report, count, chains) + notes(chains, unwatched),
                 cluster(report),
                 count.signing(),
                 count.total(),
-                problems);
+                problems,
+                unwatched);
     }
 
     /** Whether the verdict would be {@code OK}, except that the members are still testing a connection. */
@@ -66,15 +76,29 @@ public record Overview(
         return only.chainId() + (only.signs() ? " signs at " + only.position() : " does not sign");
     }
 
-    /** The chains that are not counted, and are no problem: {@code (2 prepared, 1 moved out)}. */
-    private static String leftOut(List<ChainStatus> chains) {
-        String counts = Stream.of(ChainState.PREPARED, ChainState.MOVED_OUT)
+    /** Only a leader that answers says what it reads. */
+    private static long unwatched(ClusterReport report, List<ChainStatus> chains) {
+        Set<String> watched = ChainEvidence.all(report).stream()
+                .filter(ChainEvidence::isWatched)
+                .map(ChainEvidence::id)
+                .collect(Collectors.toSet());
+        return report.leading().isEmpty()
+                ? 0
+                : chains.stream()
+                        .filter(chain -> chain.chainState().expected() && !watched.contains(chain.chainId()))
+                        .count();
+    }
+
+    /** What the verdict does not cover: {@code (1 not watched, 2 prepared, 1 moved out)}. */
+    private static String notes(List<ChainStatus> chains, long unwatched) {
+        Stream<String> leftOut = Stream.of(ChainState.PREPARED, ChainState.MOVED_OUT)
                 .flatMap(state -> {
                     long count = chains.stream()
                             .filter(chain -> chain.chainState() == state)
                             .count();
                     return count == 0 ? Stream.empty() : Stream.of(count + " " + state.label());
-                })
+                });
+        String counts = Stream.concat(Stream.of(unwatched + " not watched").filter(any -> unwatched > 0), leftOut)
                 .collect(Collectors.joining(", "));
         return counts.isEmpty() ? "" : " (" + counts + ")";
     }

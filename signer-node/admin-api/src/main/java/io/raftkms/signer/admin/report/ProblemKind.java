@@ -30,6 +30,14 @@ public enum ProblemKind implements ProblemCode {
     SUSPECT_VOTE,
     RELAY_SILENT,
     NODE_ABSENT,
+    NODE_SYNCING,
+    NODE_STUCK,
+    /** The validator's nodes get no block, and nothing shows whether the chain does. */
+    NODE_STUCK_OR_CHAIN_HALTED,
+    /** The chain is halted, and has the validator's vote. */
+    WAITING_FOR_OTHERS,
+    WAITING_FOR_GENESIS,
+    NIL_VOTES,
     STANDBY_UNFIT,
     MISSED_BLOCKS,
     LOST_PROPOSALS,

@@ -55,7 +55,11 @@ public record ProblemReport(
                 problem.severity().name(),
                 chainId,
                 state,
-                problem.subject().member(),
+
+                // Screens put this name before the cause, and that cause begins with it.
+                problem.code() == ProblemKind.MEMBER_LACKS_KEY
+                        ? null
+                        : problem.subject().member(),
                 problem.cause(),
                 problem.next().isBlank() ? general : problem.next(),
                 RemedyReport.of(problem.advice()),

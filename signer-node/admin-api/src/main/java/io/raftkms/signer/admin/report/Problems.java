@@ -15,6 +15,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -42,11 +43,51 @@ final class Problems {
     private final List<ChainStatus> chains;
     private final Map<String, ChainEvidence> evidence = new TreeMap<>();
     private final List<ProblemReport> found = new ArrayList<>();
+    private final List<Problem> reported;
+
+    /** What can explain a warning about a chain. */
+    private final List<Problem> causes = new ArrayList<>();
 
     Problems(ClusterReport report, List<ChainStatus> chains) {
         this.report = report;
         this.chains = chains;
         ChainEvidence.all(report).forEach(chain -> evidence.put(chain.id(), chain));
+        reported = report.answering().stream().flatMap(Problems::reportedBy).toList();
+        causes.addAll(reported);
+        chains.stream()
+                .filter(chain -> !chain.signs())
+                .forEach(chain -> causes.add(chain.why().as(verdict(chain))));
+        StandbyNodes.countUnfit(report).forEach((id, unfit) -> {
+            if (unfit > 0) {
+                causes.add(ProblemKind.STANDBY_UNFIT.seen("a standby is unfit").ofChain(id));
+            }
+        });
+    }
+
+    /** The lines of {@link MemberFacts#commits} that have no other cause. A member's problems begin with the same, in order. */
+    List<String> commitLines(ClusterReport.Member member) {
+        List<String> lines = Objects.requireNonNullElse(member.facts().commits(), List.of());
+        List<Problem> said = reportedBy(member).toList();
+        return IntStream.range(0, lines.size())
+                .filter(i -> i >= said.size() || !isExplained(said.get(i)))
+                .mapToObj(lines::get)
+                .toList();
+    }
+
+    private boolean isExplained(Problem warning) {
+        Problem.Subject subject = warning.subject();
+        if (warning.code() == ProblemKind.RELAY_SILENT) {
+            // The line of a chain names the first of its relays.
+            return causes.stream()
+                    .filter(cause -> cause.code() == ProblemKind.RELAY_SILENT)
+                    .flatMap(cause -> evidence.get(cause.subject().chain()).links().stream()
+                            .limit(1))
+                    .anyMatch(link -> link.holder().name().equals(subject.relay()));
+        }
+        if (warning.code() == ProblemKind.CONNECTION && subject.member() != null) {
+            return !new Connections(report.self(), report.members()).runs(subject.member());
+        }
+        return causes.stream().anyMatch(cause -> Consequences.follows(warning, cause));
     }
 
     /** The worst first. Call it once. */
@@ -55,8 +96,7 @@ final class Problems {
                 || report.leading().filter(leader -> !leader.witness()).isPresent();
         Optional<Problem> fault = report.health().fault();
         fault.ifPresent(why -> add(led ? why.ofMember(report.self()) : why.as(Verdict.DOWN)));
-        List<Problem> reported =
-                report.answering().stream().flatMap(Problems::reportedBy).toList();
+
         // An alarm of a second signer comes before all other warnings.
         reported.stream().filter(one -> one.code() == MessageCode.COPIED_KEY).forEach(this::add);
         // Without a leader, the fault of the cluster is the cause for every chain, and names the missing members.
@@ -125,7 +165,7 @@ final class Problems {
                     MISSING_FROM_COMMITS,
                     WAITING_FOR_NODE,
                     HALTED,
-                    NOT_ENROLLED -> Verdict.DOWN;
+                    NOT_ENROLLED -> chain.waits() ? Verdict.DEGRADED : Verdict.DOWN;
         };
     }
 
@@ -214,7 +254,9 @@ final class Problems {
     }
 
     private void add(Problem problem) {
-        found.add(ProblemReport.of(report.complete(problem)));
+        if (!isExplained(problem)) {
+            found.add(ProblemReport.of(report.complete(problem)));
+        }
     }
 
     /** A member's advice has conditions that only the operator can check, so its steps are optional. */

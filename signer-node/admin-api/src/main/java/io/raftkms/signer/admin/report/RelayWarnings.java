@@ -20,13 +20,15 @@ final class RelayWarnings {
     static List<Problem> of(ClusterReport report, RelayReport relay) {
         Remedy doctor = Remedy.run("doctor").onRelay(relay.name()).asOptional();
         if (!relay.reachable()) {
-            return List.of(ProblemKind.RELAY_SILENT.seen(
-                    StatusWarnings.silence(relay.name(), relay.host(), relay.heardMs()),
-                    Advice.of(
-                                    "if the relay is stopped, run systemctl start raftkms-relay on its host. Otherwise,"
-                                            + " test its connections there: ",
-                                    doctor)
-                            .after(Remedy.startRelay(relay.name()))));
+            return List.of(ProblemKind.RELAY_SILENT
+                    .seen(
+                            StatusWarnings.silence(relay.name(), relay.host(), relay.heardMs()),
+                            Advice.of(
+                                            "if the relay is stopped, run systemctl start raftkms-relay on its host. Otherwise,"
+                                                    + " test its connections there: ",
+                                            doctor)
+                                    .after(Remedy.startRelay(relay.name())))
+                    .ofRelay(relay.name()));
         }
         String title = "relay " + relay.name()
                 + (relay.title().equals(RelayIdentity.commonName(relay.name())) ? "" : " on " + relay.host());
@@ -58,9 +60,14 @@ final class RelayWarnings {
         MemberPort to = new MemberPort(there.stream().findFirst().filter(only -> there.size() == 1), address, false);
         ConnectionDiagnosis named = new ConnectionDiagnosis(relay, to, seen.stage(), seen.detail());
         // The status advises no firewall rule for a host that only the relay names.
-        return ProblemKind.CONNECTION.seen(
+        Problem problem = ProblemKind.CONNECTION.seen(
                 named.sentence(),
                 "To fix this: ",
                 there.isEmpty() ? examine : named.advice(there.stream().allMatch(connections::runs)));
+        return there.stream()
+                .filter(name -> !connections.runs(name))
+                .findFirst()
+                .map(problem::ofMember)
+                .orElse(problem);
     }
 }

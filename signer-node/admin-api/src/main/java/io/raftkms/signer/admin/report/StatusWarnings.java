@@ -125,7 +125,10 @@ final class StatusWarnings {
         String name = member.name();
         Optional<String> leader =
                 Optional.ofNullable(report.leader()).or(() -> report.leading().map(ClusterReport.Member::name));
-        if (leader.isPresent() && "".equals(member.facts().follows())) {
+        boolean apart = leader.isPresent() && "".equals(member.facts().follows());
+        if (apart && connections.isStarting(name)) {
+            warnings.add(ProblemKind.MEMBER_STARTING.seen("member " + name + " is starting", "wait a few seconds"));
+        } else if (apart) {
             warnings.add(ProblemKind.MEMBER_CUT_OFF.seen(
                     "member " + name + " is running but has no contact with the leader " + leader.get(),
                     connections.around(name).isEmpty()
@@ -185,8 +188,10 @@ final class StatusWarnings {
 
     private void cannotSign(String member, ChainEvidence chain, String why, Advice advice) {
         cannotSign.add(member);
-        warnings.add(ProblemKind.MEMBER_LACKS_KEY.seen(
-                "member " + member + " cannot sign for chain " + chain.id() + ": " + why, advice));
+        warnings.add(ProblemKind.MEMBER_LACKS_KEY
+                .seen("member " + member + " cannot sign for chain " + chain.id() + ": " + why, advice)
+                .ofChain(chain.id())
+                .ofMember(member));
     }
 
     private Stream<KeyReport> needed(ChainEvidence chain) {

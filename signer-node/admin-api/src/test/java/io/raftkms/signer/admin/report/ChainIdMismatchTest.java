@@ -31,7 +31,7 @@ class ChainIdMismatchTest {
     void statusOfAPreparedChainOffersTheRename() {
         ReportSketch cluster = new ReportSketch();
         cluster.observed = List.of(new ChainObservation(
-                CHAIN, null, null, null, null, false, "why", List.of(), new OtherChain("chain1", "node", true)));
+                CHAIN, null, null, null, null, false, "why", List.of(), new OtherChain("chain1", "node", true), null));
 
         assertThat(cluster.verdict()).isEqualTo(Verdict.DEGRADED);
         assertThat(cluster.steps()).containsExactly("chain rename chain-1 chain1");

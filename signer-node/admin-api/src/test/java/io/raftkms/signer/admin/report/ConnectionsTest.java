@@ -228,9 +228,9 @@ class ConnectionsTest {
         });
         cluster.lose("c");
         assertThat(problems())
-                .hasSize(2)
-                .allMatch(problem -> problem.remedies().stream()
-                        .anyMatch(step -> step.action().equals("start_member")));
+                .as("the stopped member explains what the relay sees")
+                .extracting(ProblemReport::code)
+                .containsExactly("member_silent");
     }
 
     @Test
@@ -258,5 +258,13 @@ class ConnectionsTest {
                         .orElseThrow()
                         .sentence())
                 .matches("[ -~]{1,300}");
+    }
+
+    @Test
+    void busyMemberBringsNoGuessAtTheMtu() {
+        cluster.lose("c").reach("a", failing(900, peer(ConnectionStage.NOT_READY), raft(ConnectionStage.STALLED)));
+
+        assertThat(problems()).singleElement().satisfies(ConnectionsTest::assertNoStart);
+        assertThat(problems().get(0).next()).doesNotContain("MTU");
     }
 }

@@ -153,4 +153,27 @@ class OverviewTest {
         assertThat(AdminJson.read(AdminJson.bytes(report), ClusterReport.class).overview())
                 .isEqualTo(report.overview());
     }
+
+    @Test
+    void headlineCountsTheChainsWithoutRpc() {
+        Overview overview = new SampleCluster(3).seal(CHAIN).report().overview();
+
+        assertThat(overview.unwatched()).isEqualTo(2);
+        assertThat(overview.headline()).endsWith("(2 not watched, 1 moved out)");
+    }
+
+    @Test
+    void stoppedNodeHidesWhatAnOlderLeaderSaysAboutRpcButNotItsAlarm() {
+        SampleCluster cluster =
+                new SampleCluster(1).findInCommits("WARNING: chain chain-1: cannot check commits: refused");
+        assertThat(cluster.report().overview().problems())
+                .extracting(ProblemReport::code)
+                .containsExactly("rpc_failing");
+        assertThat(cluster.stopNode(CHAIN).report().commitLines()).isEmpty();
+
+        cluster.findInCommits("ALARM: RK-2515 chain chain-1: a foreign signature");
+        assertThat(cluster.report().overview().problems())
+                .extracting(ProblemReport::code)
+                .containsExactly("node_absent", "RK-2515");
+    }
 }

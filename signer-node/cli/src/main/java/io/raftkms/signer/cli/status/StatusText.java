@@ -93,9 +93,7 @@ final class StatusText {
     static List<String> warnings(ClusterReport report) {
         List<String> lines = new ArrayList<>();
         // These can be alarms, and top shows only the first lines.
-        report.answering().stream()
-                .filter(member -> member.facts().commits() != null)
-                .forEach(member -> lines.addAll(member.facts().commits()));
+        lines.addAll(report.commitLines());
         // The leader's own alarm ends with its process. The pause lasts.
         report.keys().stream()
                 .filter(key -> key.secondSigner() != null)

@@ -2,11 +2,11 @@ package io.raftkms.signer.daemon.chain;
 
 import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.Problem;
-import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.signer.admin.api.ChainObservation;
 import io.raftkms.signer.admin.api.ChainObservation.KeyObservation;
+import io.raftkms.signer.admin.api.NodeFacts;
 import io.raftkms.signer.admin.api.OtherChain;
 import io.raftkms.signer.admin.report.DefinedChain;
 import io.raftkms.signer.admin.report.ProblemKind;
@@ -52,7 +52,8 @@ import org.slf4j.LoggerFactory;
  * lead searches the {@link OlderBlocks} for such signatures, so none is forgotten when a leader is lost before it has
  * raised the mark.
  *
- * <p>Everything that the status shows comes from the nodes that are believed. The {@link Witnesses} only add verified votes.
+ * <p>Everything that the status shows of the chain comes from the nodes that are believed.
+ * The {@link Witnesses} only add verified votes.
  */
 final class ChainCommits {
     /** So that a check ends soon, and the status is up to date. */
@@ -104,6 +105,7 @@ final class ChainCommits {
 
     private Optional<NewestBlock> believed = Optional.empty();
     private HaltWatch halt;
+    private NodeWatch own;
     private ChainValidators validators;
     private OpenValidators open;
     private long next = NOT_BEGUN;
@@ -131,7 +133,8 @@ final class ChainCommits {
             Optional<Long> haltedAt,
             boolean corroborated,
             Optional<String> trouble,
-            List<KeyObservation> keys) {}
+            List<KeyObservation> keys,
+            NodeFacts nodes) {}
 
     ChainCommits(
             RpcSources settings,
@@ -154,7 +157,8 @@ final class ChainCommits {
         this.nanoTime = nanoTime;
         this.clock = clock;
         this.retry = new RetryPause(nanoTime);
-        this.halt = new HaltWatch(node, nanoTime, clock);
+        this.own = new NodeWatch(nanoTime);
+        this.halt = new HaltWatch(node, this::isForeign, nanoTime, clock);
         this.validators = new ChainValidators(node, nanoTime);
         this.open = new OpenValidators(node);
 
@@ -186,7 +190,8 @@ final class ChainCommits {
                     last.corroborated(),
                     last.trouble().orElse(null),
                     last.keys(),
-                    last.trouble().flatMap(why -> otherChain()).orElse(null));
+                    last.trouble().flatMap(why -> otherChain()).orElse(null),
+                    last.nodes());
         });
     }
 
@@ -199,9 +204,10 @@ final class ChainCommits {
         remember();
         // A prepared chain is read only if an operator has asked for RPC.
         boolean reads = leads && !(settings.isOptional() && keys.isEmpty());
+        boolean looks = own.isDue(signedHeight()) && !keys.isEmpty();
         if (!reads) {
             stopReading();
-        } else if (retry.isOver() || nodeIsBack()) {
+        } else if (retry.isOver() || nodeIsBack() || (looks && readsOwnNodes())) {
             try {
                 read();
                 worked();
@@ -211,9 +217,33 @@ final class ChainCommits {
         }
         if (reads) {
             hearWitnesses();
+            watchOwnNodes(looks);
         }
         warnings = describe();
         seen = reads ? Optional.of(see()) : Optional.empty();
+    }
+
+    /** The back-off spares other operators' nodes. It must not hide for a minute what became of the validator's own. */
+    private boolean readsOwnNodes() {
+        return settings.usesRelays() || (settings.relays().isEmpty() && own.hasAnswered());
+    }
+
+    private void watchOwnNodes(boolean looks) throws InterruptedException {
+        boolean amongWitnesses = !settings.usesRelays() && !settings.relays().isEmpty();
+        if (looks && amongWitnesses) {
+            witnesses.look(List.of(), 0, height -> false, Duration.ZERO);
+        }
+        own.saw(
+                (amongWitnesses ? witnesses.answers() : node.answers()).stream().filter(this::isOwn),
+                halt.tip().map(Tip::height).orElse(0L));
+    }
+
+    private boolean isOwn(NodeStatus status) {
+        return settings.usesRelays() || addresses().contains(status.validator());
+    }
+
+    private boolean isForeign(NodeStatus status) {
+        return !isOwn(status) && !status.validator().isEmpty();
     }
 
     private void hearWitnesses() throws InterruptedException {
@@ -269,7 +299,8 @@ final class ChainCommits {
         unsettled.reset();
         searches.clear();
         keys.values().forEach(WatchedKey::startRow);
-        halt = new HaltWatch(node, nanoTime, clock);
+        own = new NodeWatch(nanoTime);
+        halt = new HaltWatch(node, this::isForeign, nanoTime, clock);
         validators = new ChainValidators(node, nanoTime);
         open = new OpenValidators(node);
     }
@@ -500,7 +531,7 @@ final class ChainCommits {
         if (retry.failures() >= BLIND_FAILURES) {
             halt.interrupt();
         }
-        if (retry.failures() == TOLD_FAILURES) {
+        if (retry.failures() == TOLD_FAILURES && own.syncingAt().isEmpty() && !isBeforeGenesis()) {
             LOG.warn("{}; trying again", notCompared(failure));
         }
     }
@@ -522,15 +553,17 @@ final class ChainCommits {
     }
 
     private Advice repair() {
-        Advice repair =
-                Advice.of("Missed blocks and a second signer go unnoticed until RPC works. ", RpcRepair.of(settings));
-        return settings.usesRelays()
-                ? Advice.of(
-                        repair,
-                        ". To sign without RPC, run `",
-                        Remedy.run("chain set").with(chainId, "--no-relay-rpc"),
-                        "`")
-                : repair;
+        return Advice.of("Missed blocks and a second signer go unnoticed until RPC works. ", RpcRepair.of(settings));
+    }
+
+    /** CometBFT connects to its signer, and then sleeps until the genesis time before it opens its RPC port. */
+    private boolean isBeforeGenesis() {
+        return halt.tip().isEmpty()
+                && node.answers().isEmpty()
+                && !own.hasAnswered()
+                && otherChain().isEmpty()
+                && !keys.isEmpty()
+                && keys.values().stream().allMatch(WatchedKey::isNew);
     }
 
     private String behind(long newest) {
@@ -554,7 +587,15 @@ final class ChainCommits {
                 trouble,
                 keys.values().stream()
                         .map(key -> key.observation(set, haltedAt))
-                        .toList());
+                        .toList(),
+                new NodeFacts(
+                        own.syncingAt().orElse(null),
+                        own.stuckAt().orElse(null),
+                        isBeforeGenesis(),
+                        haltedAt.isPresent() && halt.roundsFail(),
+                        haltedAt.isPresent() && addresses().stream().allMatch(halt::isDelivered),
+                        progress == Progress.RUNNING && halt.isIdle(),
+                        halt.usual().toMillis()));
     }
 
     private List<Problem> describe() {

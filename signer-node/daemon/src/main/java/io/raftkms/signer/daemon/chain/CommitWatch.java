@@ -23,6 +23,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -58,6 +59,17 @@ public final class CommitWatch {
             ClusterMember member,
             ChainReaders configured,
             SignerMetrics metrics,
+            LongSupplier nanoTime,
+            Clock clock,
+            Executor readers) {
+        this(member, configured, (series, count) -> metrics.gauge(series, count::sum), nanoTime, clock, readers);
+    }
+
+    /** @param metrics receives each counter once */
+    public CommitWatch(
+            ClusterMember member,
+            ChainReaders configured,
+            BiConsumer<Series, LongAdder> metrics,
             LongSupplier nanoTime,
             Clock clock,
             Executor readers) {
@@ -107,7 +119,11 @@ public final class CommitWatch {
 
     /** Starts to compare what is new. Called again and again by one thread, which it holds for up to half a second. */
     public void check() {
-        List<RpcSources> watched = configured.all(chain -> true);
+        check(configured.all(chain -> true));
+    }
+
+    /** As {@link #check()}, for exactly these chains. */
+    public void check(List<RpcSources> watched) {
         Set<String> ids = watched.stream().map(RpcSources::chainId).collect(Collectors.toSet());
         chains.keySet().retainAll(ids);
         histories.keySet().retainAll(ids);
@@ -166,10 +182,10 @@ public final class CommitWatch {
      * alert can distinguish 0 from a missing series. Safe for several threads.
      */
     static final class CommitCounts {
-        private final SignerMetrics metrics;
+        private final BiConsumer<Series, LongAdder> metrics;
         private final Map<Series, LongAdder> counts = new ConcurrentHashMap<>();
 
-        CommitCounts(SignerMetrics metrics) {
+        CommitCounts(BiConsumer<Series, LongAdder> metrics) {
             this.metrics = metrics;
         }
 
@@ -187,7 +203,7 @@ public final class CommitWatch {
             Series series = MetricFamily.COMMITS.series(chainId, result.toString());
             return counts.computeIfAbsent(series, added -> {
                 LongAdder count = new LongAdder();
-                metrics.gauge(added, count::sum);
+                metrics.accept(added, count);
                 return count;
             });
         }

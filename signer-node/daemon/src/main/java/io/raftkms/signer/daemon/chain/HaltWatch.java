@@ -3,6 +3,7 @@ package io.raftkms.signer.daemon.chain;
 import io.raftkms.signer.marks.rpc.ChainRpc;
 import io.raftkms.signer.marks.rpc.ConsensusState;
 import io.raftkms.signer.marks.rpc.HaltRule;
+import io.raftkms.signer.marks.rpc.HaltedChain;
 import io.raftkms.signer.marks.rpc.NodeStatus;
 import io.raftkms.signer.marks.rpc.ValidatorSet;
 import java.io.IOException;
@@ -15,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 
 /**
  * Applies the {@link HaltRule} for the status. The chain is <i>quiet</i> while no node shows a new block. The <i>patience</i> is five
@@ -59,6 +61,7 @@ final class HaltWatch {
     record Tip(long height, long appearedNanos) {}
 
     private final ChainRpc rpc;
+    private final Predicate<NodeStatus> isForeign;
     private final LongSupplier nanoTime;
     private final Clock clock;
     private final TreeMap<Long, Instant> headers = new TreeMap<>();
@@ -77,8 +80,16 @@ final class HaltWatch {
     private Optional<Long> roundRoseAt = Optional.empty();
     private boolean interrupted;
     private long waitsAt;
+    private long signedHeight;
 
-    HaltWatch(ChainRpc rpc, LongSupplier nanoTime, Clock clock) {
+    /** What the last {@link #judge} has read, from a foreign node if one has the newest block. */
+    private Optional<ConsensusState> votes = Optional.empty();
+
+    private boolean votesAreForeign;
+
+    /** @param isForeign whether a node is known not to be one of the validator's own */
+    HaltWatch(ChainRpc rpc, Predicate<NodeStatus> isForeign, LongSupplier nanoTime, Clock clock) {
+        this.isForeign = isForeign;
         this.rpc = rpc;
         this.nanoTime = nanoTime;
         this.clock = clock;
@@ -93,13 +104,38 @@ final class HaltWatch {
     }
 
     /**
-     * Whether there is a sign of a halt that a lone node cannot give: a second node has the same newest block, or a new
-     * round has begun recently, which takes votes of more than two thirds of the voting power. Votes that the node merely
-     * has prove nothing, since it may have received them before it got stuck.
+     * Whether there is a sign of a halt that the validator's own nodes cannot give, since they share binaries and peers:
+     * a foreign node and a second node wait at the same height, or {@link #roundsFail}. Votes that a node merely has prove
+     * nothing, since it may have received them before it got stuck.
      */
     boolean isCorroborated() {
-        return tip.filter(newest -> rpc.nodesAt(newest.height()) > 1).isPresent()
-                || roundRoseAt.filter(at -> !hasPassed(at, MOST_PATIENCE)).isPresent();
+        List<NodeStatus> waiting = rpc.answers().stream().filter(this::hasTip).toList();
+        boolean agree = waiting.stream().anyMatch(isForeign) && (waiting.size() > 1 || signedHeight == waitsAt);
+        return votes.filter(ConsensusState::isDecided).isEmpty() && (agree || roundsFail());
+    }
+
+    /** Whether a new round has begun recently, which takes votes of more than two thirds of the voting power. */
+    boolean roundsFail() {
+        return roundRoseAt.filter(at -> !hasPassed(at, MOST_PATIENCE)).isPresent();
+    }
+
+    /** Whether a foreign node has the key's present vote, or the key keeps up with new rounds, for which a node needs peers. */
+    boolean isDelivered(String address) {
+        return votes.filter(now -> now.height() == waitsAt && !now.isDecided())
+                .filter(now -> roundsFail()
+                        ? now.votesOf(address).stream().anyMatch(vote -> vote.round() >= now.round() - 1)
+                        : votesAreForeign && now.hasPresentVoteOf(address))
+                .isPresent();
+    }
+
+    /** Whether a foreign node has not begun the next height, as on a chain without empty blocks. */
+    boolean isIdle() {
+        return votesAreForeign && votes.filter(ConsensusState::isIdle).isPresent();
+    }
+
+    private boolean hasTip(NodeStatus node) {
+        return !node.catchingUp()
+                && tip.filter(newest -> newest.height() == node.height()).isPresent();
     }
 
     /** The height that the chain was deciding at the last {@link #judge}. */
@@ -137,6 +173,7 @@ final class HaltWatch {
                 : between(Duration.ZERO, Duration.between(status.time(), clock.instant()), Duration.ofDays(36_500));
         tip = Optional.of(new Tip(status.height(), now - age.toNanos()));
         headers.put(status.height(), status.time());
+        votes = Optional.empty();
         if (headers.size() > MOST_HEADERS) {
             headers.pollFirstEntry();
         }
@@ -173,10 +210,9 @@ final class HaltWatch {
      */
     Optional<ConsensusState> judge(Optional<ValidatorSet> validators, long signedHeight) throws InterruptedException {
         long newest = tip.orElseThrow().height();
-        // A chain's first height need not be 1.
-        long height = newest > 0
-                ? newest
-                : validators.map(first -> first.height() - 1).orElse(0L);
+        this.signedHeight = signedHeight;
+        // A chain's first height need not be 1. A node may then fail to list the validators until it has a block.
+        long height = newest > 0 ? newest : validators.map(ValidatorSet::height).orElse(signedHeight) - 1;
         waitsAt = height + 1;
         askedAt = nanoTime.getAsLong();
         if (lower.isPresent() || signedHeight - 1 > height) {
@@ -184,7 +220,7 @@ final class HaltWatch {
             return Optional.empty();
         }
         readHeadersBelow(newest);
-        Optional<ConsensusState> state = validators.isPresent() ? consensusState(validators.get()) : Optional.empty();
+        Optional<ConsensusState> state = readVotes(validators, newest);
         if (state.filter(now -> HaltRule.explainsQuiet(now, height)).isPresent()) {
             beginQuiet(Progress.RUNNING);
             return state;
@@ -214,10 +250,25 @@ final class HaltWatch {
         }
     }
 
+    private Optional<ConsensusState> readVotes(Optional<ValidatorSet> validators, long newest)
+            throws InterruptedException {
+        Optional<ChainRpc> foreign = rpc.where(isForeign.and(this::hasTip));
+        votes = foreign.isPresent() ? consensusState(foreign.get(), validators, newest) : Optional.empty();
+        votesAreForeign = votes.isPresent();
+        if (votes.isEmpty() && (foreign.isEmpty() || rpc.answers().size() > 1)) {
+            votes = consensusState(rpc, validators, newest);
+        }
+        return votes;
+    }
+
     /** Providers often disable the call, and a node that waits for its signer does not answer it. */
-    private Optional<ConsensusState> consensusState(ValidatorSet validators) throws InterruptedException {
+    private static Optional<ConsensusState> consensusState(
+            ChainRpc nodes, Optional<ValidatorSet> validators, long newest) throws InterruptedException {
         try {
-            return Optional.of(rpc.consensusState(validators));
+            if (validators.isPresent()) {
+                return Optional.of(nodes.consensusState(validators.get()));
+            }
+            return newest == 0 ? Optional.of(HaltedChain.votesAbove(nodes, 0)) : Optional.empty();
         } catch (IOException unknown) {
             return Optional.empty();
         }
@@ -249,7 +300,7 @@ final class HaltWatch {
     }
 
     /** The median, so that an earlier halt does not count. */
-    private Duration usual() {
+    Duration usual() {
         List<Duration> intervals = intervals();
         return intervals.isEmpty() ? Duration.ZERO : intervals.get((intervals.size() - 1) / 2);
     }

@@ -3,6 +3,7 @@ package io.raftkms.signer.daemon.chain;
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.chain.RpcEvidence;
 import io.raftkms.consensus.message.Problem;
+import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.consensus.rule.Pause;
@@ -63,6 +64,7 @@ final class WatchedKey {
     private final KeyId key;
     private final KeyVotes votes;
     private final SignedPrecommits signed = new SignedPrecommits();
+    private final NilVotes nil = new NilVotes();
     private final Attendance attendance;
     private final OwnProposals proposals;
     private final UncountedVotes uncounted;
@@ -114,6 +116,7 @@ final class WatchedKey {
             claimedAt = Optional.empty();
         }
         proposals.add(commit);
+        nil.add(commit, address());
         boolean inside = attendance.add(commit, result, set);
         if (!inside) {
             proposals.forget();
@@ -150,7 +153,11 @@ final class WatchedKey {
 
     /** A problem for each thing that is wrong. */
     Stream<Problem> warnings() {
-        return Stream.of(attendance.warning(), proposals.warning(), claimedAt.map(this::claimWarning))
+        return Stream.of(
+                        attendance.warning(),
+                        proposals.warning(),
+                        nil.warning(key.chainId()),
+                        claimedAt.map(this::claimWarning))
                 .flatMap(Optional::stream);
     }
 
@@ -262,6 +269,12 @@ final class WatchedKey {
         return SecondSignerRule.judge(vote, author, new Facts(mark(), watch, trustsNode, lowered));
     }
 
+    /** Whether the key was enrolled for a new chain, and has signed nothing since. */
+    boolean isNew() {
+        return state.filter(now -> now.enrolment() instanceof Enrolment.NewChain && now.unused())
+                .isPresent();
+    }
+
     boolean isPausedForSecondSigner() {
         return state.filter(KeyState::pausedForSecondSigner).isPresent();
     }
@@ -277,6 +290,7 @@ final class WatchedKey {
         firstWitnessed = NOT_BEGUN;
         claimedAt = Optional.empty();
         attendance.forget();
+        nil.forget();
         proposals.forget();
     }
 

@@ -31,9 +31,9 @@ import org.slf4j.LoggerFactory;
  * Reads the recent commits of each known node of a chain by itself, for the leader's background work. The node that is
  * believed may be dead or stuck, or may leave a vote out.
  *
- * <p>Only votes whose signatures verify are passed on, so no node has to be trusted. Nothing else follows from a witness:
- * no height of the chain, no halt, no missing vote, and no sign that RPC works. Each witness is read on another thread, so
- * one that hangs delays nothing. One thread calls all methods.
+ * <p>Only votes whose signatures verify are passed on, so no node has to be trusted. A witness also says how far it is
+ * itself. Nothing else follows from it: no height of the chain, no halt, no missing vote, and no sign that RPC works.
+ * Each witness is read on another thread, so one that hangs delays nothing. One thread calls all methods.
  */
 final class Witnesses {
     static final Witnesses NONE = new Witnesses(List.of(), Runnable::run, () -> 0);
@@ -128,6 +128,11 @@ final class Witnesses {
         if (!ended.await(patience.toNanos(), TimeUnit.NANOSECONDS)) {
             LOG.trace("the reads of other nodes continue in the background");
         }
+    }
+
+    /** The status of each node that has answered its last look. */
+    List<NodeStatus> answers() {
+        return nodes.stream().flatMap(node -> node.rpc.answers().stream()).toList();
     }
 
     /** Hands over the votes of the looks that have ended, each node's in ascending order. */

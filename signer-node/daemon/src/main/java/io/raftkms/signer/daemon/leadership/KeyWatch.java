@@ -55,6 +55,9 @@ public final class KeyWatch {
     private static final Duration FAILURE_CHECK_INTERVAL = Duration.ofMillis(100);
     /** Operators reload members one after another. Until then, the others still have a key that this one has lost. */
     static final Duration RELOAD_OF_OTHERS = Duration.ofSeconds(2);
+    /** How long members may wait for each other, in a start, a stop or a takeover, before that is an alarm. */
+    private static final Duration FOR_OTHERS = Duration.ofSeconds(30);
+
     /** How many comparisons with the other members pass between two searches for keys that only they have. */
     private static final int SEARCH_EVERY = 10;
 
@@ -70,6 +73,7 @@ public final class KeyWatch {
     private String trouble = "";
     private boolean othersHaveMore = true;
     private String told = "";
+    private long troubledNanos;
     private volatile List<Problem> unsigned = List.of();
     private int compared;
     private Set<KeyId> held = Set.of();
@@ -149,6 +153,7 @@ public final class KeyWatch {
      */
     private void judge(String now) {
         synchronized (this) {
+            troubledNanos = trouble.isEmpty() ? nanoTime.getAsLong() : troubledNanos;
             trouble = now;
             if (now.isEmpty()) {
                 // Until the others have answered again, assume that they have more keys.
@@ -261,11 +266,28 @@ public final class KeyWatch {
         candidacy.setReason(Handicap.KEYS, !trouble.isEmpty() && othersHaveMore);
     }
 
-    private void tell(String alarm) {
-        if (!alarm.equals(told)) {
-            LOG.error("ALARM: {}", alarm);
-            told = alarm;
+    private void tell(String cause) {
+        boolean ordinary =
+                onlyAwaitsOthers() && (othersHaveMore || nanoTime.getAsLong() - troubledNanos < FOR_OTHERS.toNanos());
+        String line = ordinary ? cause : "ALARM: " + cause;
+        if (!line.equals(told)) {
+            if (ordinary) {
+                LOG.warn("{}", line);
+            } else {
+                LOG.error("{}", line);
+            }
+            told = line;
         }
+    }
+
+    /** A new member gets its keys after it has joined, and a share signs only once the other holders are ready. */
+    private boolean onlyAwaitsOthers() {
+        Map<KeyId, VerifiedKey> keys = configured.get();
+        return LackingKey.firstReplaced(member.ledger(), keys.keySet()).isEmpty()
+                && enrolled(keys::containsKey).stream()
+                        .map(keys::get)
+                        .allMatch(key ->
+                                key.share().isPresent() || key.trouble(PATIENCE).isEmpty());
     }
 
     /**
@@ -275,8 +297,9 @@ public final class KeyWatch {
      */
     public static Optional<Problem> trouble(KeyId key, VerifiedKey health, Duration patience) {
         return health.trouble(patience)
-                .map(cause -> MessageCode.KEY_UNUSABLE.seen(
-                        "the key of chain " + key.chainId() + " does not sign: " + cause));
+                .map(cause -> MessageCode.KEY_UNUSABLE
+                        .seen("the key of chain " + key.chainId() + " does not sign: " + cause)
+                        .ofChain(key.chainId()));
     }
 
     private Optional<String> firstTrouble(Map<KeyId, VerifiedKey> keys) {

@@ -82,7 +82,7 @@ public final class TransferAttempts {
         String reason = String.valueOf(cause.getMessage());
         if (!reason.equals(lastFailure)) {
             lastFailure = reason;
-            LOG.error("cannot hand over leadership: {}", reason);
+            LOG.warn("cannot hand over leadership: {}", reason);
         }
     }
 

@@ -57,6 +57,9 @@ final class ClockWatch {
     private final Map<MemberId, Long> aheadMillis = new ConcurrentHashMap<>();
     private volatile Optional<Problem> warning = Optional.empty();
 
+    /** Only the second comparison in a row counts. */
+    private boolean differedBefore;
+
     /** @param clock the clock that is compared */
     ClockWatch(ClusterMember member, Clock clock, LongSupplier nanoTime, ScheduledExecutorService scheduler) {
         this.member = member;
@@ -126,17 +129,17 @@ final class ClockWatch {
         judge();
         Set<MemberId> others = new HashSet<>(member.group().ids());
         others.remove(member.self());
-        aheadMillis.keySet().retainAll(others);
+
         others.forEach(this::ask);
     }
 
     private void ask(MemberId other) {
-        long askedMillis = clock.millis();
         long askedNanos = nanoTime.getAsLong();
+        long askedMillis = clock.millis();
         PeerCalls.askFacts(member, other, ANSWER).thenApply(MemberFacts::timeMs).whenComplete((theirs, unreachable) -> {
             long roundTrip = TimeUnit.NANOSECONDS.toMillis(nanoTime.getAsLong() - askedNanos);
-            // Members of older versions do not tell their time.
-            if (theirs == null) {
+            // Members of older versions do not tell their time. A late answer shows that this process was stalled.
+            if (theirs == null || roundTrip > ANSWER.toMillis()) {
                 aheadMillis.remove(other);
             } else {
                 aheadMillis.put(other, theirs - askedMillis - roundTrip / 2);
@@ -146,6 +149,7 @@ final class ClockWatch {
 
     private void judge() {
         Map<MemberId, Long> known = Map.copyOf(aheadMillis);
+        aheadMillis.clear();
         // A difference near the limit must not be told again and again.
         long far = (warning.isEmpty() ? FAR : FAR.dividedBy(2)).toMillis();
         Map<String, Long> differing = new TreeMap<>();
@@ -155,7 +159,11 @@ final class ClockWatch {
             }
         });
         boolean most = 2 * differing.size() > known.size();
-        tell(most ? Optional.of(ProblemKind.CLOCK.seen(sentence(differing), "check NTP")) : Optional.empty());
+        tell(
+                most && differedBefore
+                        ? Optional.of(ProblemKind.CLOCK.seen(sentence(differing), "check NTP"))
+                        : Optional.empty());
+        differedBefore = most;
     }
 
     private void tell(Optional<Problem> now) {

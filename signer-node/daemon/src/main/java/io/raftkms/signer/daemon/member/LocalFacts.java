@@ -59,8 +59,7 @@ final class LocalFacts {
             try {
                 parts.keys().takeInventory();
                 strayKeyFiles = parts.keys().strayFiles().stream()
-                        .map(stray -> ProblemKind.STRAY_KEY.seen(
-                                stray.cause(), StrayKeyFile.ADVICE))
+                        .map(stray -> ProblemKind.STRAY_KEY.seen(stray.cause(), StrayKeyFile.ADVICE))
                         .toList();
             } finally {
                 running.set(false);

@@ -11,6 +11,7 @@ import io.raftkms.consensus.storage.RaftSpace;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.signer.admin.report.ChainStatus;
 import io.raftkms.signer.admin.report.ClusterReport;
 import io.raftkms.signer.admin.report.DefinedChain;
 import io.raftkms.signer.admin.report.MemberFacts;
@@ -37,6 +38,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BinaryOperator;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
@@ -179,11 +181,16 @@ final class MemberGauges {
                         .chains()
                         .forEach(chain -> readings.add(
                                 1, chain.chainId(), chain.chainState().word())));
-        metrics.gauges(
+        Map<MetricFamily, Predicate<ChainStatus>> flags = Map.of(
                 MetricFamily.CHAIN_RPC_FAILING,
+                chain -> chain.rpcTrouble() != null,
+                MetricFamily.CHAIN_WAITING,
+                ChainStatus::waits);
+        flags.forEach((family, flag) -> metrics.gauges(
+                family,
                 readings -> status.get().chains().stream()
                         .filter(chain -> chain.chainState().expected())
-                        .forEach(chain -> readings.add(chain.rpcTrouble() == null ? 0 : 1, chain.chainId())));
+                        .forEach(chain -> readings.add(flag.test(chain) ? 1 : 0, chain.chainId()))));
         metrics.gauges(MetricFamily.STANDBY_NODES_UNFIT, readings -> {
             ClusterReport report = status.get();
             Map<String, Integer> unfit = StandbyNodes.countUnfit(report);

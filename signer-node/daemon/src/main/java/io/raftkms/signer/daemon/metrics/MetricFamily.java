@@ -20,6 +20,12 @@ public enum MetricFamily {
             "raftkms_chain_rpc_failing",
             "1 if the leader cannot read the chain's commits through RPC. The value is 0 if RPC works or is turned off",
             "chain"),
+    CHAIN_WAITING(
+            MetricType.GAUGE,
+            "raftkms_chain_waiting",
+            "1 if the chain has no use for a vote, so that none is lost: the validator is outside the set, or the"
+                    + " chain waits for other validators, its genesis or a transaction",
+            "chain"),
     STANDBY_NODES_UNFIT(
             MetricType.GAUGE,
             "raftkms_standby_nodes_unfit",

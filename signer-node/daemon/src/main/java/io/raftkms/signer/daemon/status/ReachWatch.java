@@ -3,6 +3,7 @@ package io.raftkms.signer.daemon.status;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings.Member;
 import io.raftkms.consensus.reach.ConnectionDiagnosis;
+import io.raftkms.consensus.reach.ConnectionStage;
 import io.raftkms.consensus.reach.Diagnoses;
 import io.raftkms.consensus.reach.MemberPort;
 import io.raftkms.signer.admin.report.ProbedPort;
@@ -83,6 +84,7 @@ public final class ReachWatch {
         long probedNanos;
         boolean resting;
         boolean repeated;
+        boolean lostLargePackets;
         String logged = "";
 
         /** Empty unless one of the last probes has failed. */
@@ -141,7 +143,14 @@ public final class ReachWatch {
 
     /** Returns a line for the log if a member has stayed silent in a new way. */
     private synchronized Optional<String> ended(
-            Member member, Episode episode, long begunNanos, List<ConnectionDiagnosis> ports) {
+            Member member, Episode episode, long begunNanos, List<ConnectionDiagnosis> probed) {
+        // A busy host can look like a path with a small MTU once, so only the second probe in a row says so.
+        List<ConnectionDiagnosis> ports = probed.stream()
+                .map(port -> port.stage() == ConnectionStage.LARGE_PACKETS_LOST && !episode.lostLargePackets
+                        ? new ConnectionDiagnosis(port.from(), port.to(), ConnectionStage.STALLED, "")
+                        : port)
+                .toList();
+        episode.lostLargePackets = probed.stream().anyMatch(port -> port.stage() == ConnectionStage.LARGE_PACKETS_LOST);
         boolean works = ports.stream().allMatch(ConnectionDiagnosis::connected);
         boolean expected = episode.symptom == Symptom.RAFT_CLOSED
                 && ports.stream().allMatch(port -> port.stage().looksClosed());

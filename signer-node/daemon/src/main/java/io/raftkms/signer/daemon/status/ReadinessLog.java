@@ -60,7 +60,7 @@ public final class ReadinessLog {
                         .isNews(chain.chainState())) {
             return;
         }
-        if (chain.signs()) {
+        if (chain.signs() || chain.waits()) {
             LOG.info("{}", chain.sentence());
         } else {
             LOG.warn("{}", chain.sentence());

@@ -53,9 +53,9 @@ class NotReadyTest {
     @Test
     void helloIsWaitedFor() {
         assertThat(NotReady.line(NotReady.hello(
-                                "c (no answer)",
-                                "a",
-                                new SampleCluster(1).lose("c").report().members())))
+                        "c (no answer)",
+                        "a",
+                        new SampleCluster(1).lose("c").report().members())))
                 .containsSubsequence("NOT READY: ", "hello from c (no answer)", "systemctl start raftkms");
     }
 

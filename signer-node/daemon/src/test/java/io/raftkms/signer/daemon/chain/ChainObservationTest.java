@@ -20,6 +20,7 @@ import io.raftkms.signer.FakeMember;
 import io.raftkms.signer.RecordedKey;
 import io.raftkms.signer.admin.api.ChainObservation;
 import io.raftkms.signer.admin.api.ChainObservation.KeyObservation;
+import io.raftkms.signer.admin.api.NodeFacts;
 import io.raftkms.signer.config.ChainSettings;
 import io.raftkms.signer.config.KeyFormat;
 import io.raftkms.signer.daemon.TestParts;
@@ -104,7 +105,9 @@ class ChainObservationTest {
                 null,
                 false,
                 null,
-                List.of(new KeyObservation(address, true, 0.1, 4, 2, 1, 2, 1, false, 0, 1, 0)));
+                List.of(new KeyObservation(address, true, 0.1, 4, 2, 1, 2, 1, false, 0, 1, 0)),
+                null,
+                new NodeFacts(null, null, false, false, false, false, 1000));
         assertThat(seen()).isEqualTo(expected);
         assertThat(Json.LENIENT.writeValueAsString(seen()))
                 .contains("\"missed_in_a_row\":2,\"signed_but_missing_in_a_row\":1,")
@@ -167,6 +170,34 @@ class ChainObservationTest {
         other.fail();
         watchFor(5);
         assertThat(seen().haltCorroborated()).isFalse();
+    }
+
+    @Test
+    void ownNodesTogetherCorroborateNoHalt() {
+        addresses.add(other.uri());
+        node.usesTheKey();
+        other.usesTheKey();
+        node.hasVote(address, 101, 0, Step.PRECOMMIT);
+        lookAt(100);
+        sign(101);
+        watchFor(15);
+
+        assertThat(seen().halted()).isTrue();
+        assertThat(seen().haltCorroborated()).isFalse();
+        assertThat(seen().nodes().voteDelivered()).isFalse();
+    }
+
+    @Test
+    void firstHeightIsKnownAlthoughTheNodeListsNoValidators() {
+        node.beginsAt(101);
+        node.fail("/validators");
+        node.hasVote(address, 101, 0, Step.PRECOMMIT);
+        sign(101);
+        watchFor(20);
+
+        assertThat(seen().trouble()).isNull();
+        assertThat(seen().waitsAt()).isEqualTo(101);
+        assertThat(seen().nodes().voteDelivered()).isTrue();
     }
 
     @Test

@@ -739,7 +739,8 @@ class CommitWatchTest {
                 .map(Problem::line)
                 .singleElement()
                 .asString()
-                .contains("chain set chain-1", "--relay-rpc PORT", "--no-relay-rpc");
+                .contains("chain set chain-1", "--relay-rpc PORT")
+                .doesNotContain("--no-relay-rpc");
         assertThat(usual.observations().get(0).trouble()).endsWith(AbsentRpc.WHY);
         assertThat(named.warnings())
                 .map(Problem::line)

@@ -151,10 +151,15 @@ class AlertsTest {
                     one.rpc.add(one.secondNode.uri());
                     one.nodesAdvance = false;
                 }),
-                after("the validator is jailed", ChainState.NOT_IN_VALIDATOR_SET, NOT_SIGNING, "unjail", one -> {
-                    one.node.jailedFrom(FakeNode.FIRST);
-                    one.votes = height -> Vote.NOT_ASKED;
-                }));
+                after(
+                        "the validator is jailed",
+                        ChainState.NOT_IN_VALIDATOR_SET,
+                        "RaftkmsLeftValidatorSet",
+                        "unjail",
+                        one -> {
+                            one.node.jailedFrom(FakeNode.FIRST);
+                            one.votes = height -> Vote.NOT_ASKED;
+                        }));
     }
 
     /** Without RPC, so that no alert depends on it. */
@@ -233,6 +238,17 @@ class AlertsTest {
                 after("a second node loses every race", ChainState.SIGNING, null, null, one -> {
                     one.hasStandby = true;
                     one.rpc.add(one.secondNode.uri());
+                }),
+                after(
+                        "the chain waits for others",
+                        ChainState.HALTED,
+                        null,
+                        "nothing to do",
+                        ScrapedCluster::haltWithDeliveredVote),
+                after("the chain waits for a transaction", ChainState.SIGNING, null, null, one -> {
+                    one.nodesAdvance = false;
+                    one.voteForNewestBlock();
+                    one.node.waitsForTransactions();
                 }),
                 after("RPC is turned off", ChainState.SIGNING, null, null, one -> one.rpc.clear()),
                 after(

@@ -63,16 +63,36 @@ class ClockWatchTest {
 
     @Test
     void halfOfTheRoundTripIsSubtracted() {
-        scheduler.tick();
-        nanos.addAndGet(Duration.ofMillis(900).toNanos());
-        member.statusCalls.forEach(call -> call.reply().complete(facts(NOW + 2400L)));
-        scheduler.tick();
-
+        answerRepeatedly(Duration.ofMillis(900), NOW + 2400L);
         assertThat(watch.warning()).isEmpty();
     }
 
-    /** The first look asks, the second one judges by the answers. */
+    @Test
+    void singleComparisonIsNoWarning() {
+        tells(FakeMember.B, NOW + 5000L);
+        tells(FakeMember.C, NOW + 5000L);
+        scheduler.tick();
+        scheduler.tick();
+        assertThat(watch.warning()).isEmpty();
+    }
+
+    @Test
+    void answersThatAStalledProcessReadsLateDoNotCount() {
+        answerRepeatedly(Duration.ofSeconds(9), NOW);
+        assertThat(watch.warning()).isEmpty();
+    }
+
+    private void answerRepeatedly(Duration roundTrip, long timeMs) {
+        for (int look = 0; look < 3; look++) {
+            scheduler.tick();
+            nanos.addAndGet(roundTrip.toNanos());
+            member.statusCalls.forEach(call -> call.reply().complete(facts(timeMs)));
+        }
+    }
+
+    /** The first look asks, and the next two judge by the answers. */
     private void compare() {
+        scheduler.tick();
         scheduler.tick();
         scheduler.tick();
     }

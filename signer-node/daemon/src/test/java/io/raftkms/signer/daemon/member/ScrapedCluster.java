@@ -166,6 +166,20 @@ final class ScrapedCluster implements AutoCloseable {
         secondNode.isAt(height);
     }
 
+    void voteForNewestBlock() {
+        ask(Vote.IN_TIME);
+        height++;
+    }
+
+    /** The chain halts after the validator's vote has reached another validator's node. */
+    void haltWithDeliveredVote() {
+        height++;
+        ask(Vote.LATE);
+        node.hasVote(address, height, 0, Step.PRECOMMIT);
+        node.haltsAfter(height - 1);
+        nodesAdvance = false;
+    }
+
     private void ask(Vote fate) {
         CanonicalVote vote =
                 new CanonicalVote(Step.PRECOMMIT.messageType(), height, 0, Requests.BLOCK, Requests.TIME, CHAIN);

@@ -124,4 +124,14 @@ class ReachWatchTest {
         slow.complete(ConnectionStage.SILENT);
         assertThat(troubles()).isEmpty();
     }
+
+    @Test
+    void lossOfLargePacketsIsNamedOnlyOnceItRepeats() {
+        result = CompletableFuture.completedFuture(ConnectionStage.LARGE_PACKETS_LOST);
+        shows(Symptom.NO_ANSWER, 1);
+        assertThat(troubles().get(0).ports()).extracting(ProbedPort::stage).containsOnly("stalled");
+
+        shows(Symptom.NO_ANSWER, ReachWatch.PAUSE.toSeconds());
+        assertThat(troubles().get(0).ports()).extracting(ProbedPort::stage).containsOnly("large_packets_lost");
+    }
 }

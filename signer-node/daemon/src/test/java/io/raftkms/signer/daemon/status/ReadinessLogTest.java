@@ -69,7 +69,8 @@ class ReadinessLogTest {
                     List.of(),
                     List.of(),
                     List.of(),
-                    new ClusterHealth(false, "waiting", "waiting for " + count + " members", "start them", List.of(), null));
+                    new ClusterHealth(
+                            false, "waiting", "waiting for " + count + " members", "start them", List.of(), null));
             looks(2);
         }
 

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -195,12 +196,18 @@ public final class ChainRpc {
                 .toList();
     }
 
-    /** How many addresses answered the last {@link #status} with this newest block, and were not catching up. */
-    public long nodesAt(long height) {
-        return addresses.stream()
-                .flatMap(address -> address.answer.stream())
-                .filter(status -> !status.catchingUp() && status.height() == height)
-                .count();
+    /** The answers to the last {@link #status}. */
+    public List<NodeStatus> answers() {
+        return addresses.stream().flatMap(address -> address.answer.stream()).toList();
+    }
+
+    /** A reader of those addresses that gave such an answer to the last {@link #status}; empty if there is none. */
+    public Optional<ChainRpc> where(Predicate<NodeStatus> wanted) {
+        List<NodeRpc> nodes = addresses.stream()
+                .filter(address -> address.answer.filter(wanted).isPresent())
+                .map(address -> address.node)
+                .toList();
+        return nodes.isEmpty() ? Optional.empty() : Optional.of(of(chainId, nodes));
     }
 
     /** Hosts and ports of all addresses. */

@@ -19,6 +19,8 @@ public record ConsensusState(long height, int round, int step, String proposer, 
     /** {@code RoundStepNewRound}, in which a node of a chain without empty blocks waits for a transaction. */
     private static final int NEW_ROUND = 2;
 
+    private static final int PRECOMMIT = 6;
+    private static final int COMMIT = 8;
     private static final int PREFIX_CHARS = 12;
 
     public ConsensusState {
@@ -55,5 +57,16 @@ public record ConsensusState(long height, int round, int step, String proposer, 
     /** Whether the node has not begun to decide this height: it waits for its commit timeout or for a transaction. */
     public boolean isIdle() {
         return round == 0 && step <= NEW_ROUND && votes.isEmpty();
+    }
+
+    /** Whether the node has the precommits that decide this height. If it stays there, it cannot get or apply the block. */
+    public boolean isDecided() {
+        return step >= COMMIT;
+    }
+
+    /** Whether the node has a validator's vote of the kind that it is waiting for. */
+    public boolean hasPresentVoteOf(String address) {
+        HeightRoundStep awaited = new HeightRoundStep(height, round, step >= PRECOMMIT ? Step.PRECOMMIT : Step.PREVOTE);
+        return votesOf(address).stream().anyMatch(vote -> vote.compareTo(awaited) >= 0);
     }
 }

@@ -132,7 +132,7 @@ public record Doctor(Environment environment, PrintWriter err) {
                 findings.add(Finding.warn(
                         "enrolment",
                         "not checked, because the member is not running",
-                        "run this command again after you start the member"));
+                        "run this command again when the member has started"));
             } else {
                 add(findings, "cluster", silent);
             }

@@ -55,7 +55,7 @@ class TopCommandTest {
             assertThat(run.exitCode()).as(run.err()).isZero();
             assertThat(run.out())
                     .startsWith(
-                            "DEGRADED: chain-1 signs at 7/0/precommit\nmember a leads, 1 of 3 members answer, none may fail\nlast minute: 1 signed, 0 without an answer, p50 7.8 ms, p99 7.8 ms\n")
+                            "DEGRADED: chain-1 signs at 7/0/precommit (1 not watched)\nmember a leads, 1 of 3 members answer, none may fail\nlast minute: 1 signed, 0 without an answer, p50 7.8 ms, p99 7.8 ms\n")
                     .containsPattern("\nchain-1 +\\?\\.PnX- 6\n")
                     .doesNotContain("\u001b");
         }
@@ -132,7 +132,7 @@ class TopCommandTest {
 
         List<String> page = TopPage.of(SampleStatus.withChains(chains, List.of("chain-250")), NONE, List.of());
 
-        assertThat(page.get(0)).isEqualTo("DEGRADED: 199 of 200 chains sign");
+        assertThat(page.get(0)).isEqualTo("DEGRADED: 199 of 200 chains sign (200 not watched)");
         assertThat(page.get(9)).matches("chain-250 +paused .*");
         assertThat(page.get(6)).isEqualTo("  to do: raftkms resume -c FILE --chain-id chain-250");
         assertThat(page).contains("and 190 more: 190 signing").hasSizeLessThan(40);

@@ -1,0 +1,28 @@
+package io.raftkms.signer.admin.api;
+
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What RPC shows about the validator's own nodes, and what other nodes confirm. The JSON form is final: fields may be added,
+ * but never changed or removed.
+ *
+ * @param syncingAt the newest block of the own nodes, if all of them that answer are catching up
+ * @param stuckAt their newest block, if they get no other while the chain goes on
+ * @param beforeGenesis whether the chain was enrolled as new, has nothing signed, and no node serves RPC yet
+ * @param roundsFail whether the validators keep starting new rounds at a halted height
+ * @param voteDelivered whether the validator's vote for the present step of a halted chain has left its own nodes
+ * @param idle whether a node with another key confirms that the chain only waits for a transaction
+ * @param blockMillis the usual time between two blocks; 0 if it is unknown
+ */
+@NullMarked
+public record NodeFacts(
+        @Nullable Long syncingAt,
+        @Nullable Long stuckAt,
+        boolean beforeGenesis,
+        boolean roundsFail,
+        boolean voteDelivered,
+        boolean idle,
+        long blockMillis) {
+    public static final NodeFacts UNKNOWN = new NodeFacts(null, null, false, false, false, false, 0);
+}

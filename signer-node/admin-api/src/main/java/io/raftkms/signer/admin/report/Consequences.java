@@ -1,0 +1,46 @@
+package io.raftkms.signer.admin.report;
+
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Problem;
+import io.raftkms.consensus.message.ProblemCode;
+import io.raftkms.consensus.message.Verdict;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.NullMarked;
+
+/** Which problems follow from which. The status lists a cause without its consequences; they appear if they outlast it. */
+@NullMarked
+final class Consequences {
+    /** The validator's own node is often the only way to the chain. */
+    private static final Set<ProblemCode> NO_NODE = Set.of(
+            ProblemKind.NODE_ABSENT,
+            ProblemKind.NODE_SYNCING,
+            ProblemKind.RELAY_SILENT,
+            ProblemKind.WAITING_FOR_GENESIS);
+
+    private Consequences() {}
+
+    /** Whether a warning follows from another problem of the same chain. */
+    static boolean follows(Problem warning, Problem cause) {
+        if (!(warning.code() instanceof ProblemKind kind)
+                || warning.subject().chain() == null
+                || !Objects.equals(warning.subject().chain(), cause.subject().chain())) {
+            return false;
+        }
+        ProblemCode code = cause.code();
+        boolean noNode = NO_NODE.contains(code);
+        return switch (kind) {
+            case MISSED_BLOCKS, LOST_PROPOSALS, NIL_VOTES ->
+                cause.severity() == Verdict.DOWN || code == ChainState.PAUSED || code == ChainState.REFUSED;
+            case RPC_FAILING -> noNode || code == ChainState.WAITING_FOR_NODE;
+            case CONFIRMATION_BLOCKED -> noNode;
+            case BLOCKS_NOT_SEARCHED, NO_GUESSES -> noNode || code == ProblemKind.RPC_FAILING;
+            case SPARE_RPC_FAILING -> noNode || code == ProblemKind.STANDBY_UNFIT;
+            case MEMBER_LACKS_KEY ->
+                code == MessageCode.KEY_UNUSABLE
+                        && Objects.equals(
+                                warning.subject().member(), cause.subject().member());
+            default -> false;
+        };
+    }
+}
