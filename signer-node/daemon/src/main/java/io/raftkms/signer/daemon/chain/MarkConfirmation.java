@@ -3,6 +3,7 @@ package io.raftkms.signer.daemon.chain;
 import io.raftkms.consensus.chain.RpcEvidence;
 import io.raftkms.consensus.ledger.Answer;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.rule.DoubleSignRule;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
@@ -80,9 +81,9 @@ final class MarkConfirmation {
      *
      * @param sentence what it waits for
      */
-    record Progress(Kind kind, String sentence, boolean readFailed) {
+    record Progress(Kind kind, String sentence, boolean readFailed, Optional<Problem> alarm) {
         Progress(Kind kind, String sentence) {
-            this(kind, sentence, false);
+            this(kind, sentence, false, Optional.empty());
         }
 
         enum Kind {
@@ -134,7 +135,7 @@ final class MarkConfirmation {
         }
 
         Progress failed(IOException why) {
-            return new Progress(delayed(why.getMessage()).kind(), why.getMessage(), true);
+            return new Progress(delayed(why.getMessage()).kind(), why.getMessage(), true, Optional.empty());
         }
     }
 
@@ -408,11 +409,12 @@ final class MarkConfirmation {
 
     private Progress alarm(ConfirmationRule.Alarm alarm) throws IOException, InterruptedException {
         run.suspect = true;
-        String sentence = "chain " + key.chainId() + ": " + sighting(alarm.vote())
+        String cause = "chain " + key.chainId() + ": " + sighting(alarm.vote())
                 + ". Another signer created that signature after this cluster received the key, so the key is paused";
-        LOG.error("ALARM: {} {}. {}", MessageCode.COPIED_KEY, sentence, CopiedKeyAlarm.advice(key.chainId(), true));
+        Problem problem = MessageCode.COPIED_KEY.seen(cause, CopiedKeyAlarm.advice(key.chainId(), true));
+        LOG.error("{}", problem.line());
         ledger.submit(alarm.command());
-        return new Progress(Progress.Kind.ALARM, sentence);
+        return new Progress(Progress.Kind.ALARM, problem.cause(), false, Optional.of(problem.ofChain(key.chainId())));
     }
 
     private String sighting(SeenVote vote) {

@@ -2,7 +2,6 @@ package io.raftkms.signer.daemon.chain;
 
 import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.consensus.message.Advice;
-import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.rule.DoubleSignRule;
 import io.raftkms.consensus.rule.KeyId;
@@ -261,10 +260,8 @@ public final class MarkConfirmations {
                 }
                 idle = reading.confirmation().step(since.get()) ? 0 : Math.min(idle + 1, READS_UNTIL_IDLE);
                 Progress progress = reading.confirmation().progress();
-                if (progress.kind() == Progress.Kind.ALARM) {
-                    Problem alarm = MessageCode.COPIED_KEY.seen(
-                            progress.sentence(), CopiedKeyAlarm.advice(key.chainId(), true));
-                    alarms.put(key, alarm.ofChain(key.chainId()));
+                if (progress.alarm().isPresent()) {
+                    alarms.put(key, progress.alarm().get());
                 } else if (awaited(key).isPresent()) {
                     TimeUnit.NANOSECONDS.sleep(
                             (idle < READS_UNTIL_IDLE ? BETWEEN_READS : BETWEEN_IDLE_READS).toNanos());
