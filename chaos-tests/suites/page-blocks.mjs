@@ -6,6 +6,7 @@ const NEWEST = 28_000_100;
 const USUAL = '.'.repeat(24).concat('P').repeat(4);
 /** Its first block is 28,000,001. */
 const MIXED = '?????-----...P..n..XXX..X'.padEnd(100, '.');
+const CAUSES = { 28_000_020: 'relay', 28_000_021: 'relay', 28_000_022: 'relay', 28_000_025: 'node' };
 const HALTED = ['chain-3', 'chain-4', 'chain-5', 'chain-6', 'chain-7', 'chain-8'];
 /** Text from a member stays text. */
 const WARNING = 'relay <b>node</b> does not answer';
@@ -40,6 +41,7 @@ function twentyChains({ status, live }) {
     chain_id,
     height: chain_id === 'chain-1' ? 7 : NEWEST,
     marks: { 'chain-1': '...P...', 'chain-19': MIXED }[chain_id] ?? USUAL,
+    causes: chain_id === 'chain-19' ? CAUSES : undefined,
     age_ms: HALTED.includes(chain_id) ? 120_000 : 500,
   }));
   return {
@@ -100,7 +102,7 @@ export async function checkBlocks(page, sample, check, screenshots) {
       'Block 28,000,006: not in the validator set',
       'Block 28,000,014: proposed',
       'Block 28,000,017: voted nil',
-      'Block 28,000,020: missed',
+      'Block 28,000,020: missed. Cause: relay or network',
       'Block 28,000,100: signed',
     ];
     return (await marks.count()) === 100 && titles.join() === expected.join();
@@ -114,6 +116,9 @@ export async function checkBlocks(page, sample, check, screenshots) {
     const row = page.locator('#chains tr', { has: page.locator('th', { hasText: 'chain-19' }) });
     return (await row.locator('[data-head="Missed blocks"]').textContent()) === '4 of 90';
   });
+  await check('the causes of missed blocks stand beside the strip', async () =>
+    (await page.locator('.blocks', { has: strip('chain-19') }).innerText()).includes('relay or network (3), node (1)'),
+  );
   await check('a young chain has no blocks below the first', async () =>
     (await strip('chain-1').locator('span[title^="Block"]').count()) === 7,
   );

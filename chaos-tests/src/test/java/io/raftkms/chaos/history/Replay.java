@@ -134,6 +134,7 @@ final class Replay {
         }
         Settling.settle(operator);
         StatusClaims.checkPauses(operator, site.status());
+        MissedClaims.check(operator);
         operator.keys().check();
     }
 

@@ -101,6 +101,11 @@ public record DataDirectory(Path root) {
         return root.resolve("revoked-relays");
     }
 
+    /** The record of missed blocks. Signing does not depend on it. */
+    public Path missed() {
+        return root.resolve("missed");
+    }
+
     public Path lockFile() {
         return root.resolve("lock");
     }

@@ -65,6 +65,7 @@ final class Readers {
                     "signer.operator.relay.RelayMove",
                     "replaces one setting in the text of the relay's own configuration"),
             entry("signer.cli.state.StateCommand", "hands the bytes to RecoveryFile"),
+            entry("signer.daemon.missed.PageFiles", "hands each line of the member's own files to AdminJson"),
             entry("signer.home.relay.SavedMembers", "the relay's own list, handed to AdminJson"),
             entry("signer.home.relay.SavedChains", "the relay's own list, handed to AdminJson"),
             entry("signer.daemon.admin.RevokedRelays", "lines that must be names of relays"),

@@ -34,6 +34,11 @@ public enum BlockMark {
         return symbol;
     }
 
+    /** Whether the commit has a precommit of the validator. */
+    public boolean hasVote() {
+        return this == SIGNED || this == PROPOSED || this == NIL;
+    }
+
     /** A symbol of a later release counts as not seen. */
     static BlockMark of(char symbol) {
         return Stream.of(values())

@@ -40,6 +40,8 @@ import io.raftkms.signer.admin.api.LiveReport;
 import io.raftkms.signer.admin.api.LowerRequest;
 import io.raftkms.signer.admin.api.LoweringRequest;
 import io.raftkms.signer.admin.api.MarkReport;
+import io.raftkms.signer.admin.api.MissedReport;
+import io.raftkms.signer.admin.api.MissedRequest;
 import io.raftkms.signer.admin.api.PauseReport;
 import io.raftkms.signer.admin.api.PauseRequest;
 import io.raftkms.signer.admin.api.PhaseTotals;
@@ -239,6 +241,10 @@ public record AdminRoute<Q, R>(
     public static final AdminRoute<Void, FileChainsReport> FILE_CHAINS =
             report("/v1/chains/in-files", FileChainsReport.class, Served.SOCKET);
 
+    /** Changes nothing. The member asks the others for the blocks that its own record lacks. */
+    public static final AdminRoute<MissedRequest, MissedReport> MISSED =
+            command("/v1/chains/missed", MissedRequest.class, MissedReport.class, ForwardedBy.NOBODY);
+
     /** The asked member signs the definition, and sends it to the leader itself. */
     public static final AdminRoute<DefineChainRequest, DefineChainReport> DEFINE_CHAIN =
             command("/v1/chains/define", DefineChainRequest.class, DefineChainReport.class, ForwardedBy.NOBODY);
@@ -330,6 +336,7 @@ public record AdminRoute<Q, R>(
             FIRST_UPGRADE,
             DEFINITIONS,
             FILE_CHAINS,
+            MISSED,
             DEFINE_CHAIN,
             DEFINE_CHAINS,
             KEY_HOLDERS,

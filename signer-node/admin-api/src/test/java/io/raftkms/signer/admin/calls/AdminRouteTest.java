@@ -50,6 +50,7 @@ class AdminRouteTest {
                 POST /v1/group/first-upgrade UpgradeRequest UpgradeReport SOCKET VOTERS_WITH_KEYS
                 GET /v1/definitions Void DefinitionsReport SOCKET NOBODY
                 GET /v1/chains/in-files Void FileChainsReport SOCKET NOBODY
+                POST /v1/chains/missed MissedRequest MissedReport SOCKET NOBODY
                 POST /v1/chains/define DefineChainRequest DefineChainReport SOCKET NOBODY
                 POST /v1/chains/define-many DefineChainsRequest DefineChainReport SOCKET NOBODY
                 POST /v1/keys/holders KeyHoldersRequest KeyHoldersReport SOCKET NOBODY

@@ -12,6 +12,7 @@ import picocli.CommandLine.Command;
             ChainTakeOverCommand.class,
             ChainListCommand.class,
             ChainShowCommand.class,
+            ChainMissedCommand.class,
             ChainSetCommand.class,
             ChainRenameCommand.class,
             ChainRotateCommand.class,

@@ -10,11 +10,14 @@ import io.raftkms.consensus.ledger.UnknownEntryException;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.signer.admin.api.AdminJson;
 import io.raftkms.signer.admin.api.AnswersReport;
+import io.raftkms.signer.admin.api.BlockPage;
 import io.raftkms.signer.admin.api.ChainSelection;
 import io.raftkms.signer.admin.api.FileChainsReport;
+import io.raftkms.signer.admin.api.HeightRange;
 import io.raftkms.signer.admin.api.KeyGift;
 import io.raftkms.signer.admin.api.KeyHolding;
 import io.raftkms.signer.admin.api.LiveReport;
+import io.raftkms.signer.admin.api.Observations;
 import io.raftkms.signer.admin.calls.AdminReply;
 import io.raftkms.signer.admin.calls.Nothing;
 import io.raftkms.signer.admin.report.MemberFacts;
@@ -30,6 +33,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -94,6 +98,12 @@ import java.util.concurrent.CompletableFuture;
  *     <td>{@code Definitions}
  * <tr><td>{@link #ROTATE}<td>{@code "rotate "}<td>a log entry<td>{@link AppendReply}<td>a voter with keys<td>a refusal
  *     <td>{@code RotationEntries}
+ * <tr><td>{@link #OBSERVATIONS}<td>{@code "observations "}<td>{@link Observations.Question}<td>{@link Observations}<td>any
+ *     member<td><td>{@code MemberObserver}
+ * <tr><td>{@link #PAGES}<td>{@code "block-pages "}<td>{@link AskedPages}<td>{@link Pages}<td>any member<td>
+ *     <td>{@code SharedRecord}
+ * <tr><td>{@link #STORE_PAGE}<td>{@code "store-page "}<td>{@link BlockPage}<td>the text {@code stored}<td>a voter with
+ *     keys<td>nothing<td>{@code SharedRecord}
  * <tr><td>{@link #COMMAND}<td>{@code "command "}<td>{@link ForwardedCommand}<td>{@link AdminReply}<td>depends on the
  *     route, and only the leader may be called: {@link AdminRoute}<td>status 0, or a refusal
  *     <td>{@code ForwardedCommands}
@@ -223,6 +233,32 @@ public final class PeerCalls {
             Right.voterWithKeys(caller -> new AppendReply(false, "only a voter with keys can rotate a key")),
             new AppendReply(false, "the leader cannot read the rotation"));
 
+    /** The facts with which an older program answers cannot be read as a reply. */
+    public static final PeerCall<Observations.Question, Observations> OBSERVATIONS = new PeerCall<>(
+            "observations",
+            Marker.beforeBody("observations "),
+            jsonObject(Observations.Question.class),
+            json(Observations.class),
+            Right.anyMember(),
+            Observations.NONE);
+
+    public static final PeerCall<AskedPages, Pages> PAGES = new PeerCall<>(
+            "pages of blocks",
+            Marker.beforeBody("block-pages "),
+            jsonObject(AskedPages.class),
+            json(Pages.class),
+            Right.anyMember(),
+            new Pages(null));
+
+    /** The reply says whether the member takes pages from the caller. */
+    public static final PeerCall<BlockPage, Boolean> STORE_PAGE = new PeerCall<>(
+            "new page of blocks",
+            Marker.beforeBody("store-page "),
+            jsonObject(BlockPage.class),
+            STORED,
+            Right.voterWithKeys(caller -> false),
+            false);
+
     public static final PeerCall<ForwardedCommand, AdminReply> COMMAND = new PeerCall<>(
             "forwarded command",
             Marker.beforeBody("command "),
@@ -251,6 +287,9 @@ public final class PeerCalls {
             SEALED_KEYS,
             DEFINE,
             ROTATE,
+            OBSERVATIONS,
+            PAGES,
+            STORE_PAGE,
             COMMAND);
 
     private PeerCalls() {}
@@ -347,6 +386,26 @@ public final class PeerCalls {
      */
     public record AppendReply(boolean taken, String refusal) {
         public static final AppendReply NOT_TAKEN = new AppendReply(false, null);
+    }
+
+    /**
+     * Asks for the newest pages that contain any of these heights.
+     *
+     * @param blocks no further page is needed once the reply has so many
+     * @param details whether misses come with what was seen
+     */
+    public record AskedPages(String chainId, List<HeightRange> heights, long blocks, boolean details) {
+        public AskedPages {
+            Objects.requireNonNull(chainId);
+            heights = List.copyOf(heights);
+        }
+    }
+
+    /** @param pages null from a member that cannot read its record, and from older programs */
+    public record Pages(List<BlockPage> pages) {
+        public Pages {
+            pages = pages == null ? null : List.copyOf(pages);
+        }
     }
 
     /**

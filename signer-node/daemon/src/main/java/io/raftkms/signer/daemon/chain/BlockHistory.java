@@ -7,8 +7,10 @@ import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.signer.admin.api.BlockMark;
 import io.raftkms.signer.admin.api.BlockStrip;
 import io.raftkms.signer.marks.rpc.Commit;
+import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +30,7 @@ final class BlockHistory {
     private final String chainId;
     private final LongSupplier nanoTime;
     private final TreeMap<Long, BlockMark> marks = new TreeMap<>();
+    private final Deque<ReadBlock> untaken = new ArrayDeque<>();
     private Map<KeyId, Optional<Lowering>> lowerings = Map.of();
     private List<KeyState> sealed = List.of();
     private long readNanos;
@@ -75,6 +78,22 @@ final class BlockHistory {
         marks.put(commit.height(), mark);
         marks.headMap(marks.lastKey() - BlockStrip.LENGTH, true).clear();
         readNanos = nanoTime.getAsLong();
+        Optional<KeyId> absent = keys.stream()
+                .filter(key -> mark(commit, key) == BlockMark.MISSED)
+                .map(WatchedKey::key)
+                .findFirst();
+        untaken.addLast(ReadBlock.of(
+                commit, mark, absent, keys.stream().map(WatchedKey::address).toList()));
+        if (untaken.size() > BlockStrip.LENGTH) {
+            untaken.removeFirst();
+        }
+    }
+
+    /** The blocks that were added since the last call. */
+    synchronized List<ReadBlock> take() {
+        List<ReadBlock> taken = List.copyOf(untaken);
+        untaken.clear();
+        return taken;
     }
 
     private static BlockMark mark(Commit commit, WatchedKey key) {
@@ -89,7 +108,7 @@ final class BlockHistory {
     }
 
     /** Empty if the commit has no precommit of this address. */
-    private static Optional<BlockMark> vote(Commit commit, String address) {
+    static Optional<BlockMark> vote(Commit commit, String address) {
         return Optional.ofNullable(commit.precommits().get(address))
                 .map(readable -> readable.map(vote -> vote.blockId().isNil() ? BlockMark.NIL : BlockMark.SIGNED)
                         .orElse(BlockMark.NOT_SEEN));

@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * after another, each as soon as the one before it has ended or has had its part of half a second. So fast nodes share a
  * few threads, and only a slow node occupies a thread by itself.
  */
-final class ChainTasks {
+public final class ChainTasks {
     private static final Duration ROUND = Duration.ofMillis(500);
     private static final long IDLE_SECONDS = 10;
     private static final Logger LOG = LoggerFactory.getLogger(ChainTasks.class);
@@ -27,23 +27,17 @@ final class ChainTasks {
     private final Executor threads;
     private final Set<String> running = ConcurrentHashMap.newKeySet();
 
-    /** Work for one chain; it sees everything that the chain's earlier tasks wrote. */
-    @FunctionalInterface
-    interface Task {
-        void run() throws InterruptedException;
-    }
-
     /**
      * @param name what failed, for the log
      * @param threads must not make one task wait for another
      */
-    ChainTasks(String name, Executor threads) {
+    public ChainTasks(String name, Executor threads) {
         this.name = name;
         this.threads = threads;
     }
 
     /** Threads that start when they are needed and end by themselves, so that there is nothing to close. */
-    static Executor threads(String name) {
+    public static Executor threads(String name) {
         return new ThreadPoolExecutor(
                 0,
                 Integer.MAX_VALUE,
@@ -54,9 +48,9 @@ final class ChainTasks {
     }
 
     /** Starts the task of each chain whose last task has ended. Returns within about half a second. */
-    void start(Map<String, Task> byChain) {
+    public void start(Map<String, ChainTask> byChain) {
         try {
-            for (Map.Entry<String, Task> one : byChain.entrySet()) {
+            for (Map.Entry<String, ChainTask> one : byChain.entrySet()) {
                 CountDownLatch ended = start(one.getKey(), one.getValue(), threads);
                 if (!ended.await(ROUND.toNanos() / byChain.size(), TimeUnit.NANOSECONDS)) {
                     LOG.trace("chain {}: {} continues in parallel with the other chains", one.getKey(), name);
@@ -72,11 +66,11 @@ final class ChainTasks {
     }
 
     /** As {@link #start} on the caller's thread, for tasks that call no node. */
-    void runHere(Map<String, Task> byChain) {
+    void runHere(Map<String, ChainTask> byChain) {
         byChain.forEach((chainId, task) -> start(chainId, task, Runnable::run));
     }
 
-    private CountDownLatch start(String chainId, Task task, Executor executor) {
+    private CountDownLatch start(String chainId, ChainTask task, Executor executor) {
         if (!running.add(chainId)) {
             return new CountDownLatch(0);
         }

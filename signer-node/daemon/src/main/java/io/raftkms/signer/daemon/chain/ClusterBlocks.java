@@ -16,8 +16,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Joins the blocks that the members have read into one strip for each chain. Each member knows only the blocks of its own
- * times as leader, and tells them only when somebody looks at the web UI or {@code top}.
+ * Joins the blocks that the members have read into one strip for each chain. Only members that have led have strips, and
+ * they tell them only when somebody looks at the web UI or {@code top}.
  *
  * <p>The last answer of each member is kept, so that the strips stay on the screen when the leader fails. If no more
  * commits are read while the cluster goes on signing, a strip moves on with blocks that were not seen. The strip of a
@@ -59,7 +59,8 @@ public final class ClusterBlocks {
             long since = TimeUnit.NANOSECONDS.toMillis(now - told.atNanos());
             for (BlockStrip strip : told.strips()) {
                 byChain.computeIfAbsent(strip.chainId(), id -> new ArrayList<>())
-                        .add(new BlockStrip(strip.chainId(), strip.height(), strip.marks(), strip.ageMs() + since));
+                        .add(new BlockStrip(
+                                strip.chainId(), strip.height(), strip.marks(), strip.ageMs() + since, strip.causes()));
             }
         }
         Map<String, Long> signed = signedHeights();
@@ -86,14 +87,17 @@ public final class ClusterBlocks {
         long height = newest.ageMs() > OVERDUE.toMillis()
                 ? Math.max(newest.height(), signedHeight - UNFINISHED_HEIGHTS)
                 : newest.height();
+        Map<Long, String> causes = new HashMap<>();
+        newestFirst.forEach(strip -> strip.causes().forEach(causes::putIfAbsent));
         return BlockStrip.of(
-                newest.chainId(),
-                height,
-                block -> newestFirst.stream()
-                        .map(strip -> strip.at(block))
-                        .filter(mark -> mark != BlockMark.NOT_SEEN)
-                        .findFirst()
-                        .orElse(BlockMark.NOT_SEEN),
-                newest.ageMs());
+                        newest.chainId(),
+                        height,
+                        block -> newestFirst.stream()
+                                .map(strip -> strip.at(block))
+                                .filter(mark -> mark != BlockMark.NOT_SEEN)
+                                .findFirst()
+                                .orElse(BlockMark.NOT_SEEN),
+                        newest.ageMs())
+                .with(causes);
     }
 }

@@ -17,6 +17,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -117,6 +118,23 @@ public final class CommitWatch {
                 .toList();
     }
 
+    /** The ids of the chains that have RPC. */
+    public Set<String> watched() {
+        return Set.copyOf(histories.keySet());
+    }
+
+    /** The blocks of a chain that were read since the last call. */
+    public List<ReadBlock> takeBlocks(String chainId) {
+        return Optional.ofNullable(histories.get(chainId))
+                .map(BlockHistory::take)
+                .orElse(List.of());
+    }
+
+    /** Whether the last check found the validator's own node syncing. */
+    public boolean isSyncing(String chainId) {
+        return false; // HOOK
+    }
+
     /** Starts to compare what is new. Called again and again by one thread, which it holds for up to half a second. */
     public void check() {
         check(configured.all(chain -> true));
@@ -129,7 +147,7 @@ public final class CommitWatch {
         histories.keySet().retainAll(ids);
         unwatched.retainAll(ids);
         boolean leads = member.leadership().ready();
-        Map<String, ChainTasks.Task> checks = new LinkedHashMap<>();
+        Map<String, ChainTask> checks = new LinkedHashMap<>();
         for (RpcSources chain : watched) {
             try {
                 ChainCommits commits = commits(chain);

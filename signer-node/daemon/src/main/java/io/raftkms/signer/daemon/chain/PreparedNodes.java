@@ -52,7 +52,7 @@ public final class PreparedNodes {
                 .flatMap(chain -> chain.eachNode().stream())
                 .toList();
         nodes.keySet().retainAll(wanted);
-        Map<String, ChainTasks.Task> due = new HashMap<>();
+        Map<String, ChainTask> due = new HashMap<>();
         for (RpcSources source : wanted) {
             try {
                 Node node = nodes.computeIfAbsent(source, one -> new Node(readers.reader(one, CALL)));

@@ -84,7 +84,7 @@ public final class VotingShare implements VotingPower {
         troubles.keySet().retainAll(guessed.keySet());
         sources.entrySet().removeIf(one -> !one.getValue().addresses().equals(guessed.get(one.getKey())));
 
-        Map<String, ChainTasks.Task> due = new HashMap<>();
+        Map<String, ChainTask> due = new HashMap<>();
         guessed.forEach((chain, addresses) -> {
             Source source = sources.computeIfAbsent(
                     chain,

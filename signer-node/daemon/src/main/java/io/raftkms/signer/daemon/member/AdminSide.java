@@ -23,6 +23,7 @@ import io.raftkms.signer.daemon.admin.GuessCommands;
 import io.raftkms.signer.daemon.admin.LeadershipCommands;
 import io.raftkms.signer.daemon.admin.LedgerCommands;
 import io.raftkms.signer.daemon.admin.MemberRoutes;
+import io.raftkms.signer.daemon.admin.MissedRoutes;
 import io.raftkms.signer.daemon.admin.MovePlans;
 import io.raftkms.signer.daemon.admin.PageRoutes;
 import io.raftkms.signer.daemon.admin.PlanCommands;
@@ -161,6 +162,7 @@ final class AdminSide {
                 new UpgradeCommands(member, commands, KnownVersions.newest()),
                 new DefinitionCommands(member, cluster.definitions(), links.blocking()),
                 fileChains,
+                new MissedRoutes(parts.chains().missed()),
                 new LeadershipCommands(member, view, parts.health().drain()),
                 links.drills().routes(view),
                 new PageRoutes(member, status.answers()),

@@ -1,6 +1,10 @@
 package io.raftkms.signer.daemon.member;
 
+import io.raftkms.consensus.Leadership;
+import io.raftkms.consensus.RaftRole;
 import io.raftkms.signer.admin.api.ChainDefinition;
+import io.raftkms.signer.admin.api.ObservedState;
+import io.raftkms.signer.admin.report.LinkFacts;
 import io.raftkms.signer.daemon.PeriodicCheck;
 import io.raftkms.signer.daemon.chain.CommitWatch;
 import io.raftkms.signer.daemon.chain.MarkConfirmations;
@@ -8,24 +12,66 @@ import io.raftkms.signer.daemon.chain.PreparedNodes;
 import io.raftkms.signer.daemon.chain.ProposalListener;
 import io.raftkms.signer.daemon.chain.ProposalWatch;
 import io.raftkms.signer.daemon.chain.VotingShare;
+import io.raftkms.signer.daemon.missed.MemberObserver;
+import io.raftkms.signer.daemon.missed.MissedBlocks;
+import io.raftkms.signer.daemon.missed.PageFiles;
 import java.time.Duration;
 
 /** The watches that read chains through RPC. */
 record ChainParts(
         CommitWatch commits,
+        MissedBlocks missed,
         ProposalWatch proposals,
         VotingShare votingShare,
         MarkConfirmations confirmations,
         PreparedNodes prepared) {
-    static ChainParts prepare(Startup startup, MemberKeys keys, ClusterParts cluster, SigningParts signing) {
+    static ChainParts prepare(
+            Startup startup, MemberKeys keys, ClusterParts cluster, SigningParts signing, LinkParts links) {
+        CommitWatch commits = new CommitWatch(cluster.member(), signing.readers(), startup.metrics(), System::nanoTime);
+        MissedBlocks missed = new MissedBlocks(
+                cluster.member(),
+                signing.readers(),
+                commits,
+                observe(startup, keys, cluster, links),
+                new PageFiles(cluster.data().missed(), startup.clock()),
+                startup.metrics(),
+                System::nanoTime);
+        startup.open().add(missed.serve(cluster.calls()));
         ProposalListener expect = (key, proposal) ->
                 signing.guesses().expectPrevote(key, proposal.height(), proposal.round(), proposal.blockId());
         return new ChainParts(
-                new CommitWatch(cluster.member(), signing.readers(), startup.metrics(), System::nanoTime),
+                commits,
+                missed,
                 new ProposalWatch(cluster.member(), keys::chains, keys::ids, expect),
                 signing.votingShare(),
                 signing.confirmations(),
                 new PreparedNodes(signing.readers(), id -> isPrepared(id, keys, cluster), System::nanoTime));
+    }
+
+    /** On a thread of its own, because a late sample counts as a stall of the whole process. */
+    private static MemberObserver observe(Startup startup, MemberKeys keys, ClusterParts cluster, LinkParts links) {
+        MemberObserver observer = new MemberObserver(links.journal());
+        PeriodicCheck.start(
+                startup.open().addScheduler("observer"),
+                MemberObserver.INTERVAL,
+                "the observation of links",
+                () -> observer.sample(
+                        leadership(cluster),
+                        keys.current().chainsById().keySet(),
+                        LinkFacts.of(links.links().status(), startup.clock().instant()),
+                        links.relays().relays()));
+        return observer;
+    }
+
+    private static ObservedState leadership(ClusterParts cluster) {
+        Leadership now = cluster.member().leadership();
+        if (now.ready()) {
+            return ObservedState.LEADING;
+        }
+        boolean follows = now.role() != RaftRole.LEADER
+                && now.leader().isPresent()
+                && cluster.member().sinceLeaderHeard().compareTo(cluster.leaderless()) < 0;
+        return follows ? ObservedState.FOLLOWING : ObservedState.LEADERLESS;
     }
 
     private static boolean isPrepared(String chainId, MemberKeys keys, ClusterParts cluster) {
@@ -41,6 +87,7 @@ record ChainParts(
         PeriodicCheck.start(startup.open().addScheduler("commit-watch"), pause, "the commit check", () -> {
             votingShare.check();
             commits.check();
+            missed.check();
             prepared.check();
         });
         PeriodicCheck.start(cluster.checks(), pause, "the proposal check", proposals::check);

@@ -10,6 +10,7 @@ import io.raftkms.signer.daemon.admin.RevokedRelays;
 import io.raftkms.signer.daemon.admin.SiteDrills;
 import io.raftkms.signer.daemon.calls.PeerCalls;
 import io.raftkms.signer.daemon.metrics.RecentAnswers;
+import io.raftkms.signer.daemon.missed.RequestJournal;
 import io.raftkms.signer.signing.link.DecisionLog;
 import io.raftkms.signer.signing.link.LinkEvents;
 import io.raftkms.signer.signing.link.LinkTimings;
@@ -32,6 +33,7 @@ record LinkParts(
         ValidatorLinks links,
         ClusterLeaderWatch leaderWatch,
         RecentAnswers recent,
+        RequestJournal journal,
         RevokedRelays revoked,
         RelayedRequests relayed,
         RelayCalls relays,
@@ -55,9 +57,10 @@ record LinkParts(
                 signing.suspects(),
                 new OwnContradictions(signing.contradictions())));
         cluster.audit().ifPresent(events::add);
+        RequestJournal journal = new RequestJournal(signing.signatures(), System::nanoTime);
         LinkCollaborators collaborators = new LinkCollaborators(
                 LinkTimings.standard(leaderless),
-                signing.signatures(),
+                journal,
                 leaderWatch,
                 events,
                 startup.clock(),
@@ -75,8 +78,8 @@ record LinkParts(
                 cluster.checks(), RevokedRelays.CHECK_INTERVAL, "the check for revoked relays", revoked::tellOthers);
         RelayGrants grants =
                 new RelayGrants(revoked::whyBarred, cluster.definitions().accepted());
-        RelayedRequests relayed = new RelayedRequests(
-                signing.signatures(), grants, key -> keys.find(key).isPresent(), events, System::nanoTime);
+        RelayedRequests relayed =
+                new RelayedRequests(journal, grants, key -> keys.find(key).isPresent(), events, System::nanoTime);
         RelayCalls relays = new RelayCalls(
                 member,
                 leaderless,
@@ -93,7 +96,7 @@ record LinkParts(
                 new SiteDrills(member, member.silence(), cluster::auditForwarded, cluster.ticks(), System::nanoTime);
         drills.useSite(startup.configuration().cluster());
         cluster.calls().serve(PeerCalls.DRILL, drills);
-        return new LinkParts(links, leaderWatch, recent, revoked, relayed, relays, drills, blocking);
+        return new LinkParts(links, leaderWatch, recent, journal, revoked, relayed, relays, drills, blocking);
     }
 
     /** The last step of a start, so that the links close first. The admin side reports until their last answer. */

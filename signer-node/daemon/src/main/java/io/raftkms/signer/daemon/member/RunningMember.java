@@ -88,7 +88,7 @@ public final class RunningMember implements AutoCloseable {
         followPauses(startup, cluster, health, signing);
         LinkParts links = LinkParts.prepare(startup, keys, cluster, health, signing);
         PlacementParts placement = PlacementParts.start(keys, cluster, health, signing, links.links());
-        ChainParts chains = ChainParts.prepare(startup, keys, cluster, signing);
+        ChainParts chains = ChainParts.prepare(startup, keys, cluster, signing, links);
         parts = new MemberParts(keys, cluster, health, signing, links, placement, chains);
 
         StatusParts status = StatusParts.publish(startup, parts);

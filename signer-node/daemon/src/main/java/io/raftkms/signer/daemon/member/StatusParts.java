@@ -42,7 +42,7 @@ record StatusParts(ClusterView view, AnswersView answers, LocalFacts facts) {
                                 .start(cluster.member().self().name(), port, PROBE),
                         System::nanoTime));
         AnswersView answers =
-                new AnswersView(cluster.member(), links.recent(), parts.chains().commits()::blocks);
+                new AnswersView(cluster.member(), links.recent(), parts.chains().missed()::strips);
         cluster.peers()
                 .serve(new PeerCallHandler.Served(
                         parts.signing().leader(), view, answers, links.relayed(), links.relays()));

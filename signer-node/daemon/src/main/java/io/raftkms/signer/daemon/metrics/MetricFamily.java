@@ -107,6 +107,12 @@ public enum MetricFamily {
             "Blocks committed by the chain. The result label shows what happened to this validator's precommit",
             "chain",
             "result"),
+    MISSED_BLOCKS(
+            MetricType.COUNTER,
+            "raftkms_missed_blocks_total",
+            "Blocks without this validator's vote, by cause",
+            "chain",
+            "cause"),
     LEADER(MetricType.GAUGE, "raftkms_leader", "1 if this member is the leader"),
     TERM(MetricType.GAUGE, "raftkms_term", "Raft term"),
     LEADER_HEARD(

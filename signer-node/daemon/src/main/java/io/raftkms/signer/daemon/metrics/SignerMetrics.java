@@ -8,6 +8,7 @@ import io.prometheus.metrics.core.metrics.Histogram;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
 import io.raftkms.consensus.rule.RefusalReason;
 import io.raftkms.protocol.privval.PrivvalRequest;
+import io.raftkms.signer.admin.api.MissCause;
 import io.raftkms.signer.admin.api.PhaseTotals;
 import io.raftkms.signer.daemon.metrics.MetricFamily.Series;
 import io.raftkms.signer.signing.SigningPhase;
@@ -85,6 +86,11 @@ public final class SignerMetrics implements LinkEvents {
     /** A node contradicted itself, or an undeclared node caused a conflict. */
     public void contradicted(String chainId) {
         registry.counter(MetricFamily.CONTRADICTIONS.series(chainId)).inc();
+    }
+
+    public void missed(String chainId, MissCause cause, long blocks) {
+        registry.counter(MetricFamily.MISSED_BLOCKS.series(chainId, cause.word()))
+                .inc(blocks);
     }
 
     /** What became of a guessed vote. */

@@ -12,7 +12,10 @@ import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.signer.FakeMember;
 import io.raftkms.signer.ServedCall;
 import io.raftkms.signer.admin.api.AdminJson;
+import io.raftkms.signer.admin.api.BlockPage;
 import io.raftkms.signer.admin.api.ChainSelection;
+import io.raftkms.signer.admin.api.HeightRange;
+import io.raftkms.signer.admin.api.Observations;
 import io.raftkms.signer.admin.calls.AdminReply;
 import io.raftkms.signer.admin.calls.Nothing;
 import io.raftkms.signer.admin.report.MemberFacts;
@@ -37,6 +40,7 @@ import org.junit.jupiter.api.Test;
 
 /** Pins the bytes and the rights of the calls between members. Members of released versions depend on both. */
 class PeerCallsTest {
+    private static final BlockPage PAGE = new BlockPage("c-1", 1, ".", 2, List.of());
     private static final MemberId VOTER = FakeMember.B;
     private static final MemberId LISTENER = FakeMember.C;
     private static final MemberId WITNESS = FakeMember.WITNESS;
@@ -91,6 +95,14 @@ class PeerCallsTest {
                 .isEqualTo("command {\n  \"path\" : \"/v1/pause\",\n  \"body\" : \"e30=\"\n}");
         assertThat(sent(PeerCalls.DEFINE, DEFINE)).isEqualTo("define " + text(CommandCodec.encode(DEFINE)));
         assertThat(sent(PeerCalls.ROTATE, ROTATE)).isEqualTo("rotate " + text(CommandCodec.encode(ROTATE)));
+        assertThat(sent(PeerCalls.OBSERVATIONS, new Observations.Question("c-1", 7)))
+                .isEqualToIgnoringWhitespace("observations {\"chain_id\":\"c-1\",\"from_height\":7}");
+        assertThat(sent(PeerCalls.PAGES, new PeerCalls.AskedPages("c-1", List.of(new HeightRange(1, 2)), 3, true)))
+                .isEqualToIgnoringWhitespace(
+                        "block-pages {\"chain_id\":\"c-1\",\"heights\":[{\"from\":1,\"to\":2}],\"blocks\":3,\"details\":true}");
+        assertThat(sent(PeerCalls.STORE_PAGE, PAGE))
+                .isEqualToIgnoringWhitespace(
+                        "store-page {\"chain_id\":\"c-1\",\"from\":1,\"marks\":\".\",\"time_ms\":2,\"misses\":[]}");
         assertThat(member.statusCalls).hasSameSizeAs(PeerCalls.ALL);
     }
 
@@ -129,6 +141,7 @@ class PeerCallsTest {
         assertThat(admitted(PeerCalls.REVOKED_RELAYS, Set.of("x"))).isEqualTo(EVERYONE);
         assertThat(admitted(PeerCalls.RETURN_GUESS, RETURN)).containsExactly(VOTER);
         assertThat(admitted(PeerCalls.DEFINE, DEFINE)).containsExactly(VOTER);
+        assertThat(admitted(PeerCalls.STORE_PAGE, PAGE)).containsExactly(VOTER);
         assertThat(admitted(PeerCalls.ROTATE, ROTATE)).containsExactly(VOTER);
         assertThat(admitted(PeerCalls.DRILL, STEP)).containsExactly(VOTER);
         assertThat(admitted(PeerCalls.SHARES, SHARE_CALL)).containsExactly(VOTER);

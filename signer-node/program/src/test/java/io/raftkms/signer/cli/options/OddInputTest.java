@@ -60,6 +60,7 @@ class OddInputTest {
             "chain rename chain-1 chain-2 -c HOME/raftkms.toml",
             "chain rotate chain-1 --backup NEW -c HOME/raftkms.toml",
             "chain set chain-1 --max-height 5 -c HOME/raftkms.toml",
+            "chain missed chain-1 -c HOME/raftkms.toml",
             "chain show chain-1 -c HOME/raftkms.toml",
             "chain take-over chain-1 -c HOME/raftkms.toml",
             "cluster add d=127.0.0.1:11930 --ca CLUSTER/ca --out NEW -c HOME/raftkms.toml",

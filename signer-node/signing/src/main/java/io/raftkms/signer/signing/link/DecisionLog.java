@@ -113,7 +113,8 @@ public final class DecisionLog implements LinkEvents {
         return line.addKeyValue("code", reason.code().word());
     }
 
-    static Optional<HeightRoundStep> position(PrivvalRequest request) {
+    /** Empty unless the request is a well-formed vote or proposal. */
+    public static Optional<HeightRoundStep> position(PrivvalRequest request) {
         if (request instanceof PrivvalRequest.SignVote vote) {
             return position(
                     vote.vote().height(), vote.vote().round(), step(vote.vote().messageType()));

@@ -18,6 +18,30 @@ const MARKS = new Map([
   ['-', { name: 'not in the validator set', style: 'outside' }],
 ]);
 
+/** By the words of the Java enum MissCause. */
+const CAUSES = new Map([
+  ['node', 'node'],
+  ['relay', 'relay or network'],
+  ['cluster', 'cluster'],
+  ['not_included', 'signed but not included'],
+]);
+
+/** @param {string} word */
+function causeName(word) {
+  return CAUSES.get(word) ?? 'unknown';
+}
+
+/**
+ * "Causes: node (3), cluster (1)", or nothing.
+ *
+ * @param {import('./reports.js').Strip | undefined} strip
+ */
+function causeCounts(strip) {
+  const names = Object.values(strip?.causes ?? {}).map(causeName);
+  const counts = [...new Set(names)].map(name => `${name} (${names.filter(one => one === name).length})`);
+  return counts.length === 0 ? '' : `Causes: ${counts.join(', ')}`;
+}
+
 /**
  * How many blocks have one of these symbols.
  *
@@ -62,7 +86,8 @@ export function showBlocks(place, chain, strip) {
   picture.setAttribute('role', 'img');
   picture.hidden = strip === undefined;
   caption.className = 'note';
-  const [counts, range] = children(caption, 2, 'div');
+  const [counts, causes, range] = children(caption, 3, 'div');
+  write(causes, causeCounts(strip));
   const unread = chain.rpc_trouble === undefined ? '' : ', because RPC cannot be read';
   if (strip === undefined) {
     children(picture, 0, 'span');
@@ -77,7 +102,10 @@ export function showBlocks(place, chain, strip) {
   children(picture, LENGTH, 'span').forEach((shape, index) => {
     const mark = blocks[index - empty];
     shape.dataset.mark = mark?.style ?? 'none';
-    shape.title = mark === undefined ? '' : `Block ${number(first + index - empty)}: ${mark.name}`;
+    const height = first + index - empty;
+    const cause = strip.causes?.[height];
+    const why = cause === undefined ? '' : `. Cause: ${causeName(cause)}`;
+    shape.title = mark === undefined ? '' : `Block ${number(height)}: ${mark.name}${why}`;
   });
   const summary = [...MARKS]
     .filter(([symbol]) => count(strip, symbol) > 0)

@@ -35,7 +35,7 @@
  * @typedef {{chain_id: string, signed: number, late: number, unanswered: number, refused: number}} ChainCounts
  * @typedef {{name: string, chains: ChainCounts[] | null, requests: number[], slowest_ms: number[]}} LiveMember
  * @typedef {{age_ms: number, term: number, leader: string | null}} LeaderChange
- * @typedef {{chain_id: string, height: number, marks: string, age_ms: number}} Strip
+ * @typedef {{chain_id: string, height: number, marks: string, age_ms: number, causes?: Record<number, string>}} Strip
  * @typedef {{period_ms: number, late_ms: number, members: LiveMember[], leaders: LeaderChange[],
  *     blocks: Strip[]}} Live
  */

@@ -1,0 +1,51 @@
+package io.raftkms.signer.admin.api;
+
+import java.util.Locale;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+
+/** The observation from which a {@link MissCause} follows. The words are final, because they are stored. */
+@NullMarked
+public enum MissReason {
+    NODE_DOWN(MissCause.NODE, "the node accepted no signer"),
+    SYNCING(MissCause.NODE, "the node was syncing"),
+    DID_NOT_ASK(MissCause.NODE, "the node did not ask"),
+    ASKED_LATE(MissCause.NODE, "the node asked late"),
+    RELAY_SILENT(MissCause.RELAY, "no member heard the relay"),
+    DELAYED(MissCause.RELAY, "a request was delayed between the node and the members"),
+    NO_LEADER(MissCause.CLUSTER, "the cluster had no leader"),
+    MEMBER_SILENT(MissCause.CLUSTER, "the node waited for a member that did not respond"),
+    SLOW(MissCause.CLUSTER, "the cluster answered too slowly"),
+    REFUSED(MissCause.CLUSTER, "the cluster refused to sign"),
+    SIGNED_IN_TIME(MissCause.NOT_INCLUDED, "the cluster signed in time"),
+    /** Takes the cause for which the node had to wait. */
+    CATCHING_UP(MissCause.UNKNOWN, "the node was catching up after waiting for its signer"),
+    NODE_UNREACHABLE(MissCause.UNKNOWN, "either the node's host or the network to it was down"),
+    NOT_OBSERVED(MissCause.UNKNOWN, "the members that answered had not observed enough"),
+    NOT_READ(MissCause.UNKNOWN, "no member has a record of these blocks");
+
+    private final MissCause cause;
+    private final String text;
+
+    MissReason(MissCause cause, String text) {
+        this.cause = cause;
+        this.text = text;
+    }
+
+    public MissCause cause() {
+        return cause;
+    }
+
+    public String word() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+
+    /** A word of a later release stands for itself. */
+    static String textOf(String word) {
+        return Stream.of(values())
+                .filter(reason -> reason.word().equals(word))
+                .map(reason -> reason.text)
+                .findFirst()
+                .orElse(word);
+    }
+}

@@ -1,0 +1,26 @@
+package io.raftkms.signer.admin.api;
+
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What {@code raftkms chain missed} prints. The JSON form is final: fields may be added, but never changed or removed.
+ *
+ * @param watched whether the chain has RPC, so that new blocks are recorded
+ * @param heights those that the report is about; null if nothing is recorded
+ * @param voted how many of these blocks have the validator's vote
+ * @param outside at how many of them it was not in the validator set
+ * @param rows in the order of their heights
+ * @param unreachable the members whose records are not included
+ */
+@NullMarked
+public record MissedReport(
+        String chainId,
+        boolean watched,
+        @Nullable HeightRange heights,
+        long voted,
+        long missed,
+        long outside,
+        List<Miss> rows,
+        List<String> unreachable) {}

@@ -1,0 +1,337 @@
+package io.raftkms.signer.daemon.missed;
+
+import io.raftkms.signer.admin.api.BlockMark;
+import io.raftkms.signer.admin.api.BlockPage;
+import io.raftkms.signer.admin.api.BlockStrip;
+import io.raftkms.signer.admin.api.HeightRange;
+import io.raftkms.signer.admin.api.Miss;
+import io.raftkms.signer.admin.api.MissCause;
+import io.raftkms.signer.admin.api.Observations;
+import io.raftkms.signer.daemon.chain.CommitWatch;
+import io.raftkms.signer.daemon.chain.ReadBlock;
+import io.raftkms.signer.marks.evidence.RetryPause;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Writes the record of one chain while this member leads. It continues where the last leader's record ends, and reads the blocks
+ * in between. One thread at a time calls {@link #advance}.
+ *
+ * <p>The request that explains a miss often arrives only when the fault is over. So a cause is shown at once, but it is stored,
+ * counted and logged only when the validator votes again, or after {@link #SETTLE_MS}.
+ */
+@NullMarked
+final class ChainRecorder {
+    static final long SETTLE_MS = 30_000;
+    static final int VOTES_AFTER = 3;
+
+    /** Older blocks stay unseen after an interruption. */
+    static final int MOST_BEHIND = 3_600;
+
+    /** Further misses of one run are stored without their details. */
+    static final int DETAILED = 30;
+
+    private static final long ASK_MS = 3_000;
+    /** A pruning node drops its oldest blocks while they are read. */
+    private static final int PRUNING_MARGIN = 5;
+
+    private static final int READ_ATTEMPTS = 6;
+    private static final int PAGE_BLOCKS = 200;
+
+    /** The node and the other members. Calls may take seconds. */
+    interface Surroundings {
+        /** Whether the other members may be asked now. All chains share one limit, and another for reads. */
+        boolean mayAsk();
+
+        boolean mayRead();
+
+        /** The end of the record, from all members that answer. */
+        BlockRecord latest();
+
+        ReadBlock read(long height) throws IOException, InterruptedException;
+
+        /** The node's oldest block, if it has pruned this one. */
+        OptionalLong earliestAbove(long height) throws InterruptedException;
+
+        /** Of every member with keys. One that does not answer has {@link Observations#NONE}. */
+        List<Observations> observe(long fromHeight);
+
+        void store(BlockPage page);
+    }
+
+    private record Pending(ReadBlock block, long sinceMs) {}
+
+    private record Judged(ReadBlock block, List<Miss> misses) {}
+
+    private final String chainId;
+    private final Surroundings around;
+    private final LongSupplier nowMs;
+    private final RetryPause retry;
+    private final ChainPace pace = new ChainPace();
+    /** The first and last moment of each time in which RPC showed the validator's node syncing. */
+    private final TreeMap<Long, Long> syncing = new TreeMap<>();
+
+    private final TreeMap<Long, ReadBlock> ahead = new TreeMap<>();
+    private final Deque<Pending> pending = new ArrayDeque<>();
+    private final Deque<ReadBlock> earlier = new ArrayDeque<>();
+    private final List<Judged> settled = new ArrayList<>();
+    private List<Judged> provisional = List.of();
+    private Optional<MissJudge.Fault> fault = Optional.empty();
+    private BlockRecord stored = BlockRecord.EMPTY;
+    private volatile BlockRecord recent = BlockRecord.EMPTY;
+    /** The next height to take; 0 before the first block. */
+    private long next;
+
+    private long takenTimeMs;
+    private long missedInARow;
+    private boolean wasSyncing;
+    private long askedMs;
+    private long storedMs;
+
+    ChainRecorder(String chainId, Surroundings around, LongSupplier nowMs) {
+        this.chainId = chainId;
+        this.around = around;
+        this.nowMs = nowMs;
+        this.retry = new RetryPause(() -> TimeUnit.MILLISECONDS.toNanos(nowMs.getAsLong()));
+        // The first page is stored at once, so that a later leader knows where the record began.
+        this.storedMs = nowMs.getAsLong() - SETTLE_MS;
+        this.askedMs = storedMs;
+    }
+
+    /** The last blocks, including those that are not stored yet. Any thread may ask. */
+    BlockRecord recent() {
+        return recent;
+    }
+
+    /**
+     * @param read the blocks that the commit watch has read since the last call
+     * @param isSyncing whether RPC shows the validator's node syncing now
+     */
+    void advance(List<ReadBlock> read, boolean isSyncing) throws InterruptedException {
+        noteSyncing(isSyncing);
+        if (next == 0) {
+            // Blocks that are dropped here will be read again, because they follow the end of the record.
+            if (read.isEmpty() || !around.mayAsk()) {
+                return;
+            }
+            resume(read.get(0));
+        }
+        read.forEach(this::offer);
+        takeInOrder();
+        judge(false);
+        boolean runEnded = missedInARow == 0
+                && settled.stream().anyMatch(one -> !one.misses().isEmpty());
+        if (nowMs.getAsLong() - storedMs >= (runEnded ? ASK_MS : SETTLE_MS)) {
+            store();
+        }
+        recent = stored.plus(
+                pages(Stream.concat(settled.stream(), provisional.stream()).toList()));
+    }
+
+    private void noteSyncing(boolean isSyncing) {
+        if (isSyncing) {
+            syncing.put(wasSyncing ? syncing.lastKey() : nowMs.getAsLong(), nowMs.getAsLong());
+        }
+        wasSyncing = isSyncing;
+        if (syncing.size() > Timeline.KEPT) {
+            syncing.pollFirstEntry();
+        }
+    }
+
+    private void resume(ReadBlock first) throws InterruptedException {
+        stored = around.latest();
+        next = stored.last().map(page -> page.to() + 1).orElse(first.height());
+        takenTimeMs = stored.last().map(BlockPage::timeMs).orElse(0L);
+        // The node may still be catching up after the last stored miss.
+        long endMs = nowMs.getAsLong() - (first.timeMs() - takenTimeMs);
+        fault = stored.rows(new HeightRange(next - 1, next - 1)).stream()
+                .map(miss -> new MissJudge.Fault(MissCause.ofWord(miss.cause()), endMs - SETTLE_MS, endMs))
+                .filter(last -> last.cause() == MissCause.RELAY || last.cause() == MissCause.CLUSTER)
+                .findFirst();
+        recallLastVotes();
+    }
+
+    private void offer(ReadBlock block) {
+        if (block.height() < next - 1 && block.timeMs() > takenTimeMs) {
+            // The chain was restarted at a lower height.
+            judge(true);
+            store();
+            ahead.clear();
+            earlier.clear();
+            next = block.height();
+        }
+        pace.read(block, nowMs.getAsLong());
+        ahead.put(block.height(), block);
+        next = Math.max(next, block.height() - MOST_BEHIND);
+        ahead.headMap(Math.max(next, block.height() - PAGE_BLOCKS)).clear();
+    }
+
+    /** If the leader has changed during an outage, only the blocks before it show the usual timing. */
+    private void recallLastVotes() throws InterruptedException {
+        List<Long> heights = stored.pages().stream()
+                .flatMap(page -> LongStream.rangeClosed(page.from(), page.to())
+                        .filter(height -> page.at(height).hasVote())
+                        .boxed())
+                .toList();
+        try {
+            for (long height : heights.subList(Math.max(0, heights.size() - VOTES_AFTER), heights.size())) {
+                earlier.addLast(around.read(height));
+            }
+        } catch (IOException pruned) {
+            // The votes after the outage will show the timing.
+        }
+    }
+
+    private void takeInOrder() throws InterruptedException {
+        long deadline = nowMs.getAsLong() + CommitWatch.CHECK_INTERVAL.toMillis();
+        while (!ahead.isEmpty()) {
+            ReadBlock block = ahead.remove(next);
+            if (block == null) {
+                if (pending.size() >= PAGE_BLOCKS
+                        || nowMs.getAsLong() > deadline
+                        || !retry.isOver()
+                        || !around.mayRead()) {
+                    return;
+                }
+                try {
+                    block = around.read(next);
+                } catch (IOException unreadable) {
+                    skipIfHopeless();
+                    return;
+                }
+            }
+            retry.reset();
+            pending.addLast(new Pending(block, nowMs.getAsLong()));
+            takenTimeMs = block.timeMs();
+            next++;
+        }
+    }
+
+    private void skipIfHopeless() throws InterruptedException {
+        retry.failed();
+        if (retry.failures() >= READ_ATTEMPTS) {
+            next = ahead.firstKey();
+        } else {
+            around.earliestAbove(next)
+                    .ifPresent(earliest -> next = Math.min(earliest + PRUNING_MARGIN, ahead.firstKey()));
+        }
+    }
+
+    /** @param all whether to settle every block now */
+    private void judge(boolean all) {
+        while (!pending.isEmpty() && !MissJudge.mayHaveMiss(pending.getFirst().block())) {
+            fault = Optional.empty();
+            settle(List.of());
+        }
+        if (pending.isEmpty()) {
+            return;
+        }
+        List<ReadBlock> blocks = pending.stream().map(Pending::block).toList();
+        List<ReadBlock> known =
+                Stream.concat(blocks.stream(), ahead.values().stream()).toList();
+        long votesLeft = known.stream().filter(block -> block.mark().hasVote()).count();
+        boolean due = votesLeft >= VOTES_AFTER || nowMs.getAsLong() - askedMs >= ASK_MS;
+        if (!all && !(due && around.mayAsk())) {
+            return;
+        }
+        MissEvidence evidence = new MissEvidence(around.observe(
+                Objects.requireNonNullElse(earlier.peekFirst(), blocks.get(0)).height()));
+        askedMs = nowMs.getAsLong();
+        pace.learn(List.copyOf(earlier), known, evidence.requests());
+        MissJudge judge = new MissJudge(
+                evidence,
+                pace,
+                ms -> syncing.headMap(ms, true).values().stream().anyMatch(end -> ms <= end),
+                fault);
+        Optional<ReadBlock> before = Optional.ofNullable(earlier.peekLast());
+        provisional = new ArrayList<>();
+        for (ReadBlock block : blocks) {
+            List<Miss> misses = judge.judge(block, before.filter(one -> one.height() == block.height() - 1));
+            boolean certain = all
+                    || !MissJudge.mayHaveMiss(block)
+                    || votesLeft >= VOTES_AFTER
+                    || askedMs - pending.getFirst().sinceMs() >= SETTLE_MS;
+            if (provisional.isEmpty() && certain) {
+                fault = judge.fault();
+                settle(misses);
+            } else {
+                provisional.add(new Judged(block, misses));
+            }
+            votesLeft -= block.mark().hasVote() ? 1 : 0;
+            before = Optional.of(block);
+        }
+    }
+
+    /** Moves the first pending block to those that will be stored. */
+    private void settle(List<Miss> misses) {
+        ReadBlock block = pending.removeFirst().block();
+        missedInARow = block.mark() == BlockMark.MISSED ? missedInARow + 1 : 0;
+        settled.add(new Judged(
+                block,
+                missedInARow > DETAILED
+                        ? misses.stream().map(Miss::withoutDetails).toList()
+                        : misses));
+        earlier.addLast(block);
+        if (earlier.size() > ChainPace.SAMPLES) {
+            earlier.removeFirst();
+        }
+    }
+
+    private void store() {
+        if (settled.isEmpty()) {
+            return;
+        }
+        List<BlockPage> pages = pages(settled);
+        settled.clear();
+        storedMs = nowMs.getAsLong();
+        pages.forEach(around::store);
+        stored = stored.plus(pages).within(new HeightRange(next - BlockStrip.LENGTH, next));
+    }
+
+    /** Begins a new page at each block that was not seen. */
+    private List<BlockPage> pages(List<Judged> all) {
+        List<Judged> seen = all.stream()
+                .filter(one -> one.block().mark() != BlockMark.NOT_SEEN)
+                .toList();
+        List<BlockPage> pages = new ArrayList<>();
+        int first = 0;
+        for (int end = 1; end <= seen.size(); end++) {
+            if (end == seen.size()
+                    || end - first == PAGE_BLOCKS
+                    || seen.get(end).block().height()
+                            != seen.get(end - 1).block().height() + 1) {
+                pages.add(page(seen.subList(first, end)));
+                first = end;
+            }
+        }
+        return pages;
+    }
+
+    private BlockPage page(List<Judged> blocks) {
+        StringBuilder marks = new StringBuilder();
+        blocks.forEach(one -> marks.append(one.block().mark().symbol()));
+        List<Miss> misses =
+                blocks.stream().flatMap(one -> one.misses().stream()).toList();
+        List<Miss> brief = BlockRecord.joined(
+                misses.stream().filter(miss -> miss.seen() == null).toList());
+        return new BlockPage(
+                chainId,
+                blocks.get(0).block().height(),
+                marks.toString(),
+                blocks.get(blocks.size() - 1).block().timeMs(),
+                Stream.concat(misses.stream().filter(miss -> miss.seen() != null), brief.stream())
+                        .toList());
+    }
+}

@@ -1,0 +1,171 @@
+package io.raftkms.signer.daemon.missed;
+
+import io.raftkms.signer.admin.api.Observations;
+import io.raftkms.signer.admin.api.Observations.Asked;
+import io.raftkms.signer.admin.api.Observations.Condition;
+import io.raftkms.signer.admin.api.ObservedState;
+import io.raftkms.signer.admin.report.LinkFacts;
+import io.raftkms.signer.admin.report.RelayReport;
+import io.raftkms.signer.signing.link.LinkState;
+import io.raftkms.signer.signing.link.UnsignedRequests;
+import io.raftkms.signer.signing.reason.ReasonCode;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+
+/** Samples what one member knows about the leader and about each chain's links, and reports that as {@link Observations}. */
+@NullMarked
+public final class MemberObserver {
+    public static final Duration INTERVAL = Duration.ofMillis(500);
+
+    /** A relay reports every second. */
+    private static final long SILENT_MS = 2500;
+
+    private static final long SPARE_MS = 10_000;
+    private static final long STALLED_MS = 1500;
+    private static final Condition SILENT = new Condition(ObservedState.RELAY_SILENT, null, true);
+
+    /** Requests with these refusals do not reach the {@link RequestJournal}. */
+    private static final Set<ReasonCode> REFUSED_BY_LINK = EnumSet.of(
+            ReasonCode.WRONG_CHAIN,
+            ReasonCode.INVALID_REQUEST,
+            ReasonCode.ABOVE_MAX_HEIGHT,
+            ReasonCode.WRONG_NETWORK,
+            ReasonCode.RELAY_REVOKED,
+            ReasonCode.RELAY_LACKS_CHAIN,
+            ReasonCode.KEY_NOT_CONFIGURED);
+
+    private final RequestJournal journal;
+    private final Timeline leader = new Timeline();
+    private final Map<String, Timeline> links = new HashMap<>();
+    private final long startedMs;
+    private long sampledMs;
+    /** A member that was stalled or cut off cannot tell whether a relay called at that time. */
+    private long attentiveSinceMs;
+
+    public MemberObserver(RequestJournal journal) {
+        this.journal = journal;
+        this.startedMs = journal.nowMs();
+        this.sampledMs = startedMs;
+        this.attentiveSinceMs = startedMs;
+    }
+
+    /**
+     * Takes one sample.
+     *
+     * @param leadership leading, following or leaderless
+     * @param chains the chains to observe; all others are forgotten
+     */
+    public synchronized void sample(
+            ObservedState leadership, Set<String> chains, List<LinkFacts> direct, List<RelayReport> relays) {
+        long before = sampledMs;
+        sampledMs = journal.nowMs();
+        boolean stalled = sampledMs - before > STALLED_MS;
+        leader.note(new Condition(stalled ? ObservedState.STALLED : leadership, null, false), before, sampledMs);
+        if (stalled || leadership == ObservedState.LEADERLESS) {
+            attentiveSinceMs = sampledMs;
+        }
+        if (stalled) {
+            return;
+        }
+        Map<String, List<Way>> ways = Stream.concat(
+                        direct.stream().map(link -> new Way("", link, 0)),
+                        relays.stream()
+                                .flatMap(relay -> relay.links().stream()
+                                        .map(link -> new Way(relay.name(), link, relay.heardMs()))))
+                .collect(Collectors.groupingBy(way -> way.link().chainId()));
+        journal.retain(chains);
+        links.keySet().retainAll(chains);
+        for (String chain : chains) {
+            Timeline line = links.computeIfAbsent(chain, id -> new Timeline());
+            Optional<Way> best = bestInUse(ways.getOrDefault(chain, List.of()));
+            long silentSince = Math.max(
+                    attentiveSinceMs, sampledMs - best.map(Way::heardMs).orElse(0L));
+            // The member forgets a silent relay after some minutes.
+            best.map(Way::condition)
+                    .or(() -> line.last().filter(SILENT::equals))
+                    .ifPresent(now ->
+                            line.note(now, now.equals(SILENT) ? Math.min(before, silentSince) : before, sampledMs));
+        }
+    }
+
+    /** A link to a node. {@code relay} is empty for a direct link. */
+    private record Way(String relay, LinkFacts link, long heardMs) {
+        /** Stays the same when a relay is replaced by a copy. */
+        List<String> node() {
+            return List.of(relay, link.validator());
+        }
+
+        long unsignedMs() {
+            return link.answers().signedMs() == null
+                    ? Long.MAX_VALUE
+                    : link.answers().signedMs() + heardMs;
+        }
+
+        Condition condition() {
+            return heardMs > SILENT_MS ? SILENT : MemberObserver.condition(link, !relay.isEmpty());
+        }
+    }
+
+    /** A spare node that was not signing must not hide the fault of the one that was. */
+    private static Optional<Way> bestInUse(List<Way> ways) {
+        long shortest = ways.stream().mapToLong(Way::unsignedMs).min().orElse(0);
+        Set<List<String>> inUse = ways.stream()
+                .filter(way -> way.unsignedMs() - shortest < SPARE_MS)
+                .map(Way::node)
+                .collect(Collectors.toSet());
+        return ways.stream()
+                .filter(way -> inUse.contains(way.node()))
+                .min(Comparator.comparing((Way way) -> way.condition().state()).thenComparingLong(Way::heardMs));
+    }
+
+    private static Condition condition(LinkFacts link, boolean relayed) {
+        if (link.state().equals(LinkState.ADMITTED.text())) {
+            UnsignedRequests last = link.reasons().last();
+            if (last != null && REFUSED_BY_LINK.contains(last.reasonCode())) {
+                return new Condition(ObservedState.REFUSING, last.reasonCode().word(), relayed);
+            }
+            return new Condition(
+                    relayed && link.answers().late() > 1 ? ObservedState.SLOW : ObservedState.ADMITTED, null, relayed);
+        }
+        if (link.state().equals(LinkState.PARKED.text()) || link.state().equals(LinkState.HANDSHAKE.text())) {
+            return new Condition(ObservedState.PARKED, null, relayed);
+        }
+        if (link.state().equals(LinkState.WAITING_FOR_KEY.text())) {
+            return new Condition(ObservedState.KEYLESS, ReasonCode.KEY_WITHHELD.word(), relayed);
+        }
+        ReasonCode error = link.reasons().error().orElse(ReasonCode.UNKNOWN);
+        return switch (error) {
+            case NODE_NOT_LISTENING -> new Condition(ObservedState.NODE_DOWN, null, relayed);
+            case NODE_SILENT -> new Condition(ObservedState.PARKED, null, relayed);
+            case NODE_UNREACHABLE, UNKNOWN_HOST -> new Condition(ObservedState.NODE_UNREACHABLE, error.word(), relayed);
+            default -> new Condition(ObservedState.CONNECTING, null, relayed);
+        };
+    }
+
+    synchronized Observations answer(Observations.Question question) {
+        List<Asked> all = journal.requests(question.chainId());
+        long completeSince = all.size() < RequestJournal.KEPT
+                ? startedMs
+                : all.stream().mapToLong(Asked::answeredMs).min().orElseThrow();
+        // A node that has fallen behind asks for lower heights, so the latest requests are always included.
+        long now = journal.nowMs();
+        return new Observations(
+                now,
+                completeSince,
+                leader.spans(),
+                links.getOrDefault(question.chainId(), new Timeline()).spans(),
+                all.stream()
+                        .filter(one -> one.height() >= question.fromHeight()
+                                || now - one.answeredMs() < 2 * ChainRecorder.SETTLE_MS)
+                        .toList());
+    }
+}

@@ -1,0 +1,258 @@
+package io.raftkms.signer.daemon.missed;
+
+import io.raftkms.consensus.DaemonThreads;
+import io.raftkms.consensus.Leadership;
+import io.raftkms.consensus.cluster.ClusterMember;
+import io.raftkms.signer.admin.api.BlockMark;
+import io.raftkms.signer.admin.api.BlockPage;
+import io.raftkms.signer.admin.api.BlockStrip;
+import io.raftkms.signer.admin.api.HeightRange;
+import io.raftkms.signer.admin.api.MissedReport;
+import io.raftkms.signer.admin.api.MissedRequest;
+import io.raftkms.signer.admin.api.Observations;
+import io.raftkms.signer.daemon.calls.PeerCalls;
+import io.raftkms.signer.daemon.chain.ChainReaders;
+import io.raftkms.signer.daemon.chain.ChainTask;
+import io.raftkms.signer.daemon.chain.ChainTasks;
+import io.raftkms.signer.daemon.chain.CommitWatch;
+import io.raftkms.signer.daemon.chain.ReadBlock;
+import io.raftkms.signer.daemon.chain.SkippedBlocks;
+import io.raftkms.signer.daemon.metrics.SignerMetrics;
+import io.raftkms.signer.marks.evidence.RpcSources;
+import io.raftkms.signer.marks.rpc.NodeRpc;
+import io.raftkms.signer.signing.budget.RateLimit;
+import io.raftkms.signer.signing.peer.PeerDispatcher;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+
+/** A member's part in the record of missed blocks. It runs the recorders while the member leads, and answers questions at any time. */
+@NullMarked
+public final class MissedBlocks {
+    /** A slower answer would shift that member's observations by too much. */
+    private static final Duration OBSERVE = Duration.ofSeconds(1);
+
+    /** For all chains together, because these calls share their connections with signatures. */
+    private static final int QUESTIONS_A_SECOND = 8;
+
+    private static final int READS_A_SECOND = 40;
+
+    /** If the disk hangs, further pages are dropped. */
+    private static final int WAITING_FOR_DISK = 2048;
+
+    private final ClusterMember member;
+    private final ChainReaders readers;
+    private final CommitWatch commits;
+    private final MemberObserver observer;
+    private final LongSupplier nanoTime;
+    private final SharedRecord shared;
+    private final MissAnnouncements announcements;
+    private final ThreadPoolExecutor disk = new ThreadPoolExecutor(
+            1,
+            1,
+            0,
+            TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(WAITING_FOR_DISK),
+            DaemonThreads.named("missed-files"),
+            new ThreadPoolExecutor.DiscardPolicy());
+    private final Executor threads = ChainTasks.threads("missed-blocks");
+    private final ChainTasks tasks = new ChainTasks("the record of missed blocks", threads);
+    private final Map<String, ChainRecorder> recorders = new ConcurrentHashMap<>();
+    private final Set<String> counted = new HashSet<>();
+    private final RateLimit questions;
+    private final RateLimit reads;
+    private long term;
+
+    public MissedBlocks(
+            ClusterMember member,
+            ChainReaders readers,
+            CommitWatch commits,
+            MemberObserver observer,
+            PageFiles files,
+            SignerMetrics metrics,
+            LongSupplier nanoTime) {
+        this.member = member;
+        this.readers = readers;
+        this.commits = commits;
+        this.observer = observer;
+        this.nanoTime = nanoTime;
+        this.questions = new RateLimit(QUESTIONS_A_SECOND, QUESTIONS_A_SECOND, nanoTime.getAsLong());
+        this.reads = new RateLimit(READS_A_SECOND, READS_A_SECOND, nanoTime.getAsLong());
+        this.shared = new SharedRecord(member, files, this::recent, disk, nanoTime);
+        this.announcements = new MissAnnouncements(metrics);
+    }
+
+    /** Answers the other members, until the result is closed. */
+    public AutoCloseable serve(PeerDispatcher calls) {
+        shared.serve(calls);
+        calls.serve(
+                PeerCalls.OBSERVATIONS,
+                (caller, question) -> CompletableFuture.completedFuture(observer.answer(question)));
+        return () -> {
+            disk.shutdown();
+            disk.awaitTermination(1, TimeUnit.SECONDS);
+        };
+    }
+
+    /** Records what the commit watch has read. Called again and again by one thread, which it holds for up to half a second. */
+    public void check() {
+        Leadership now = member.leadership();
+        Set<String> watched = commits.watched();
+        counted.retainAll(watched);
+        watched.stream().filter(counted::add).forEach(announcements::show);
+        recorders.keySet().retainAll(now.ready() && now.term() == term ? watched : Set.of());
+        term = now.term();
+        if (now.ready()) {
+            Map<String, ChainTask> steps = new LinkedHashMap<>();
+            // In a fixed order, the first chains could always use up the limits.
+            List<String> shuffled = new ArrayList<>(watched);
+            Collections.shuffle(shuffled);
+            for (String chainId : shuffled) {
+                ChainRecorder recorder = recorders.computeIfAbsent(
+                        chainId, id -> new ChainRecorder(id, new Cluster(id, now.term()), this::nowMs));
+                steps.put(chainId, () -> recorder.advance(commits.takeBlocks(chainId), commits.isSyncing(chainId)));
+            }
+            tasks.start(steps);
+        }
+    }
+
+    /** The commit watch's strips, with the causes and with the blocks of earlier leaders. */
+    public List<BlockStrip> strips() {
+        return commits.blocks().stream()
+                .map(strip -> recent(strip.chainId()).complete(strip))
+                .toList();
+    }
+
+    private BlockRecord recent(String chainId) {
+        return Optional.ofNullable(recorders.get(chainId))
+                .map(ChainRecorder::recent)
+                .orElse(BlockRecord.EMPTY);
+    }
+
+    public CompletableFuture<MissedReport> report(MissedRequest request) {
+        String chainId = request.chainId();
+        Optional<HeightRange> asked =
+                Optional.ofNullable(request.height()).map(height -> new HeightRange(height, height));
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    SharedRecord.Collected all = shared.collect(chainId, asked.orElse(HeightRange.ALL));
+                    BlockRecord record = all.record();
+                    Optional<HeightRange> heights = asked.or(() -> record.last()
+                            .map(last -> new HeightRange(record.pages().get(0).from(), last.to())));
+                    return new MissedReport(
+                            chainId,
+                            !readers.sources(chainId).isEmpty(),
+                            heights.orElse(null),
+                            record.count(BlockMark::hasVote),
+                            record.count(BlockMark.MISSED::equals),
+                            record.count(BlockMark.OUTSIDE::equals),
+                            heights.map(record::rows).orElse(List.of()),
+                            all.unreachable());
+                },
+                threads);
+    }
+
+    private synchronized boolean take(RateLimit limit) {
+        return limit.tryTake(nanoTime.getAsLong());
+    }
+
+    private long nowMs() {
+        return TimeUnit.NANOSECONDS.toMillis(nanoTime.getAsLong());
+    }
+
+    /** The surroundings of one chain's recorder, during one term. */
+    private final class Cluster implements ChainRecorder.Surroundings {
+        private final String chainId;
+        private final long ledTerm;
+        private Optional<SkippedBlocks> skipped = Optional.empty();
+
+        Cluster(String chainId, long ledTerm) {
+            this.chainId = chainId;
+            this.ledTerm = ledTerm;
+        }
+
+        @Override
+        public boolean mayAsk() {
+            return take(questions);
+        }
+
+        @Override
+        public boolean mayRead() {
+            return take(reads);
+        }
+
+        @Override
+        public BlockRecord latest() {
+            return shared.latest(chainId);
+        }
+
+        @Override
+        public ReadBlock read(long height) throws IOException, InterruptedException {
+            if (skipped.isEmpty()) {
+                RpcSources sources = readers.sources(chainId);
+                if (sources.isEmpty()) {
+                    throw new IOException("the chain has no RPC");
+                }
+                skipped = Optional.of(new SkippedBlocks(readers.reader(sources, NodeRpc.CALL), nanoTime));
+            }
+            return skipped.get()
+                    .read(
+                            height,
+                            member.ledger().keys().stream()
+                                    .filter(key -> key.key().chainId().equals(chainId))
+                                    .toList());
+        }
+
+        /** The next read uses the chain's present addresses. */
+        @Override
+        public OptionalLong earliestAbove(long height) throws InterruptedException {
+            Optional<SkippedBlocks> failed = skipped;
+            skipped = Optional.empty();
+            return failed.isPresent() ? failed.get().earliestAbove(height) : OptionalLong.empty();
+        }
+
+        @Override
+        public List<Observations> observe(long fromHeight) {
+            Observations.Question question = new Observations.Question(chainId, fromHeight);
+            List<CompletableFuture<Observations>> asked = shared.others()
+                    .filter(member.group()::isVoterWithKeys)
+                    .map(other -> {
+                        long askedMs = nowMs();
+                        return PeerCalls.OBSERVATIONS
+                                .ask(member, other, question, OBSERVE)
+                                .handle((told, failure) ->
+                                        told == null ? Observations.NONE : told.at((askedMs + nowMs()) / 2));
+                    })
+                    .toList();
+            return Stream.concat(asked.stream().map(CompletableFuture::join), Stream.of(observer.answer(question)))
+                    .toList();
+        }
+
+        /** A leader that was frozen or cut off has judged without the others. Its successor judges these blocks again. */
+        @Override
+        public void store(BlockPage page) {
+            Leadership now = member.leadership();
+            if (now.ready() && now.term() == ledTerm) {
+                shared.store(page);
+                announcements.announce(page);
+            }
+        }
+    }
+}

@@ -1,0 +1,174 @@
+package io.raftkms.signer.daemon.missed;
+
+import io.raftkms.consensus.MemberId;
+import io.raftkms.consensus.cluster.ClusterMember;
+import io.raftkms.signer.admin.api.AdminJson;
+import io.raftkms.signer.admin.api.BlockPage;
+import io.raftkms.signer.admin.api.BlockStrip;
+import io.raftkms.signer.admin.api.HeightRange;
+import io.raftkms.signer.daemon.calls.PeerCalls;
+import io.raftkms.signer.signing.peer.PeerDispatcher;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+
+/** The record as the members keep it together. Each stores the pages that reach it, and fills its gaps from the others on request. */
+@NullMarked
+final class SharedRecord {
+    private static final Duration ANSWER = Duration.ofSeconds(3);
+
+    /** With one more page, a reply still fits into a message between members. */
+    private static final int REPLY_BYTES = 256 * 1024;
+
+    /** An older release answers every page with all of its facts, so it gets no further page for this long. */
+    private static final Duration DECLINED = Duration.ofMinutes(1);
+
+    private static final int MOST_GAPS = 1000;
+    private static final int MOST_REPLIES = 200;
+
+    private final ClusterMember member;
+    private final PageFiles files;
+    private final Function<String, BlockRecord> unstored;
+    private final Executor disk;
+    private final LongSupplier nanoTime;
+    private final Map<MemberId, Long> declinedNanos = new ConcurrentHashMap<>();
+
+    /** A record, and the members that have not contributed to it. */
+    record Collected(BlockRecord record, List<String> unreachable) {}
+
+    /** @param unstored the newest blocks of a chain, if this member leads */
+    SharedRecord(
+            ClusterMember member,
+            PageFiles files,
+            Function<String, BlockRecord> unstored,
+            Executor disk,
+            LongSupplier nanoTime) {
+        this.nanoTime = nanoTime;
+        this.member = member;
+        this.files = files;
+        this.unstored = unstored;
+        this.disk = disk;
+    }
+
+    void serve(PeerDispatcher calls) {
+        calls.serve(PeerCalls.STORE_PAGE, (caller, page) -> keep(page));
+        calls.serve(
+                PeerCalls.PAGES,
+                (caller, question) -> CompletableFuture.supplyAsync(() -> own(question, REPLY_BYTES), disk));
+    }
+
+    /** Returns at once. */
+    void store(BlockPage page) {
+        declinedNanos.values().removeIf(since -> nanoTime.getAsLong() - since > DECLINED.toNanos());
+        others().filter(other -> !declinedNanos.containsKey(other))
+                .forEach(other -> PeerCalls.STORE_PAGE
+                        .ask(member, other, page, ANSWER)
+                        .thenAccept(taken -> {
+                            if (!taken) {
+                                declinedNanos.put(other, nanoTime.getAsLong());
+                            }
+                        }));
+        keep(page);
+    }
+
+    private CompletableFuture<Boolean> keep(BlockPage page) {
+        if (member.ledger().keys().stream().anyMatch(key -> key.key().chainId().equals(page.chainId()))) {
+            disk.execute(() -> files.append(page));
+        }
+        return CompletableFuture.completedFuture(true);
+    }
+
+    /** Enough of the newest pages for a strip. Waits for the other members. */
+    BlockRecord latest(String chainId) {
+        PeerCalls.AskedPages question =
+                new PeerCalls.AskedPages(chainId, List.of(HeightRange.ALL), BlockStrip.LENGTH, true);
+        List<CompletableFuture<Optional<List<BlockPage>>>> asked =
+                others().map(other -> ask(other, question)).toList();
+        return new BlockRecord(Stream.concat(
+                        Stream.ofNullable(own(question, REPLY_BYTES).pages()),
+                        asked.stream().flatMap(reply -> reply.join().stream()))
+                .flatMap(List::stream)
+                .toList());
+    }
+
+    /** Waits for the other members. Only a single height comes with its details. */
+    Collected collect(String chainId, HeightRange range) {
+        Function<List<HeightRange>, PeerCalls.AskedPages> question = gaps -> new PeerCalls.AskedPages(
+                chainId,
+                gaps.subList(Math.max(0, gaps.size() - MOST_GAPS), gaps.size()),
+                Long.MAX_VALUE,
+                range.from() == range.to());
+        List<String> unreachable = new ArrayList<>();
+        List<BlockPage> own =
+                own(question.apply(List.of(range)), Long.MAX_VALUE).pages();
+        if (own == null) {
+            unreachable.add(member.self().name());
+        }
+        BlockRecord record = own == null ? BlockRecord.EMPTY : new BlockRecord(own);
+        for (MemberId other : others().toList()) {
+            List<HeightRange> asked = List.of();
+            for (int replies = 0; replies < MOST_REPLIES; replies++) {
+                List<HeightRange> gaps = record.gaps(range);
+                if (gaps.isEmpty() || gaps.equals(asked)) {
+                    break;
+                }
+                asked = gaps;
+                Optional<List<BlockPage>> pages =
+                        ask(other, question.apply(gaps)).join();
+                record = record.plus(pages.orElse(List.of()));
+                if (pages.isEmpty()) {
+                    unreachable.add(other.name());
+                }
+            }
+        }
+        return new Collected(record.within(range), unreachable);
+    }
+
+    private CompletableFuture<Optional<List<BlockPage>>> ask(MemberId other, PeerCalls.AskedPages question) {
+        return PeerCalls.PAGES
+                .ask(member, other, question, ANSWER)
+                .handle((reply, failure) -> Optional.ofNullable(reply).map(PeerCalls.Pages::pages));
+    }
+
+    private PeerCalls.Pages own(PeerCalls.AskedPages question, long mostBytes) {
+        List<BlockPage> found = new ArrayList<>();
+        AtomicLong blocks = new AtomicLong();
+        AtomicLong bytes = new AtomicLong();
+        Predicate<BlockPage> reader = page -> {
+            if (page.touches(question.heights())) {
+                BlockPage sent = question.details() ? page : page.withoutDetails();
+                found.add(sent);
+                blocks.addAndGet(sent.marks().length());
+                bytes.addAndGet(AdminJson.bytes(sent).length);
+            }
+            return blocks.get() < question.blocks() && bytes.get() < mostBytes;
+        };
+        try {
+            if (unstored.apply(question.chainId()).pages().stream().allMatch(reader)) {
+                files.read(question.chainId(), reader);
+            }
+            return new PeerCalls.Pages(found);
+        } catch (IOException unreadable) {
+            return new PeerCalls.Pages(null);
+        }
+    }
+
+    Stream<MemberId> others() {
+        return member.group().ids().stream()
+                .filter(id -> !id.equals(member.self()))
+                .sorted(Comparator.comparing(MemberId::name));
+    }
+}

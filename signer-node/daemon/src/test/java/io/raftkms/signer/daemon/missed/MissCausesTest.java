@@ -1,0 +1,158 @@
+package io.raftkms.signer.daemon.missed;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
+
+import io.raftkms.signer.admin.api.BlockPage;
+import io.raftkms.signer.admin.api.Miss;
+import io.raftkms.signer.daemon.metrics.SignerMetrics;
+import io.raftkms.signer.daemon.missed.MissWorld.Fault;
+import java.util.List;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class MissCausesTest {
+    @ParameterizedTest
+    @CsvSource({
+        "NODE_FROZEN, node, asked_late",
+        "NODE_DOWN, node, node_down",
+        "NODE_SYNCING, node, syncing",
+        "RELAY_AWAY, relay, relay_silent",
+        "NETWORK_SLOW, relay, delayed",
+        "NO_LEADER, cluster, no_leader",
+        "MEMBERS_FROZEN, cluster, no_leader",
+        "CLUSTER_SLOW, cluster, slow",
+        "PAUSED, cluster, refused",
+        "VOTES_LOST, not_included, signed_in_time",
+        "NODE_UNREACHABLE, unknown, node_unreachable"
+    })
+    void oneFaultGivesOneRowWithItsCause(Fault fault, String cause, String reason) throws InterruptedException {
+        for (long seconds : List.of(3L, 12L, 130L)) {
+            for (int variant = 0; variant < 4; variant++) {
+                MissWorld world = signing();
+                world.independentRpc = variant % 2 == 1;
+                world.run(fault, seconds * 500);
+                if (variant >= 2 && fault != Fault.NODE_SYNCING) {
+                    world.changeLeader();
+                }
+                world.run(fault, seconds * 500);
+                world.run(Fault.NONE, 120_000);
+
+                assertThat(world.rows())
+                        .as("%d s, variant %d", seconds, variant)
+                        .singleElement()
+                        .satisfies(row -> {
+                            assertThat(row.cause()).isEqualTo(cause);
+                            assertThat(row.reasons()).contains(reason);
+                            assertThat(row.code()).isEqualTo(fault == Fault.PAUSED ? "paused" : null);
+                            assertThat(LongStream.rangeClosed(row.from(), row.to()))
+                                    .containsExactlyElementsOf(world.missed);
+                        });
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"NODE_FROZEN, node", "NODE_PAUSED_WITH_CLOCK, node", "RELAY_AWAY, relay", "NO_LEADER, cluster"})
+    void aSingleMissedBlockIsStoredWithWhatWasSeen(Fault fault, String cause) throws InterruptedException {
+        MissWorld world = signing();
+        world.run(fault, 1600);
+        world.run(Fault.NONE, 8_000);
+
+        assertThat(world.stored)
+                .flatExtracting(BlockPage::misses)
+                .singleElement()
+                .satisfies(miss -> {
+                    assertThat(miss.cause()).isEqualTo(cause);
+                    assertThat(miss.seen().leader()).isEqualTo(fault != Fault.NO_LEADER);
+                    Miss.Request request = miss.seen().requests().get(0);
+                    assertThat(request.arrivedMs() + request.tookMs()).isBetween(1100L, 1110L);
+                    assertThat(request.delayedMs()).isEqualTo(fault == Fault.RELAY_AWAY ? 1100 : 0);
+                });
+    }
+
+    @Test
+    void aNodeThatCatchesUpIsNotBlamedButOneThatStaysSilentIs() throws InterruptedException {
+        MissWorld world = signing();
+        world.run(Fault.NO_LEADER, 5_000);
+        world.run(Fault.NONE, 100);
+        world.run(Fault.NODE_FROZEN, 30_000);
+        world.run(Fault.NONE, 60_000);
+
+        assertThat(world.rows())
+                .extracting(Miss::cause, row -> row.reasons().get(row.reasons().size() - 1))
+                .containsExactly(tuple("cluster", "catching_up"), tuple("node", "asked_late"));
+    }
+
+    @Test
+    void aSilentRelayIsFoundWithoutTimestamps() throws InterruptedException {
+        MissWorld world = new MissWorld();
+        world.timestamps = false;
+        world.run(Fault.NONE, 40_500);
+        world.run(Fault.RELAY_AWAY, 5_000);
+        world.run(Fault.NONE, 20_000);
+
+        assertThat(world.rows()).extracting(Miss::cause).containsExactly("relay");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"MEMBERS_FROZEN, cluster", "NODE_DOWN, unknown"})
+    void membersThatHaveRestartedKnowOnlyWhetherTheNodeWaited(Fault fault, String cause) throws InterruptedException {
+        MissWorld world = signing();
+        world.run(fault, 20_000);
+        world.restartMember();
+        world.run(Fault.NONE, 60_000);
+
+        assertThat(world.rows()).extracting(Miss::cause).containsExactly(cause);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"NONE, not_included", "PAUSED, cluster", "NODE_FROZEN, node", "RELAY_AWAY, relay"})
+    void aLostProposalHasACause(Fault fault, String cause) throws InterruptedException {
+        MissWorld world = signing();
+        world.lostProposal = world.height() + 1;
+        world.run(fault, 4_000);
+        world.run(Fault.NONE, 20_000);
+
+        assertThat(world.rows())
+                .filteredOn(row -> row.kind().equals(Miss.PROPOSAL))
+                .extracting(Miss::from, Miss::cause)
+                .containsExactly(tuple(world.lostProposal, cause));
+    }
+
+    @Test
+    void prunedBlocksAreNamedAsNotSeen() throws InterruptedException {
+        MissWorld world = signing();
+        world.run(Fault.NODE_DOWN, 200_000);
+        world.earliest = 200;
+        world.run(Fault.NONE, 60_000);
+
+        assertThat(world.rows())
+                .extracting(Miss::kind, Miss::to)
+                .containsExactly(tuple(Miss.NOT_SEEN, 204L), tuple(Miss.BLOCK, 340L));
+    }
+
+    @Test
+    void aRunningOutageIsShownAtOnceAndCountedOnce() throws InterruptedException {
+        MissWorld world = signing();
+        world.independentRpc = true;
+        world.run(Fault.NODE_DOWN, 6_000);
+        assertThat(world.rows()).extracting(Miss::cause).containsExactly("node");
+        world.run(Fault.NODE_DOWN, 94_000);
+        world.changeLeader();
+        world.run(Fault.NONE, 20_000);
+
+        SignerMetrics metrics = new SignerMetrics();
+        world.stored.forEach(new MissAnnouncements(metrics)::announce);
+        assertThat(metrics.text()).containsPattern("raftkms_missed_blocks_total.*cause=\"node\".*} 100\\b");
+    }
+
+    private static MissWorld signing() throws InterruptedException {
+        MissWorld world = new MissWorld();
+        world.run(Fault.NONE, 40_500);
+        assertThat(world.rows()).isEmpty();
+        return world;
+    }
+}
