@@ -113,11 +113,11 @@ public final class LongLife {
         }
     }
 
-    /** A height has at least a prevote and a precommit. */
+    /** A height has a proposal, a prevote and a precommit. */
     private void signBackToBack(int signatures) throws IOException, InterruptedException {
         for (int row = 1; row <= ROWS; row++) {
             long term = term();
-            Times times = load.sign(Pace.backToBack(), heights -> 2 * heights * ROWS < signatures);
+            Times times = load.sign(Pace.backToBack(), heights -> 3 * heights * ROWS < signatures);
             row("until signature " + signatures * row / ROWS, times, term() - term, 0);
         }
     }
