@@ -129,7 +129,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.chain }}: the validator is missing {{ $value | humanizePercentage }} of the blocks, and can be jailed. Check the node's peers, clock and load. Run `sudo raftkms status` to see whether the missing votes were signed."
+          summary: "{{ $labels.chain }}: the validator is missing {{ $value | humanizePercentage }} of the blocks, and can be jailed. Run `sudo raftkms chain missed {{ $labels.chain }}` to see why."
 
       # The range bridges a change of the leader, and the moments in which a failing node answers.
       - alert: RaftkmsRpcFailing

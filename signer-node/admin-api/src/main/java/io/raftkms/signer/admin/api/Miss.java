@@ -70,12 +70,16 @@ public record Miss(
                 NOT_SEEN, from, to, null, MissCause.UNKNOWN.word(), List.of(MissReason.NOT_READ.word()), null, null);
     }
 
-    /** Whether both belong in one row. */
+    /** Whether both belong in one row. Each refusal has a row of its own. */
     public boolean continues(Miss before) {
         return kind.equals(before.kind)
                 && from == before.to + 1
                 && cause.equals(before.cause)
-                && (code == null || before.code == null || code.equals(before.code));
+                && (Objects.equals(code, before.code) || !(isRefusal() || before.isRefusal()));
+    }
+
+    private boolean isRefusal() {
+        return reasons.contains(MissReason.REFUSED.word());
     }
 
     /** Joins this miss with one that {@link #continues} it. */

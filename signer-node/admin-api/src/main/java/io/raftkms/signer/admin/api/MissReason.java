@@ -11,6 +11,7 @@ public enum MissReason {
     SYNCING(MissCause.NODE, "the node was syncing"),
     DID_NOT_ASK(MissCause.NODE, "the node did not ask"),
     ASKED_LATE(MissCause.NODE, "the node asked late"),
+    SIGNATURE_UNUSED(MissCause.NODE, "the node stopped before it used its signature"),
     RELAY_SILENT(MissCause.RELAY, "no member heard the relay"),
     DELAYED(MissCause.RELAY, "a request was delayed between the node and the members"),
     NO_LEADER(MissCause.CLUSTER, "the cluster had no leader"),
@@ -20,7 +21,7 @@ public enum MissReason {
     SIGNED_IN_TIME(MissCause.NOT_INCLUDED, "the cluster signed in time"),
     /** Takes the cause for which the node had to wait. */
     CATCHING_UP(MissCause.UNKNOWN, "the node was catching up after waiting for its signer"),
-    NODE_UNREACHABLE(MissCause.UNKNOWN, "either the node's host or the network to it was down"),
+    NODE_UNREACHABLE(MissCause.UNKNOWN, "either the node or the network to it did not respond"),
     NOT_OBSERVED(MissCause.UNKNOWN, "the members that answered had not observed enough"),
     NOT_READ(MissCause.UNKNOWN, "no member has a record of these blocks");
 

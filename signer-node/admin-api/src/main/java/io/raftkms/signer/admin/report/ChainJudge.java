@@ -446,17 +446,21 @@ final class ChainJudge {
                                     ProblemKind.MISSED_BLOCKS.because(
                                             headline,
                                             cause,
-                                            Advice.of(
-                                                    "check the node's peers, load and log, because the node keeps falling behind,"
-                                                            + " restarting or losing its signer")));
+                                            whyMissed(
+                                                    "If the node keeps falling behind or restarting, check its peers, load and log")));
                 });
     }
 
     private Advice lateVotes() {
+        return whyMissed("If the votes were signed in time, check the node's peers, clock and load; " + ifFork());
+    }
+
+    /** The counts alone cannot tell a slow node from one that had to wait for its signer. */
+    private Advice whyMissed(String then) {
         return Advice.of(
-                "check the node's peers, clock and load, because its votes reach other validators too late or not at all; "
-                        + ifFork() + ". To measure the signer's latency, run: ",
-                Remedy.run("doctor").asOptional());
+                "see the cause with `",
+                Remedy.run("chain missed").with(chain.id()).asOptional(),
+                "`. " + then);
     }
 
     private Optional<ChainTrouble> missing() {
@@ -477,17 +481,14 @@ final class ChainJudge {
         return chain.observedKeys().stream()
                 .filter(key -> chain.signs() && key.missedInARow() >= MISSED_IN_A_ROW)
                 .findFirst()
-                .map(
-                        key -> ChainTrouble.outside(
-                                ChainState.WAITING_FOR_NODE,
-                                ProblemKind.MISSED_BLOCKS.because(
-                                        "the node of " + chain.id() + " is not keeping up with the chain",
-                                        "the last " + key.missedInARow() + " commits of " + chain.id()
-                                                + " lack the validator's vote, and this cluster did not sign at least one of"
-                                                + " these votes",
-                                        Advice.of(
-                                                "if the node has just come back, wait for three blocks. Otherwise compare the height"
-                                                        + " in the node's /status with the chain's height, and check its peers and its log"))));
+                .map(key -> ChainTrouble.outside(
+                        ChainState.WAITING_FOR_NODE,
+                        ProblemKind.MISSED_BLOCKS.because(
+                                "the node of " + chain.id() + " is not keeping up with the chain",
+                                "the last " + key.missedInARow() + " commits of " + chain.id()
+                                        + " lack the validator's vote, and this cluster did not sign at least one of"
+                                        + " these votes",
+                                whyMissed("If the node has just come back, wait for three blocks"))));
     }
 
     private Optional<ChainTrouble> unconfirmed() {

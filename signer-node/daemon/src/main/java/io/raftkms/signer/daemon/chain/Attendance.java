@@ -1,5 +1,6 @@
 package io.raftkms.signer.daemon.chain;
 
+import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.signer.admin.api.ChainObservation.KeyObservation;
@@ -16,7 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Whether one key is in the validator set, and which commits lack its vote. Warns once when several commits in a row do.
+ * Whether one key is in the validator set, and which commits lack its vote. Several commits in a row are a problem.
  * A validator outside the set misses nothing.
  */
 final class Attendance {
@@ -34,8 +35,7 @@ final class Attendance {
     private final String chainId;
     private final String address;
     private final Deque<Vote> window = new ArrayDeque<>();
-    private long late;
-    private long missing;
+    private long missedInARow;
     private long lateInARow;
     private long upTo;
     /** As last seen, also while the set cannot be read. */
@@ -67,9 +67,6 @@ final class Attendance {
         }
         if (present) {
             count(Vote.PRESENT);
-            warning()
-                    .ifPresent(before -> LOG.info(
-                            "{}; the commit of block {} contains the vote again", before.cause(), commit.height()));
             endRow();
         } else {
             missed(commit.height(), result == CommitResult.LATE);
@@ -79,13 +76,9 @@ final class Attendance {
 
     private void missed(long height, boolean signed) {
         count(signed ? Vote.SIGNED_BUT_MISSING : Vote.NOT_SIGNED);
-        late += signed ? 1 : 0;
-        missing += signed ? 0 : 1;
+        missedInARow++;
         lateInARow = signed ? lateInARow + 1 : 0;
         upTo = height;
-        if (late + missing == IN_A_ROW) {
-            warning().map(Problem::cause).ifPresent(LOG::warn);
-        }
     }
 
     private void count(Vote vote) {
@@ -96,8 +89,7 @@ final class Attendance {
     }
 
     private void endRow() {
-        late = 0;
-        missing = 0;
+        missedInARow = 0;
         lateInARow = 0;
     }
 
@@ -114,22 +106,15 @@ final class Attendance {
 
     /** A problem while votes are missing. */
     Optional<Problem> warning() {
-        if (late + missing < IN_A_ROW) {
+        if (missedInARow < IN_A_ROW) {
             return Optional.empty();
         }
         return Optional.of(ProblemKind.MISSED_BLOCKS.seen(
-                "chain " + chainId + ": " + (late + missing) + " commits in a row, up to block " + upTo
-                        + ", lack the vote of " + address + " (signed here, but too late: " + late
-                        + "; not signed here: "
-                        + missing + ")",
-                advice()));
-    }
-
-    /** What to do about the {@link #warning}. */
-    private String advice() {
-        return missing > 0
-                ? "Check that the node runs, is in sync and is connected to the signer"
-                : "Check the node's peers, and the signing latency in `" + Remedy.named("top") + "`";
+                "chain " + chainId + ": " + missedInARow + " commits in a row, up to block " + upTo
+                        + ", lack the vote of " + address,
+                Advice.of(
+                        "To see why, run: ",
+                        Remedy.run("chain missed").with(chainId).asOptional())));
     }
 
     /** @param set the present validators, if they are known */
@@ -149,7 +134,7 @@ final class Attendance {
                 window.size(),
                 window.size() - Collections.frequency(window, Vote.PRESENT),
                 Collections.frequency(window, Vote.SIGNED_BUT_MISSING),
-                late + missing,
+                missedInARow,
                 lateInARow,
                 votesNotCounted,
                 proposalsLostInARow,

@@ -132,7 +132,10 @@ public final class CommitWatch {
 
     /** Whether the last check found the validator's own node syncing. */
     public boolean isSyncing(String chainId) {
-        return false; // HOOK
+        return Optional.ofNullable(chains.get(chainId))
+                .flatMap(ChainCommits::observation)
+                .filter(seen -> seen.nodes().syncingAt() != null)
+                .isPresent();
     }
 
     /** Starts to compare what is new. Called again and again by one thread, which it holds for up to half a second. */

@@ -1,6 +1,8 @@
 package io.raftkms.signer.daemon.chain;
 
+import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.Problem;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.consensus.rule.Reservation;
 import io.raftkms.protocol.signbytes.CanonicalMessage;
@@ -100,6 +102,8 @@ final class OwnProposals {
                         "chain " + chainId + ": " + lost + " proposals of " + address + " in a row, up to height "
                                 + lastLost
                                 + ", were signed but did not become blocks",
-                        "Check the node's peers, and read its log at that height"));
+                        Advice.of(
+                                "To see why, run: ",
+                                Remedy.run("chain missed").with(chainId).asOptional())));
     }
 }

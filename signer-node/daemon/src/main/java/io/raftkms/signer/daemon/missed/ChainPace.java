@@ -26,16 +26,25 @@ import org.jspecify.annotations.NullMarked;
 final class ChainPace {
     static final int SAMPLES = 20;
 
+    private static final long STEADY_MS = 4_000;
     private static final long SHORTEST_BLOCK_MS = 200;
 
     private final Map<String, Long> usualTransit = new HashMap<>();
     private OptionalLong byRequests = OptionalLong.empty();
     private long byReading;
+    private long steadySinceMs;
+    private boolean steady;
     private long blockMs = 1000;
 
     /** Stands in until a vote has been included. A commit is read after the next block, and half a check interval later. */
     void read(ReadBlock newest, long nowMs) {
-        byReading = nowMs - newest.timeMs() - CommitWatch.CHECK_INTERVAL.toMillis() / 2;
+        long offset = nowMs - newest.timeMs() - CommitWatch.CHECK_INTERVAL.toMillis() / 2;
+        if (Math.abs(offset - byReading) > STEADY_MS) {
+            byReading = offset;
+            steadySinceMs = nowMs;
+        }
+        // A node that is stuck or catching up does not deliver blocks at the chain's pace.
+        steady = nowMs - steadySinceMs > 2 * STEADY_MS;
     }
 
     /**
@@ -55,12 +64,12 @@ final class ChainPace {
         Function<ReadBlock, Stream<Asked>> included =
                 block -> precommits.getOrDefault(block.height(), List.of()).stream()
                         .filter(one -> block.mark().hasVote() && one.round() == block.round());
-        // The last votes before an outage are often late already, so a few of them do not replace what is known.
+        // The last votes before an outage are often late already, so one or two of them prove nothing.
         long[] offsets = all.stream()
                 .flatMapToLong(
                         block -> included.apply(block).limit(1).mapToLong(one -> one.arrivedMs() - block.timeMs()))
                 .toArray();
-        if (offsets.length < ChainRecorder.VOTES_AFTER && byRequests.isPresent()) {
+        if (offsets.length < ChainRecorder.VOTES_AFTER) {
             return;
         }
         byRequests = quartile(LongStream.of(offsets));
@@ -94,7 +103,12 @@ final class ChainPace {
         return block.timeMs() + byRequests.orElse(byReading - blockMs);
     }
 
-    /** False while {@link #dueMs} may be wrong by a second, which cannot tell a late request from one in time. */
+    /** False while {@link #dueMs} means nothing. */
+    boolean isKnown() {
+        return isExact() || steady;
+    }
+
+    /** False while {@link #dueMs} may be wrong by some seconds, which cannot tell a late request from one in time. */
     boolean isExact() {
         return byRequests.isPresent();
     }

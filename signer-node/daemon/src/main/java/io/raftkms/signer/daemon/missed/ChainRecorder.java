@@ -14,7 +14,9 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -242,7 +244,7 @@ final class ChainRecorder {
         List<ReadBlock> known =
                 Stream.concat(blocks.stream(), ahead.values().stream()).toList();
         long votesLeft = known.stream().filter(block -> block.mark().hasVote()).count();
-        boolean due = votesLeft >= VOTES_AFTER || nowMs.getAsLong() - askedMs >= ASK_MS;
+        boolean due = (votesLeft >= VOTES_AFTER && pace.isExact()) || nowMs.getAsLong() - askedMs >= ASK_MS;
         if (!all && !(due && around.mayAsk())) {
             return;
         }
@@ -255,13 +257,14 @@ final class ChainRecorder {
                 pace,
                 ms -> syncing.headMap(ms, true).values().stream().anyMatch(end -> ms <= end),
                 fault);
-        Optional<ReadBlock> before = Optional.ofNullable(earlier.peekLast());
+        Map<Long, ReadBlock> byHeight = new HashMap<>();
+        Stream.concat(earlier.stream(), known.stream()).forEach(block -> byHeight.put(block.height(), block));
         provisional = new ArrayList<>();
         for (ReadBlock block : blocks) {
-            List<Miss> misses = judge.judge(block, before.filter(one -> one.height() == block.height() - 1));
+            List<Miss> misses = judge.judge(block, byHeight);
             boolean certain = all
                     || !MissJudge.mayHaveMiss(block)
-                    || votesLeft >= VOTES_AFTER
+                    || (votesLeft >= VOTES_AFTER && pace.isExact())
                     || askedMs - pending.getFirst().sinceMs() >= SETTLE_MS;
             if (provisional.isEmpty() && certain) {
                 fault = judge.fault();
@@ -270,7 +273,6 @@ final class ChainRecorder {
                 provisional.add(new Judged(block, misses));
             }
             votesLeft -= block.mark().hasVote() ? 1 : 0;
-            before = Optional.of(block);
         }
     }
 

@@ -27,7 +27,7 @@ public final class MemberObserver {
     public static final Duration INTERVAL = Duration.ofMillis(500);
 
     /** A relay reports every second. */
-    private static final long SILENT_MS = 2500;
+    static final long SILENT_MS = 2500;
 
     private static final long SPARE_MS = 10_000;
     private static final long STALLED_MS = 1500;

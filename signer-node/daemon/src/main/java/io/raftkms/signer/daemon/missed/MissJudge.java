@@ -14,6 +14,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -30,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <table>
  * <caption>The first row that applies decides</caption>
- * <tr><td>the signature was made in time<td>not included
+ * <tr><td>the signature was made in time<td>not included; node if it stopped right afterwards
  * <tr><td>the request was refused, and not merely for being late<td>cluster
  * <tr><td>the node did not listen, or was syncing<td>node
  * <tr><td>no member had a leader<td>cluster
@@ -50,6 +51,7 @@ final class MissJudge {
     /** The least time that a recovery may take. After a longer fault, it may take as long as the fault. */
     static final long RECOVERY_MS = 10_000;
 
+    private static final long ELECTION_MS = 2_000;
     private static final long LONGEST_GRACE_MS = 250;
     private static final int SAMPLES = 9;
     private static final int SHOWN_REQUESTS = 6;
@@ -63,6 +65,9 @@ final class MissJudge {
     private final long graceMs;
     private final List<Asked> held;
     private final List<Asked> delayed;
+    /** Repetitions of requests that had been signed long before. */
+    private final List<Asked> repeated;
+
     private Optional<Fault> fault;
 
     /** The cause of the current run of misses, and the time in which it was seen. */
@@ -111,6 +116,12 @@ final class MissJudge {
         this.delayed = evidence.requests().stream()
                 .filter(one -> pace.delayMs(one) > graceMs)
                 .toList();
+        this.repeated = delayed.stream()
+                .filter(one -> evidence.requests().stream()
+                        .anyMatch(first -> first.stampMs() == one.stampMs()
+                                && first.code() == null
+                                && one.arrivedMs() - first.answeredMs() > MemberObserver.SILENT_MS))
+                .toList();
     }
 
     /** Only a block that lacks the vote, or that needed more than one round, can have a miss. */
@@ -122,13 +133,14 @@ final class MissJudge {
         return fault;
     }
 
-    /** @param before the block below this one, if it was read */
-    List<Miss> judge(ReadBlock block, Optional<ReadBlock> before) {
+    /** @param read the blocks by height, for this block's neighbours */
+    List<Miss> judge(ReadBlock block, Map<Long, ReadBlock> read) {
         List<Asked> asked = evidence.requests().stream()
                 .filter(one -> one.height() == block.height())
                 .toList();
         List<Miss> misses = new ArrayList<>();
-        lostProposal(block, before, asked).ifPresent(misses::add);
+        lostProposal(block, Optional.ofNullable(read.get(block.height() - 1)), asked)
+                .ifPresent(misses::add);
         if (block.absent().isPresent()) {
             int key = RequestJournal.tag(block.absent().get().publicKey());
             List<Asked> votes = asked.stream()
@@ -137,11 +149,28 @@ final class MissJudge {
             List<Asked> precommits = votes.stream()
                     .filter(one -> one.step() == Step.PRECOMMIT && one.round() == block.round())
                     .toList();
-            misses.add(miss(Miss.BLOCK, block, pace.dueMs(block), precommits, votes));
+            boolean stopped = Optional.ofNullable(read.get(block.height() + 1))
+                    .filter(this::nodeStoppedBefore)
+                    .isPresent();
+            misses.add(miss(Miss.BLOCK, block, pace.dueMs(block), precommits, votes, stopped));
         } else {
             fault = Optional.empty();
         }
         return misses;
+    }
+
+    private boolean nodeStoppedBefore(ReadBlock next) {
+        Window window = new Window(pace.dueMs(next), pace.dueMs(next) + pace.blockMs());
+        return next.mark() == BlockMark.MISSED
+                && evidence.requests().stream()
+                        .noneMatch(one -> one.height() == next.height()
+                                && one.step() == Step.PRECOMMIT
+                                && one.arrivedMs() < window.middle())
+                && outage(window, Optional.empty())
+                                .or(() -> slowness(window))
+                                .orElseGet(() -> ofNode(List.of(), window))
+                                .cause()
+                        == MissCause.NODE;
     }
 
     private Optional<Miss> lostProposal(ReadBlock block, Optional<ReadBlock> before, List<Asked> asked) {
@@ -157,11 +186,27 @@ final class MissJudge {
         long begin = before.map(one -> Math.min(end, pace.dueMs(one) + pace.blockMs()))
                 .orElse(end);
         long due = begin + (end - begin) * proposals.get(0).round() / block.round();
-        return Optional.of(miss(Miss.PROPOSAL, block, due, proposals, proposals));
+        return Optional.of(miss(Miss.PROPOSAL, block, due, proposals, proposals, false));
     }
 
-    /** @param needed the requests for the signature that the chain lacks */
-    private Miss miss(String kind, ReadBlock block, long dueMs, List<Asked> needed, List<Asked> shown) {
+    /**
+     * @param needed the requests for the signature that the chain lacks
+     * @param stopped whether the node failed right afterwards
+     */
+    private Miss miss(
+            String kind, ReadBlock block, long dueMs, List<Asked> needed, List<Asked> shown, boolean stopped) {
+        String time = Instant.ofEpochSecond(block.timeMs() / 1000).toString();
+        if (!pace.isKnown()) {
+            return new Miss(
+                    kind,
+                    block.height(),
+                    block.height(),
+                    time,
+                    MissCause.UNKNOWN.word(),
+                    List.of(MissReason.NOT_OBSERVED.word()),
+                    null,
+                    null);
+        }
         // A node repeats a request whose answer has not reached it. Of several nodes, the first one counts.
         long signedMs = needed.stream()
                 .filter(one -> one.code() == null)
@@ -173,7 +218,7 @@ final class MissJudge {
         Window window = new Window(dueMs, Math.max(dueMs, Math.min(signedMs, dueMs + pace.blockMs())));
         Finding found;
         if (signedMs <= dueMs + graceMs && pace.isExact()) {
-            found = Finding.of(MissReason.SIGNED_IN_TIME);
+            found = Finding.of(stopped ? MissReason.SIGNATURE_UNUSED : MissReason.SIGNED_IN_TIME);
         } else {
             found = refusal(needed, window).orElseGet(() -> whyLate(needed, window));
         }
@@ -192,7 +237,7 @@ final class MissJudge {
                 kind,
                 block.height(),
                 block.height(),
-                Instant.ofEpochSecond(block.timeMs() / 1000).toString(),
+                time,
                 found.cause().word(),
                 List.of(found.reason().word()),
                 found.code(),
@@ -231,7 +276,7 @@ final class MissJudge {
             return ofNode(needed, window);
         }
         Finding found = seen.orElseGet(() -> ofNode(needed, window));
-        if (found.cause() != MissCause.UNKNOWN) {
+        if (found.reason() != MissReason.NOT_OBSERVED) {
             long since = recent.filter(one -> one.cause() == found.cause())
                     .map(Fault::fromMs)
                     .orElse(window.fromMs());
@@ -241,16 +286,19 @@ final class MissJudge {
     }
 
     private Optional<Finding> outage(Window window, Optional<MissCause> blamed) {
+        // An ordinary change of leader does not take over the blame for another part's fault.
+        long lastingMs = blamed.filter(cause -> cause != MissCause.CLUSTER).isPresent() ? ELECTION_MS : 0;
         return link(window, ObservedState.NODE_DOWN, MissReason.NODE_DOWN)
                 .or(() -> when(window.shows(syncingAt), MissReason.SYNCING))
                 .or(() -> when(
-                        window.shows(ms -> evidence.leaderAt(ms)
-                                .filter(state -> !hasLeader(state))
-                                .isPresent()),
-                        MissReason.NO_LEADER))
+                        window.shows(ms -> isLeaderless(ms) && isLeaderless(ms + lastingMs)), MissReason.NO_LEADER))
                 // A relay needs a moment to find members that were away.
                 .or(() -> link(window, ObservedState.RELAY_SILENT, MissReason.RELAY_SILENT)
                         .filter(silent -> !blamed.equals(Optional.of(MissCause.CLUSTER))));
+    }
+
+    private boolean isLeaderless(long ms) {
+        return evidence.leaderAt(ms).filter(state -> !hasLeader(state)).isPresent();
     }
 
     private Optional<Finding> slowness(Window window) {
@@ -262,10 +310,10 @@ final class MissJudge {
         if (keyless.isPresent()) {
             return keyless;
         }
-        if (!window.shows(ms ->
-                delayed.stream().anyMatch(one -> one.arrivedMs() - pace.delayMs(one) <= ms && ms < one.arrivedMs()))) {
+        if (!wasUnderWay(delayed, window)) {
             return link(window, ObservedState.SLOW, MissReason.DELAYED)
-                    .filter(slow -> evidence.isCompleteAt(window.fromMs()));
+                    .filter(slow -> evidence.isCompleteAt(window.fromMs()))
+                    .or(() -> when(evidence.wasCutAt(window.fromMs()), MissReason.NODE_UNREACHABLE));
         }
         if (window.shows(ms -> !evidence.leaderAt(ms).equals(Optional.of(ObservedState.LEADING)))) {
             return Optional.of(Finding.of(MissReason.MEMBER_SILENT));
@@ -274,7 +322,19 @@ final class MissJudge {
         boolean elsewhere = evidence.linkAt(window.middle())
                 .filter(link -> !link.relayed() && link.state() == ObservedState.PARKED)
                 .isPresent();
-        return Optional.of(Finding.of(elsewhere ? MissReason.MEMBER_SILENT : MissReason.DELAYED));
+        if (elsewhere || !wasUnderWay(repeated, window)) {
+            return Optional.of(Finding.of(elsewhere ? MissReason.MEMBER_SILENT : MissReason.DELAYED));
+        }
+        // A relay that was heard all the time has passed the first answer on.
+        boolean relayed = evidence.linkAt(window.middle())
+                .filter(link -> link.relayed() && reachesNode(link.state()))
+                .isPresent();
+        return Optional.of(Finding.of(relayed ? MissReason.SIGNATURE_UNUSED : MissReason.NODE_UNREACHABLE));
+    }
+
+    private boolean wasUnderWay(List<Asked> requests, Window window) {
+        return window.shows(ms ->
+                requests.stream().anyMatch(one -> one.arrivedMs() - pace.delayMs(one) <= ms && ms < one.arrivedMs()));
     }
 
     private Optional<Asked> heldAt(long ms) {
@@ -285,9 +345,7 @@ final class MissJudge {
 
     /** The node is blamed only if everything between it and the leader was seen to be ready. */
     private Finding ofNode(List<Asked> needed, Window window) {
-        if (evidence.wasCutAt(window.fromMs())) {
-            return Finding.of(MissReason.NODE_UNREACHABLE);
-        }
+
         boolean connected = window.shows(ms ->
                 evidence.linkAt(ms).filter(link -> reachesNode(link.state())).isPresent());
         // Without the usual timing, a slow network looks like a slow node.

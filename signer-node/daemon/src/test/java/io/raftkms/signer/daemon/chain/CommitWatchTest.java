@@ -643,22 +643,18 @@ class CommitWatchTest {
         reserve(precommit(FIRST + 1, 0));
         lookAt(FIRST + 3);
 
-        String sentence = "chain chain-1: 3 commits in a row, up to block 102, lack the vote of " + address
-                + " (signed here, but too late: 1; not signed here: 2)";
         assertThat(watch.warnings())
                 .map(Problem::line)
                 .singleElement()
                 .asString()
-                .startsWith("WARNING: " + sentence + ". Check ");
+                .contains("102", address, "chain missed chain-1");
         assertThat(metrics.text()).contains(total("late", 1), total("missing", 2));
 
         include(reserve(precommit(FIRST + 3, 0)));
         lookAt(FIRST + 4);
 
         assertThat(watch.warnings()).isEmpty();
-        assertThat(lines.list)
-                .extracting(ILoggingEvent::getFormattedMessage)
-                .containsExactly(sentence, sentence + "; the commit of block 103 contains the vote again");
+        assertThat(lines.list).as("only the record of missed blocks logs them").isEmpty();
     }
 
     @Test

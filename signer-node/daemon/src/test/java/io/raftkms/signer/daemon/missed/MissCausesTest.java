@@ -73,6 +73,29 @@ class MissCausesTest {
                 });
     }
 
+    @ParameterizedTest
+    @CsvSource({"NONE, 510", "VOTES_LOST, 600"})
+    void aNodeThatFreezesBeforeItUsesItsSignatureIsTheCause(Fault before, long millis) throws InterruptedException {
+        MissWorld world = signing();
+        world.run(before, millis);
+        world.run(Fault.NODE_FROZEN, 6_000);
+        world.run(Fault.NONE, 20_000);
+
+        assertThat(world.rows())
+                .extracting(Miss::cause, row -> row.reasons().get(0))
+                .containsExactly(tuple("node", "signature_unused"));
+    }
+
+    @Test
+    void anElectionWhileTheNodeCatchesUpIsNotBlamed() throws InterruptedException {
+        MissWorld world = signing();
+        world.run(Fault.NODE_FROZEN, 10_500);
+        world.run(Fault.NO_LEADER, 600);
+        world.run(Fault.NONE, 20_000);
+
+        assertThat(world.rows()).extracting(Miss::cause).containsExactly("node");
+    }
+
     @Test
     void aNodeThatCatchesUpIsNotBlamedButOneThatStaysSilentIs() throws InterruptedException {
         MissWorld world = signing();

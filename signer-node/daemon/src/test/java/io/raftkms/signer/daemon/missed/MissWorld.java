@@ -133,7 +133,13 @@ final class MissWorld implements ChainRecorder.Surroundings, SignatureService {
 
     private void node(Fault fault) {
         switch (fault) {
-            case NODE_FROZEN -> {}
+            case NODE_FROZEN -> {
+                // After the freeze, the node repeats a request whose answer it has not read.
+                if (open != null) {
+                    open.complete(answer(fault));
+                    open = null;
+                }
+            }
             case NODE_PAUSED_WITH_CLOCK -> nodeClock -= TICK;
             case NODE_DOWN, NODE_SYNCING, NODE_UNREACHABLE -> nodeHeight = height() + 1;
             default -> vote(fault);
