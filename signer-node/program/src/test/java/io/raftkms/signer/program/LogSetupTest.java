@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.spi.LoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import ch.qos.logback.core.spi.FilterReply;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.raftkms.signer.config.LogFormat;
@@ -13,6 +15,7 @@ import io.raftkms.signer.config.LogLevel;
 import io.raftkms.signer.config.LogSettings;
 import io.raftkms.signer.program.LogSetup.WholeTextEncoder;
 import java.io.IOException;
+import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -76,6 +79,17 @@ class LogSetupTest {
 
         assertThat(line.get("message").asText()).isEqualTo("RK-1701 the certificate is refused");
         assertThat(line.get("level").asText()).isEqualTo("ERROR");
+    }
+
+    @Test
+    void entryThatArrivesDuringAStopIsNoErrorButOtherFailuresOfRaftAre() {
+        assertThat(judge(new ServerNotReadyException("closing"))).isEqualTo(FilterReply.DENY);
+        assertThat(judge(new IOException("disk"))).isEqualTo(FilterReply.NEUTRAL);
+    }
+
+    private static FilterReply judge(Exception failure) {
+        Logger ratis = (Logger) LoggerFactory.getLogger("org.apache.ratis.server.RaftServer");
+        return new LogSetup.NotReadyRaft().decide(new LoggingEvent("", ratis, Level.ERROR, "failed", failure, null));
     }
 
     private void speak() {

@@ -68,8 +68,10 @@ final class NodeTroubles {
     Optional<ChainTrouble> behind() {
         NodeFacts seen = chain.nodes();
         String node = "the node of " + chain.id();
-        // A node syncs only after a start, so it has asked for nothing over its present connection.
-        if (seen.syncingAt() != null && !(chain.keepsPace() && chain.isAnswered())) {
+        if (chain.keepsPace() && chain.isAnswered()) {
+            return Optional.empty();
+        }
+        if (seen.syncingAt() != null) {
             return Optional.of(waiting(ProblemKind.NODE_SYNCING.because(
                     node + " is catching up",
                     node + " is catching up at block " + seen.syncingAt() + ", and does not vote until it is in sync",

@@ -64,6 +64,11 @@ public final class NotReady {
         return failure.code().because("this member lacks an enrolled key", failure.detail(), failure.adviceOrGeneral());
     }
 
+    static Problem starting(String member) {
+        return ProblemKind.MEMBER_STARTING.seen(
+                "member " + member + " is starting, and hears no leader yet", "wait a few seconds");
+    }
+
     public static Problem noKey() {
         return ChainState.NOT_CONFIGURED.seen("no key is configured", ADD_A_CHAIN);
     }
@@ -102,6 +107,9 @@ public final class NotReady {
                     .map(one -> one.facts().follows())
                     .filter(followed -> followed != null && !followed.equals(self) && connections.runs(followed))
                     .findFirst());
+        }
+        if (leader.isPresent() && connections.isStarting(self)) {
+            return starting(self);
         }
         if (leader.isPresent()) {
             String cutOff =

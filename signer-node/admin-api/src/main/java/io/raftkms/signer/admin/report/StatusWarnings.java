@@ -127,8 +127,12 @@ final class StatusWarnings {
                 Optional.ofNullable(report.leader()).or(() -> report.leading().map(ClusterReport.Member::name));
         boolean apart = leader.isPresent() && "".equals(member.facts().follows());
         if (apart && connections.isStarting(name)) {
-            warnings.add(ProblemKind.MEMBER_STARTING.seen("member " + name + " is starting", "wait a few seconds"));
-        } else if (apart) {
+            // The health of the asked member says the same.
+            if (!name.equals(report.self())) {
+                warnings.add(NotReady.starting(name));
+            }
+        } else if (apart && (report.leader() == null || connections.to(member).isEmpty())) {
+            // Otherwise the failing connection to the member is listed, and is the cause.
             warnings.add(ProblemKind.MEMBER_CUT_OFF.seen(
                     "member " + name + " is running but has no contact with the leader " + leader.get(),
                     connections.around(name).isEmpty()

@@ -267,4 +267,12 @@ class ConnectionsTest {
         assertThat(problems()).singleElement().satisfies(ConnectionsTest::assertNoStart);
         assertThat(problems().get(0).next()).doesNotContain("MTU");
     }
+
+    @Test
+    void memberThatHasJustStartedIsOnlyWaitedFor() {
+        cluster.cutOff().reach("a", fine(2000, null));
+
+        assertThat(problems()).extracting(ProblemReport::code).containsExactly("member_starting");
+        assertThat(problems().get(0).remedies()).isEmpty();
+    }
 }

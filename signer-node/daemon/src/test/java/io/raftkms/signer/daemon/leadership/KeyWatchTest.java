@@ -99,6 +99,30 @@ class KeyWatchTest {
     }
 
     @Test
+    void missingKeyIsAnAlarmOnlyIfNoOtherMemberHasItForLong() {
+        ListAppender<ILoggingEvent> lines = new ListAppender<>();
+        Logger logger = (Logger) LoggerFactory.getLogger(KeyWatch.class);
+        lines.start();
+        logger.addAppender(lines);
+        try {
+            enrol(keyId);
+            configured.clear();
+            member.answerStatus(FakeMember.B, facts(MemberFacts.Key.of(keyId, true)));
+            member.answerStatus(FakeMember.C, facts());
+            watch();
+            look();
+            pass(Duration.ofMinutes(5));
+            assertThat(lines.list).extracting(ILoggingEvent::getLevel).containsExactly(Level.WARN);
+
+            member.answerStatus(FakeMember.B, facts());
+            look();
+            assertThat(lines.list).extracting(ILoggingEvent::getLevel).containsExactly(Level.WARN, Level.ERROR);
+        } finally {
+            logger.detachAppender(lines);
+        }
+    }
+
+    @Test
     void aKeyThatFailsIsAnAlarmInTheLogUntilItSignsAgain() {
         ListAppender<ILoggingEvent> lines = new ListAppender<>();
         Logger logger = (Logger) LoggerFactory.getLogger(KeyWatch.class);
