@@ -274,5 +274,9 @@ class ConnectionsTest {
 
         assertThat(problems()).extracting(ProblemReport::code).containsExactly("member_starting");
         assertThat(problems().get(0).remedies()).isEmpty();
+
+        cluster.reach("a", fine(LONG, LONG));
+        assertThat(problems().get(0).cause()).containsSubsequence("no leader", "b leads");
+        assertThat(problems().get(0).next()).startsWith("open the Raft ports");
     }
 }

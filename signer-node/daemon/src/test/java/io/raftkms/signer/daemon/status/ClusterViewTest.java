@@ -69,8 +69,8 @@ class ClusterViewTest {
 
         ClusterReport report = view().report().join();
 
-        assertThat(report.cause()).containsSubsequence("no leader", "b leads");
-        assertThat(report.next()).startsWith("open the Raft ports");
+        assertThat(report.health().code()).isEqualTo("member_starting");
+        assertThat(report.health().remedies()).isEmpty();
         assertThat(report.members())
                 .filteredOn(one -> one.role().equals("leader"))
                 .extracting(ClusterReport.Member::name)
