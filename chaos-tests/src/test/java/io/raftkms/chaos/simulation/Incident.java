@@ -117,8 +117,11 @@ enum Incident {
             }
         }
         String advice = problem.next();
-        boolean readsLog = advice.contains(" log");
-        if (this == WRONG_APP_HASH ? readsLog && !advice.contains("not be wiped") : advice.contains("peers")) {
+        // The suite "missed" shows that this command leads to the node.
+        boolean examinesNode = advice.contains("chain missed");
+        boolean checksPeers = examinesNode || advice.contains("peers");
+        boolean readsLog = examinesNode || advice.contains(" log");
+        if (this == WRONG_APP_HASH ? readsLog && !advice.contains("not be wiped") : checksPeers) {
             world.nodes.surviving().forEach(world::regainPeers);
         }
         if (readsLog) {
