@@ -61,20 +61,24 @@ groups:
           summary: "{{ $labels.chain }}: nothing has been signed for 3 minutes. Run `sudo raftkms status` to see the cause and the fix."
 
       # Leaving the set may be a jailing, so it is critical for an hour. During an outage, nobody may have seen the validator leave.
+      # A key that has never signed here may be the wrong one.
       - alert: RaftkmsLeftValidatorSet
         expr: >-
           max by (job, chain) (max_over_time(raftkms_chain_state{state="not_in_validator_set"}[1m]))
           and on (job, chain) (
             changes(raftkms_last_signed_height[1h]) > 0 and min_over_time(raftkms_last_signed_height[1h]) > 0
             or increase(raftkms_commits_total{result=~"in_time|late|missing"}[1h]) > 0
-            or max_over_time(ALERTS{alertname="RaftkmsNotSigning", alertstate="firing"}[1h])
+            or (
+              max_over_time(ALERTS{alertname="RaftkmsNotSigning", alertstate="firing"}[1h])
+              or max by (job, chain) (raftkms_last_signed_height) == 0
+            )
             unless on (job, chain) raftkms_chain_state{state="not_in_validator_set"} offset 1h
           )
         for: 1m
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.chain }}: the validator has left the validator set, and may be jailed. Run `sudo raftkms status` to see what to fix before you unjail it."
+          summary: "{{ $labels.chain }}: the validator is not in the validator set. It may be jailed, or the cluster may have the wrong key. Run `sudo raftkms status` to see what to fix before you unjail it."
 
       - alert: RaftkmsOutsideValidatorSet
         expr: raftkms:chain_waiting and on (job, chain) max_over_time(raftkms_chain_state{state="not_in_validator_set"}[1m])
@@ -82,7 +86,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.chain }}: the validator is jailed or inactive, and its node is healthy. Run `sudo raftkms status` to see how it can return."
+          summary: "{{ $labels.chain }}: the validator is jailed or inactive, and its node is connected. Run `sudo raftkms status` to see how it can return."
 
       - alert: RaftkmsChainHalted
         expr: raftkms:chain_waiting and on (job, chain) max_over_time(raftkms_chain_state{state="halted"}[1m])
@@ -99,6 +103,19 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.chain }}: the node seems to wait for genesis. If the genesis time has passed, read the node's log, and run `sudo raftkms status`."
+
+      # Nodes that have lost their peers can look like either wait. Two separate halts do not add up.
+      - alert: RaftkmsWaitingTooLong
+        expr: >-
+          max by (job, chain) (
+            ALERTS{alertname="RaftkmsChainHalted"} and ALERTS{alertname="RaftkmsChainHalted"} offset 2h
+            or ALERTS{alertname="RaftkmsWaitingForGenesis"} and ALERTS{alertname="RaftkmsWaitingForGenesis"} offset 12h
+          )
+          unless on (job, chain) changes(raftkms_last_signed_height[2h]) > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.chain }} has shown no block for hours. If a block explorer shows new blocks, the validator is missing them. Run `sudo raftkms status` to see what to check."
 
       # The position can advance while votes are lost: a key may fail after the reservation, or one of two keys may be idle.
       # The last two states have their own alerts. One member that is cut off does not count, and neither does a change of the cause.
@@ -136,6 +153,7 @@ groups:
         expr: >-
           max by (job, chain) (avg_over_time(raftkms_chain_rpc_failing[2m])) > 0.5
           and on (job, chain) raftkms:chain_in_use
+          unless on (job, chain) raftkms:chain_waiting
           unless on (job, chain) raftkms:chain_stopped
           unless on (job, chain) ALERTS{alertname="RaftkmsNotSigning", alertstate="firing"}
         for: 5m

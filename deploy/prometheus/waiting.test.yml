@@ -1,4 +1,4 @@
-# A chain that has no use for a vote raises no lasting critical alert. `promtool test rules waiting.test.yml`
+# The alerts of a chain that has no use for a vote. `promtool test rules waiting.test.yml`
 rule_files:
   - raftkms.rules.yml
 
@@ -86,17 +86,17 @@ tests:
     interval: 1m
     input_series:
       - series: 'up{job="raftkms",instance="a:26680"}'
-        values: '1+0x90'
+        values: '1+0x140'
       - series: 'raftkms_key_enrolled{job="raftkms",instance="a:26680",chain="one",address="AB12"}'
-        values: '1+0x90'
+        values: '1+0x140'
       - series: 'raftkms_last_signed_height{job="raftkms",instance="a:26680",chain="one"}'
-        values: '10+0x90'
+        values: '10+0x140'
       - series: 'raftkms_last_signed_round{job="raftkms",instance="a:26680",chain="one"}'
-        values: '0+0x90'
+        values: '0+0x140'
       - series: 'raftkms_chain_waiting{job="raftkms",instance="a:26680",chain="one"}'
-        values: '0+0x10 1+0x79'
+        values: '0+0x10 1+0x129'
       - series: 'raftkms_chain_state{job="raftkms",instance="a:26680",chain="one",state="halted"}'
-        values: '1+0x90'
+        values: '1+0x140'
     promql_expr_test:
       - expr: count by (alertname, severity) (ALERTS{alertstate="firing"})
         eval_time: 9m
@@ -106,8 +106,42 @@ tests:
         eval_time: 20m
         exp_samples:
           - { labels: '{alertname="RaftkmsChainHalted",severity="warning"}', value: 1 }
+      - expr: count by (alertname, severity) (ALERTS{alertstate="firing"})
+        eval_time: 140m
+        exp_samples:
+          - { labels: '{alertname="RaftkmsChainHalted",severity="warning"}', value: 1 }
+          - { labels: '{alertname="RaftkmsWaitingTooLong",severity="critical"}', value: 1 }
 
   - name: a new chain waits for its genesis
+    interval: 1m
+    input_series:
+      - series: 'up{job="raftkms",instance="a:26680"}'
+        values: '1+0x730'
+      - series: 'raftkms_key_enrolled{job="raftkms",instance="a:26680",chain="one",address="AB12"}'
+        values: '1+0x730'
+      - series: 'raftkms_last_signed_height{job="raftkms",instance="a:26680",chain="one"}'
+        values: '0+0x730'
+      - series: 'raftkms_last_signed_round{job="raftkms",instance="a:26680",chain="one"}'
+        values: '0+0x730'
+      - series: 'raftkms_chain_waiting{job="raftkms",instance="a:26680",chain="one"}'
+        values: '1+0x730'
+      - series: 'raftkms_chain_state{job="raftkms",instance="a:26680",chain="one",state="mark_unconfirmed"}'
+        values: '1+0x730'
+      # As an older follower reports it.
+      - series: 'raftkms_chain_rpc_failing{job="raftkms",instance="b:26680",chain="one"}'
+        values: '1+0x730'
+    promql_expr_test:
+      - expr: count by (alertname, severity) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - { labels: '{alertname="RaftkmsWaitingForGenesis",severity="warning"}', value: 1 }
+      - expr: count by (alertname, severity) (ALERTS{alertstate="firing"})
+        eval_time: 730m
+        exp_samples:
+          - { labels: '{alertname="RaftkmsWaitingForGenesis",severity="warning"}', value: 1 }
+          - { labels: '{alertname="RaftkmsWaitingTooLong",severity="critical"}', value: 1 }
+
+  - name: a key outside the set that has never signed may be the wrong one
     interval: 1m
     input_series:
       - series: 'up{job="raftkms",instance="a:26680"}'
@@ -120,10 +154,15 @@ tests:
         values: '0+0x90'
       - series: 'raftkms_chain_waiting{job="raftkms",instance="a:26680",chain="one"}'
         values: '1+0x90'
-      - series: 'raftkms_chain_state{job="raftkms",instance="a:26680",chain="one",state="mark_unconfirmed"}'
+      - series: 'raftkms_chain_state{job="raftkms",instance="a:26680",chain="one",state="not_in_validator_set"}'
         values: '1+0x90'
     promql_expr_test:
       - expr: count by (alertname, severity) (ALERTS{alertstate="firing"})
-        eval_time: 20m
+        eval_time: 15m
         exp_samples:
-          - { labels: '{alertname="RaftkmsWaitingForGenesis",severity="warning"}', value: 1 }
+          - { labels: '{alertname="RaftkmsLeftValidatorSet",severity="critical"}', value: 1 }
+          - { labels: '{alertname="RaftkmsOutsideValidatorSet",severity="warning"}', value: 1 }
+      - expr: count by (alertname, severity) (ALERTS{alertstate="firing"})
+        eval_time: 70m
+        exp_samples:
+          - { labels: '{alertname="RaftkmsOutsideValidatorSet",severity="warning"}', value: 1 }

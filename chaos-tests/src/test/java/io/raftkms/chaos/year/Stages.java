@@ -124,8 +124,8 @@ final class Stages {
         Line paused = awaitState(PAUSED);
         assertThat(chain.height()).as("the height of the halted chain").isEqualTo(halt - 1);
         signers.follow(paused);
-        // A node never repeats a refused request. One node alone cannot prove that the chain has halted.
-        signers.await(chain.id(), NO_NODE, "restart the node once");
+        // A node never repeats a refused request. A third of the power proves that the chain has halted.
+        signers.await(chain.id(), "halted", "restart the node once");
         node.restart();
         return "paused at height " + halt + ", resumed as advised: " + signsAgain();
     }

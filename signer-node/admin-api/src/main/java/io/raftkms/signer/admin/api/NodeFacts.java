@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param voteDelivered whether the validator's vote for the present step of a halted chain has left its own nodes
  * @param idle whether a node with another key confirms that the chain only waits for a transaction
  * @param blockMillis the usual time between two blocks; 0 if it is unknown
+ * @param ownNodeRead whether one of the own nodes answers; otherwise it is unknown whether they are in sync
  */
 @NullMarked
 public record NodeFacts(
@@ -23,6 +24,7 @@ public record NodeFacts(
         boolean roundsFail,
         boolean voteDelivered,
         boolean idle,
-        long blockMillis) {
-    public static final NodeFacts UNKNOWN = new NodeFacts(null, null, false, false, false, false, 0);
+        long blockMillis,
+        boolean ownNodeRead) {
+    public static final NodeFacts UNKNOWN = new NodeFacts(null, null, false, false, false, false, 0, false);
 }

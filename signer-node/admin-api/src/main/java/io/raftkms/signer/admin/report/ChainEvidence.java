@@ -178,7 +178,6 @@ record ChainEvidence(
      * these blocks. While it fails, the chain's usual pace does. Only without any RPC does the time alone decide.
      */
     boolean signs() {
-
         boolean overdue = rpcTrouble().isPresent() && nodes().blockMillis() > 0 && !keepsPace();
         return isIdle() || (!overdue && links.stream().anyMatch(HeldLink::signs));
     }
@@ -256,15 +255,21 @@ record ChainEvidence(
                                 .isPresent());
     }
 
-    boolean hasAThird() {
+    private boolean hasAThird() {
         return votingShares().sum() >= 1.0 / 3;
     }
 
-    /** Whether a vote that only the validator's nodes have could be what the chain waits for. */
-    boolean mayNeedHeldVote() {
+    /**
+     * Whether a vote that only the validator's nodes have could be what the chain waits for. That cannot be ruled out
+     * under an older leader, or if a stopped node has the vote that was refused to another.
+     */
+    boolean mayNeed(HeldVote vote) {
         return !nodes().voteDelivered()
                 && !nodes().roundsFail()
-                && (isHaltProven() || votingShares().findAny().isEmpty());
+                && (isHaltProven()
+                        || votingShares().findAny().isEmpty()
+                        || observed.map(ChainObservation::nodes).isEmpty()
+                        || (vote.contested() && !vote.isConnected()));
     }
 
     private DoubleStream votingShares() {

@@ -63,7 +63,7 @@ final class ChainJudge {
 
     /** With these problems, the chain has no use for a vote, so none is lost. */
     private static final Set<ProblemCode> WAITS =
-            Set.of(ChainState.NOT_IN_VALIDATOR_SET, ProblemKind.WAITING_FOR_OTHERS, ProblemKind.WAITING_FOR_GENESIS);
+            Set.of(ProblemKind.WAITING_FOR_OTHERS, ProblemKind.WAITING_FOR_GENESIS);
 
     /** With these problems, a node has no current blocks to show, which is no failure of RPC. */
     private static final Set<ProblemCode> WITHOUT_BLOCKS =
@@ -137,8 +137,24 @@ final class ChainJudge {
                                 .filter(WITHOUT_BLOCKS::contains)
                                 .isEmpty())
                         .orElse(null),
-                why.map(found -> found.code().word()).orElse(null),
-                why.map(found -> WAITS.contains(found.code())).orElseGet(chain::isIdle));
+                why.map(found -> found.code().word()).or(this::nilVotes).orElse(null),
+                why.map(this::losesNoVote).orElseGet(chain::isIdle));
+    }
+
+    /** One key outside the set says nothing about the votes of another. */
+    private boolean losesNoVote(Problem why) {
+        return why.code() == ChainState.NOT_IN_VALIDATOR_SET
+                ? chain.observedKeys().stream().allMatch(key -> Boolean.FALSE.equals(key.inValidatorSet()))
+                : WAITS.contains(why.code());
+    }
+
+    /** The code of the leader's warning that the signed votes support no block. */
+    private Optional<String> nilVotes() {
+        return report.leading().map(leader -> leader.facts().problems()).orElse(List.of()).stream()
+                .filter(problem -> chain.id().equals(problem.subject().chain()))
+                .map(ProblemReport::code)
+                .filter(ProblemKind.NIL_VOTES.word()::equals)
+                .findFirst();
     }
 
     /** The asked member's prefix comes first. Older members report none. */
@@ -228,7 +244,7 @@ final class ChainJudge {
 
     /** Advice to keep a node as it is would otherwise forbid the cure of a broken node. */
     private Optional<HeldVote> neededVote() {
-        return vote.filter(held -> chain.mayNeedHeldVote());
+        return vote.filter(chain::mayNeed);
     }
 
     private ChainTrouble withVote(ChainTrouble trouble) {
@@ -288,7 +304,14 @@ final class ChainJudge {
                                                             unjail.sentence() + ". Fix the other problem first: ",
                                                             also.advice())
                                                     .then(unjail.remedies())))
-                            .orElseGet(() -> ChainState.NOT_IN_VALIDATOR_SET.seen(headline, unjail));
+                            .orElseGet(
+                                    () -> ChainState.NOT_IN_VALIDATOR_SET.seen(
+                                            headline,
+                                            chain.nodes().ownNodeRead()
+                                                    ? unjail
+                                                    : Advice.of(
+                                                            unjail,
+                                                            ". RPC does not show the validator's own node, so first check that it is in sync")));
                     return new ChainTrouble(
                             ChainState.NOT_IN_VALIDATOR_SET,
                             first.map(ChainTrouble::canSign).orElse(true),
@@ -313,8 +336,9 @@ final class ChainJudge {
                                                 ? ", and the chain is halted at height "
                                                 : ", and RPC shows no block at height ")
                                         + height,
-                                Advice.of("look for an invalid signature in the node's log; " + ifFork()
-                                        + ". Restart the node after the fix"))));
+                                Advice.of(
+                                        "check the node's peers. If it has peers, look for an invalid signature in the node's log; "
+                                                + ifFork() + ". Restart the node after the fix"))));
     }
 
     private Optional<ChainTrouble> proposalsLost() {
@@ -393,9 +417,9 @@ final class ChainJudge {
         });
     }
 
-    /** With a third of the voting power, a node that votes against every block makes the rounds fail by itself. */
+    /** While other validators are away, even a small one makes the rounds fail if its node votes against every block. */
     private Problem withDeliveredVote(String headline) {
-        if (chain.nodes().roundsFail() && chain.hasAThird()) {
+        if (chain.nodes().roundsFail()) {
             return ChainState.HALTED.because(
                     headline,
                     headline + ": the validators vote, but agree on no block. The cause can be this validator's node"
@@ -406,7 +430,8 @@ final class ChainJudge {
         return ProblemKind.WAITING_FOR_OTHERS.because(
                 headline,
                 headline + ", and waits for other validators: this validator's vote is delivered",
-                Advice.of("nothing to do. Keep the node running"));
+                Advice.of("keep the node running, and compare that height with a block explorer. If the chain is ahead,"
+                        + " check the peers of the node and of the RPC node"));
     }
 
     /** @param answered whether a restart helps only if the chain is ahead */

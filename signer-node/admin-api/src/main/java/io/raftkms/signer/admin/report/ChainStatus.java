@@ -28,7 +28,8 @@ import java.util.Objects;
  * @param network the name in the chain's setting; else null, and absent from the JSON
  * @param addresses the validator's address for each of the chain's keys
  * @param rpcTrouble why the leader cannot read the chain's RPC; else null, and absent from the JSON
- * @param code that of the problem, which can say more than the state; null while the chain signs
+ * @param code that of the problem, which can say more than the state; null while the chain signs, unless it {@link
+ *     #votesNil}
  * @param waits whether the chain has no use for a vote now, so that none is lost although nothing is signed
  */
 public record ChainStatus(
@@ -99,7 +100,12 @@ public record ChainStatus(
     /** The state for people. */
     @JsonProperty("label")
     public String label() {
-        return chainState().label();
+        return votesNil() ? "voting nil" : chainState().label();
+    }
+
+    /** Whether the votes are signed, but all recent ones are for nil instead of the block. */
+    boolean votesNil() {
+        return ProblemKind.NIL_VOTES.word().equals(code);
     }
 
     /** See {@link ChainState#retired}. */
@@ -110,7 +116,9 @@ public record ChainStatus(
 
     /** {@code SIGNING: CHAIN at POSITION}, or {@code NOT SIGNING: CAUSE: ADVICE}. */
     public String sentence() {
-        return signs() ? "SIGNING: " + chainId + " at " + position : "NOT SIGNING: " + cause + ": " + next;
+        return signs()
+                ? "SIGNING: " + chainId + " at " + position + (votesNil() ? ", but only votes for nil" : "")
+                : "NOT SIGNING: " + cause + ": " + next;
     }
 
     /** Only for a chain that does not sign. */

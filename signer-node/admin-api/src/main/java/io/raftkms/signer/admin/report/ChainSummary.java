@@ -24,7 +24,7 @@ public record ChainSummary(long signing, long total, String headline, String cau
         List<ChainStatus> others =
                 chains.stream().filter(chain -> !chain.signs()).toList();
         int signing = chains.size() - others.size();
-        String count = signing + " of " + chains.size() + " chains sign";
+        String count = signing + " of " + chains.size() + " chains sign" + nilNote(chains);
         if (chains.isEmpty()) {
             return because(ofNone(report, all), 0);
         }
@@ -42,6 +42,12 @@ public record ChainSummary(long signing, long total, String headline, String cau
                 .collect(Collectors.joining(", ", " on ", more > 0 ? " and " + more + " more" : ""));
         return new ChainSummary(
                 signing, chains.size(), "NOT SIGNING" + (signing == 0 ? "" : names) + ": " + count, null, null);
+    }
+
+    /** What follows a count of signing chains. */
+    static String nilNote(List<ChainStatus> chains) {
+        long count = chains.stream().filter(ChainStatus::votesNil).count();
+        return count == 0 ? "" : ", " + count + " of them only for nil";
     }
 
     private static ChainSummary because(Problem why, int total) {

@@ -20,8 +20,12 @@ final class Consequences {
 
     private Consequences() {}
 
-    /** Whether a warning follows from another problem of the same chain. */
-    static boolean follows(Problem warning, Problem cause) {
+    /**
+     * Whether a warning follows from another problem of the same chain.
+     *
+     * @param rpcFails false if the chain is read without its node, which then explains no warning about the mark
+     */
+    static boolean follows(Problem warning, Problem cause, boolean rpcFails) {
         if (!(warning.code() instanceof ProblemKind kind)
                 || warning.subject().chain() == null
                 || !Objects.equals(warning.subject().chain(), cause.subject().chain())) {
@@ -33,8 +37,9 @@ final class Consequences {
             case MISSED_BLOCKS, LOST_PROPOSALS, NIL_VOTES ->
                 cause.severity() == Verdict.DOWN || code == ChainState.PAUSED || code == ChainState.REFUSED;
             case RPC_FAILING -> noNode || code == ChainState.WAITING_FOR_NODE;
-            case CONFIRMATION_BLOCKED -> noNode;
-            case BLOCKS_NOT_SEARCHED, NO_GUESSES -> noNode || code == ProblemKind.RPC_FAILING;
+            case CONFIRMATION_BLOCKED -> noNode && rpcFails;
+            case BLOCKS_NOT_SEARCHED -> (noNode && rpcFails) || code == ProblemKind.RPC_FAILING;
+            case NO_GUESSES -> noNode || code == ProblemKind.RPC_FAILING;
             case SPARE_RPC_FAILING -> noNode || code == ProblemKind.STANDBY_UNFIT;
             case MEMBER_LACKS_KEY ->
                 code == MessageCode.KEY_UNUSABLE

@@ -92,8 +92,10 @@ final class NodeTroubles {
         String headline = "the node of " + chain.id() + " seems to wait for genesis";
         return Optional.of(ProblemKind.WAITING_FOR_GENESIS.because(
                 headline,
-                headline + ": it is connected, but has not asked for a vote, and no node serves RPC yet",
-                Advice.of("nothing to do before the genesis time. If that time has passed, read the node's log")));
+                headline + ": it is connected, but has not asked for a vote, and no node serves RPC yet"
+                        + chain.rpcTrouble().map(why -> " (" + why + ")").orElse(""),
+                Advice.of("wait for the genesis time. If it has passed, the validator is missing blocks: check the"
+                        + " node's peers, its log and its RPC port")));
     }
 
     private Problem noLink() {

@@ -67,13 +67,14 @@ public record Overview(
                     : "no chain is set up to sign";
         }
         if (count.total() > 1) {
-            return count.signing() + " of " + count.total() + " chains sign";
+            return count.signing() + " of " + count.total() + " chains sign" + ChainSummary.nilNote(chains);
         }
         ChainStatus only = chains.stream()
                 .filter(chain -> chain.chainState().expected())
                 .findFirst()
                 .orElseThrow();
-        return only.chainId() + (only.signs() ? " signs at " + only.position() : " does not sign");
+        String verb = only.votesNil() ? " votes only for nil at " : " signs at ";
+        return only.chainId() + (only.signs() ? verb + only.position() : " does not sign");
     }
 
     /** Only a leader that answers says what it reads. */

@@ -73,8 +73,10 @@ public record ProblemReport(
         return new Problem(known, Verdict.DEGRADED, Problem.Subject.NONE, headline, cause, advice);
     }
 
+    /** A member's problem, as the overview lists it. */
     Problem problem() {
-        return read(code, cause, cause, RemedyReport.advice(next, remedies))
+        String shown = MessageCode.COPIED_KEY.word().equals(code) ? "ALARM: " + cause : cause;
+        return read(code, shown, shown, RemedyReport.advice(next, remedies))
                 .ofChain(subject.chain())
                 .ofRelay(subject.relay());
     }

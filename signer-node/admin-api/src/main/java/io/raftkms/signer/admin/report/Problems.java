@@ -87,7 +87,11 @@ final class Problems {
         if (warning.code() == ProblemKind.CONNECTION && subject.member() != null) {
             return !new Connections(report.self(), report.members()).runs(subject.member());
         }
-        return causes.stream().anyMatch(cause -> Consequences.follows(warning, cause));
+        boolean rpcFails = Optional.ofNullable(subject.chain())
+                .map(evidence::get)
+                .flatMap(ChainEvidence::rpcTrouble)
+                .isPresent();
+        return causes.stream().anyMatch(cause -> Consequences.follows(warning, cause, rpcFails));
     }
 
     /** The worst first. Call it once. */

@@ -44,6 +44,7 @@ final class RelayWarnings {
                         relay.warnings().stream()
                                 .filter(warning -> !worded.contains(warning))
                                 .map(warning -> ProblemKind.UNKNOWN.seen(title + ": " + warning, examine)))
+                .map(problem -> problem.ofRelay(relay.name()))
                 .toList();
     }
 

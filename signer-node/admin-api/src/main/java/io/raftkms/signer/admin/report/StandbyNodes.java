@@ -77,7 +77,9 @@ public final class StandbyNodes {
                                     .add(chain.id()));
         }
         return found.entrySet().stream()
-                .map(entry -> warning(entry.getKey(), entry.getValue()))
+                .map(entry -> warning(entry.getKey(), entry.getValue())
+                        .ofRelay(entry.getKey().relay())
+                        .ofChain(entry.getValue().size() == 1 ? entry.getValue().get(0) : null))
                 .toList();
     }
 

@@ -209,9 +209,11 @@ final class StatusWarnings {
     private void ofChain(ChainEvidence chain) {
         chain.definedOn().forEach((member, said) -> {
             if (said.fault() != null) {
-                warnings.add(ProblemKind.UNKNOWN.seen(
-                        "chain " + chain.id() + " on member " + member + ": " + said.fault(),
-                        orExamine("follow this message", member)));
+                warnings.add(ProblemKind.UNKNOWN
+                        .seen(
+                                "chain " + chain.id() + " on member " + member + ": " + said.fault(),
+                                OlderWarnings.read(said.fault(), member).advice())
+                        .ofChain(chain.id()));
             }
         });
         DefinedTroubles defined = new DefinedTroubles(report, chain);
@@ -234,21 +236,27 @@ final class StatusWarnings {
         for (HeldLink link : chain.links()) {
             String node = "node " + link.link().validator() + " of " + chain.id();
             if (link.signs() && link.link().answers().late() >= RequestTroubles.LOST) {
-                warnings.add(ProblemKind.SLOW_SIGNING.seen(
-                        "the last " + link.link().answers().late() + " signatures for " + node
-                                + " took more than a second each, and may have missed their blocks",
-                        "To measure the disk's speed, run this on the leader's host: ",
-                        Remedy.run("doctor").onLeader().asOptional()));
+                warnings.add(ProblemKind.SLOW_SIGNING
+                        .seen(
+                                "the last " + link.link().answers().late() + " signatures for " + node
+                                        + " took more than a second each, and may have missed their blocks",
+                                "To measure the disk's speed, run this on the leader's host: ",
+                                Remedy.run("doctor").onLeader().asOptional())
+                        .ofChain(chain.id()));
             }
             link.unsigned()
                     .filter(last -> last.refused() && last.inRow() >= RequestTroubles.LOST)
                     .filter(last -> link.admitted() && chain.signs())
-                    .ifPresent(last -> warnings.add(ProblemKind.STANDBY_UNFIT.seen(
-                            link.holder() + " refuses the votes of " + node
-                                    + ", while another node's votes are signed: " + last.sentence(),
-                            "check that this node is in sync with the chain. To see what each node asks for,"
-                                    + " run: ",
-                            Remedy.run("cluster status").chain(chain.id()).asOptional())));
+                    .ifPresent(last -> warnings.add(ProblemKind.STANDBY_UNFIT
+                            .seen(
+                                    link.holder() + " refuses the votes of " + node
+                                            + ", while another node's votes are signed: " + last.sentence(),
+                                    "check that this node is in sync with the chain. To see what each node asks for,"
+                                            + " run: ",
+                                    Remedy.run("cluster status")
+                                            .chain(chain.id())
+                                            .asOptional())
+                            .ofChain(chain.id())));
             // The votes between them are signed, so the chain's line does not show these.
             if (link.signs()) {
                 UnsignedRequests proposal = link.link().reasons().proposal();
@@ -271,11 +279,13 @@ final class StatusWarnings {
         if (last != null
                 && last.refused()
                 && (last.inRow() >= RequestTroubles.LOST || last.agoMs() < HeldLink.QUIET_MS)) {
-            warnings.add(ChainState.REFUSED.seen(
-                    "the last " + what + " of " + link.link().chainId() + " was refused: " + last.sentence(),
-                    last.reasonCode() == ReasonCode.PAUSED
-                            ? requests.advice(last, link.holder())
-                            : last.advice(requests.situation(link.holder()))));
+            warnings.add(ChainState.REFUSED
+                    .seen(
+                            "the last " + what + " of " + link.link().chainId() + " was refused: " + last.sentence(),
+                            last.reasonCode() == ReasonCode.PAUSED
+                                    ? requests.advice(last, link.holder())
+                                    : last.advice(requests.situation(link.holder())))
+                    .ofChain(link.link().chainId()));
         }
     }
 }

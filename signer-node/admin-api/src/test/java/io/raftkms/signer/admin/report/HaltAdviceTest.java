@@ -4,10 +4,15 @@ import static io.raftkms.signer.admin.report.ReportSketch.key;
 import static io.raftkms.signer.admin.report.ReportSketch.link;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.ProblemCode;
 import io.raftkms.consensus.message.Verdict;
+import io.raftkms.signer.admin.api.ChainObservation;
 import io.raftkms.signer.admin.api.LedgerReport;
+import io.raftkms.signer.admin.api.NodeFacts;
 import io.raftkms.signer.signing.reason.ReasonCode;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** What the status says about a chain that gets no new block, or that is far below the mark. */
@@ -104,6 +109,94 @@ class HaltAdviceTest {
                     .extracting(step -> String.join(" ", step.command()))
                     .containsExactly("pause", "state lower", "resume");
         }
+    }
+
+    @Test
+    void stoppedNodeWithTheVoteOfASmallValidatorIsToBeStarted() {
+        cluster.relays.put(
+                "val-1",
+                new LinkFactsBuilder(ReportSketch.CHAIN, LOCAL, "dialing")
+                        .sinceSeconds(5)
+                        .build());
+        cluster.relays.put("val-2", link(LOCAL, VOTE, 20_000L, ReasonCode.CONFLICT));
+        observe(true, NodeFacts.UNKNOWN, true);
+
+        assertNames(ChainState.WAITING_FOR_NODE, "relay val-1", "val-2");
+        assertThat(cluster.steps()).containsExactly("START_NODE");
+    }
+
+    @Test
+    void olderLeaderCannotRuleOutThatTheVoteIsNeeded() {
+        cluster.relays.put("val-1", link(LOCAL, VOTE, 16_000L, null));
+        cluster.observe(9, true, 0.1, false);
+
+        assertNames(ChainState.WAITING_FOR_NODE, "relay val-1", "val-2");
+    }
+
+    @Test
+    void failingRoundsMayBeTheFaultOfASmallValidator() {
+        cluster.links.add(link(LOCAL, VOTE, 1000L, null));
+        observe(true, new NodeFacts(null, null, false, true, true, false, 1000, true), true);
+
+        assertThat(cluster.line().code()).isEqualTo("halted");
+        assertThat(cluster.verdict()).isEqualTo(Verdict.DOWN);
+    }
+
+    @Test
+    void unreadNodeIsToBeCheckedBeforeAnUnjailing() {
+        cluster.links.add(link(LOCAL, VOTE, 600_000L, null));
+        observe(false, NodeFacts.UNKNOWN, false);
+
+        assertThat(cluster.line().waits()).isTrue();
+        assertThat(cluster.line().next()).contains("unjail", "in sync");
+    }
+
+    @Test
+    void absentNodeHidesNoWarningAboutTheMarkWhileRpcWorks() {
+        cluster.observe(10, false, 0.1, false);
+        report(ProblemKind.BLOCKS_NOT_SEARCHED, ProblemKind.CONFIRMATION_BLOCKED, MessageCode.COPIED_KEY);
+
+        List<ProblemReport> problems = cluster.report().overview().problems();
+        assertThat(problems)
+                .extracting(ProblemReport::code)
+                .containsExactly("node_absent", "RK-2515", "blocks_not_searched", "confirmation_blocked");
+        assertThat(problems.get(1).cause()).startsWith("ALARM: RK-2515");
+    }
+
+    @Test
+    void nilVotesShowInTheLineAndTheHeadline() {
+        cluster.links.add(link(LOCAL, VOTE, 1000L, null));
+        cluster.observe(10, false, 0.1, false);
+        report(ProblemKind.NIL_VOTES);
+
+        assertThat(cluster.line().code()).isEqualTo("nil_votes");
+        assertThat(List.of(
+                        cluster.line().label(),
+                        cluster.line().sentence(),
+                        cluster.report().overview().headline()))
+                .allMatch(text -> text.contains(" nil"));
+    }
+
+    private void report(ProblemCode... codes) {
+        cluster.problems = Stream.of(codes)
+                .map(code -> ProblemReport.of(code.seen("seen").ofChain(ReportSketch.CHAIN)))
+                .toList();
+    }
+
+    private void observe(boolean halted, NodeFacts nodes, boolean inSet) {
+        ChainObservation.KeyObservation key = new ChainObservation.KeyObservation(
+                ReportSketch.ADDRESS, inSet, inSet ? 0.1 : 0, 0, 0, 0, 0, 0, false, 0, 0, 0);
+        cluster.observed = List.of(new ChainObservation(
+                ReportSketch.CHAIN,
+                9L,
+                100L,
+                halted,
+                halted ? 10L : null,
+                nodes.roundsFail(),
+                null,
+                List.of(key),
+                null,
+                nodes));
     }
 
     private void assertNames(ChainState state, String holder, String other) {

@@ -37,6 +37,7 @@ final class ReportSketch {
     final Map<String, LinkFacts> relays = new TreeMap<>();
     List<ChainFacts.Recovered> recovered = List.of();
     List<ChainObservation> observed = List.of();
+    List<ProblemReport> problems = List.of();
     boolean defined = true;
     boolean removed;
 
@@ -160,7 +161,7 @@ final class ReportSketch {
                 arrivals.get(name),
                 null,
                 null,
-                null);
+                leads ? problems : null);
         boolean answers = !silent.contains(name);
         return new ClusterReport.Member(
                 name,

@@ -369,7 +369,11 @@ final class ChainCommits {
         if (quiet) {
             open.readAbove(halt.tip().orElseThrow().height());
             Progress before = halt.progress();
-            Optional<ConsensusState> votes = halt.judge(validators.set().map(open::with), signed);
+            Optional<ValidatorSet> set = validators.set().map(open::with);
+            Optional<ConsensusState> judged = halt.judge(set, signed);
+            Optional<ConsensusState> votes = judged.isPresent() && signed == halt.waitsAt()
+                    ? halt.readOwnVotes(set).or(() -> judged)
+                    : judged;
             if (before != Progress.HALTED && halt.progress() == Progress.HALTED) {
                 LOG.warn("chain {}: RPC shows no block after {}", chainId, newest);
             }
@@ -593,9 +597,10 @@ final class ChainCommits {
                         own.stuckAt().orElse(null),
                         isBeforeGenesis(),
                         haltedAt.isPresent() && halt.roundsFail(),
-                        haltedAt.isPresent() && addresses().stream().allMatch(halt::isDelivered),
-                        progress == Progress.RUNNING && halt.isIdle(),
-                        halt.usual().toMillis()));
+                        haltedAt.isPresent() && halt.isDelivered(addresses()),
+                        progress == Progress.RUNNING && halt.isIdle(set),
+                        halt.usual().toMillis(),
+                        own.answers()));
     }
 
     private List<Problem> describe() {

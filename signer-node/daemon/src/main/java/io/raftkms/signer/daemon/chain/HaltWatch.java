@@ -38,6 +38,7 @@ import java.util.function.Predicate;
 final class HaltWatch {
     static final Duration LEAST_PATIENCE = Duration.ofSeconds(10);
     private static final Duration MOST_PATIENCE = Duration.ofMinutes(2);
+    private static final Duration UNPROVEN_IDLE = Duration.ofMinutes(10);
 
     private static final Duration ASKS_EVERY = Duration.ofSeconds(5);
     private static final int FEWEST_INTERVALS = 5;
@@ -119,18 +120,42 @@ final class HaltWatch {
         return roundRoseAt.filter(at -> !hasPassed(at, MOST_PATIENCE)).isPresent();
     }
 
-    /** Whether a foreign node has the key's present vote, or the key keeps up with new rounds, for which a node needs peers. */
-    boolean isDelivered(String address) {
+    /**
+     * Whether the keys keep up with new rounds, for which a node needs peers, or a foreign node has their present votes.
+     * That node must have another validator's vote too, because it may be a sentry that has lost its other peers.
+     */
+    boolean isDelivered(List<String> addresses) {
         return votes.filter(now -> now.height() == waitsAt && !now.isDecided())
                 .filter(now -> roundsFail()
-                        ? now.votesOf(address).stream().anyMatch(vote -> vote.round() >= now.round() - 1)
-                        : votesAreForeign && now.hasPresentVoteOf(address))
+                        ? addresses.stream()
+                                .map(now::votesOf)
+                                .allMatch(own -> own.stream().anyMatch(vote -> vote.round() >= now.round() - 1))
+                        : votesAreForeign
+                                && addresses.stream().allMatch(now::hasPresentVoteOf)
+                                && now.hasPresentVoteOfOthers(addresses))
                 .isPresent();
     }
 
-    /** Whether a foreign node has not begun the next height, as on a chain without empty blocks. */
-    boolean isIdle() {
-        return votesAreForeign && votes.filter(ConsensusState::isIdle).isPresent();
+    /**
+     * Whether a foreign node has not begun the next height, as on a chain without empty blocks. A sentry without peers
+     * looks the same, so only another validator's node is believed for long.
+     */
+    boolean isIdle(Optional<ValidatorSet> validators) {
+        boolean ofValidator = rpc.answers().stream()
+                .filter(isForeign.and(this::hasTip))
+                .anyMatch(node ->
+                        validators.filter(set -> set.contains(node.validator())).isPresent());
+        return votesAreForeign
+                && votes.filter(ConsensusState::isIdle).isPresent()
+                && (ofValidator || !hasPassed(tip.orElseThrow().appearedNanos(), UNPROVEN_IDLE));
+    }
+
+    /** An own node's votes, if {@link #judge} has read a foreign node's. Those lack a valid vote that has found no peer. */
+    Optional<ConsensusState> readOwnVotes(Optional<ValidatorSet> validators) throws InterruptedException {
+        Optional<ChainRpc> own = rpc.where(isForeign.negate().and(this::hasTip));
+        return votesAreForeign && own.isPresent()
+                ? consensusState(own.get(), validators, tip.orElseThrow().height())
+                : Optional.empty();
     }
 
     private boolean hasTip(NodeStatus node) {

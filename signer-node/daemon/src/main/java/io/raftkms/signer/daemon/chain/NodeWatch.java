@@ -54,6 +54,10 @@ final class NodeWatch {
                         .isPresent();
     }
 
+    boolean answers() {
+        return best.isPresent();
+    }
+
     boolean hasAnswered() {
         return hasAnswered;
     }

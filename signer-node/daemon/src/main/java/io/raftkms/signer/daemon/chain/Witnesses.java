@@ -105,6 +105,7 @@ final class Witnesses {
     /**
      * Begins to read the commits that were not read before, of each node that is idle and has not just failed.
      *
+     * @param keys without any, only the status is read
      * @param depth how far below a node's newest block to read
      * @param wanted the heights to read; other threads call it
      * @param patience how long to wait for these nodes; later findings are kept for {@link #offer}
@@ -170,6 +171,10 @@ final class Witnesses {
             long began = nanoTime.getAsLong();
             try {
                 NodeStatus status = rpc.status();
+                if (keys.isEmpty()) {
+                    retry.reset();
+                    return;
+                }
                 long newest = status.height();
                 read.removeIf(height -> height < newest - depth || height >= newest);
                 for (long height : unread(status, depth, wanted)) {

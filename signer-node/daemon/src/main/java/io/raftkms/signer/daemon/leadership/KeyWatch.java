@@ -57,6 +57,8 @@ public final class KeyWatch {
     static final Duration RELOAD_OF_OTHERS = Duration.ofSeconds(2);
     /** How long members may wait for each other, in a start, a stop or a takeover, before that is an alarm. */
     private static final Duration FOR_OTHERS = Duration.ofSeconds(30);
+    /** The same while another member signs. A new member's keys wait for the consent of operators. */
+    private static final Duration FOR_KEYS = Duration.ofMinutes(10);
 
     /** How many comparisons with the other members pass between two searches for keys that only they have. */
     private static final int SEARCH_EVERY = 10;
@@ -243,14 +245,17 @@ public final class KeyWatch {
     /** @param elsewhere keys with which this leader cannot sign, and the members that could */
     private void lacking(Map<KeyId, List<String>> elsewhere) {
         tellUnsigned(elsewhere.entrySet().stream()
-                .map(one -> MessageCode.KEYS_APART.seen(
-                        "nothing is signed on chain "
-                                + one.getKey().chainId()
-                                + ": its key works on " + String.join(", ", one.getValue()) + ", but not on the leader "
-                                + member.self().name()
-                                + ". Leadership does not move, because no member holds more keys than"
-                                + " the leader",
-                        "Put the keys of all chains on at least one member, preferably on every" + " member"))
+                .map(one -> MessageCode.KEYS_APART
+                        .seen(
+                                "nothing is signed on chain "
+                                        + one.getKey().chainId()
+                                        + ": its key works on " + String.join(", ", one.getValue())
+                                        + ", but not on the leader "
+                                        + member.self().name()
+                                        + ". Leadership does not move, because no member holds more keys than"
+                                        + " the leader",
+                                "Put the keys of all chains on at least one member, preferably on every member")
+                        .ofChain(one.getKey().chainId()))
                 .sorted(Comparator.comparing(Problem::cause))
                 .toList());
     }
@@ -267,8 +272,8 @@ public final class KeyWatch {
     }
 
     private void tell(String cause) {
-        boolean ordinary =
-                onlyAwaitsOthers() && (othersHaveMore || nanoTime.getAsLong() - troubledNanos < FOR_OTHERS.toNanos());
+        Duration limit = othersHaveMore ? FOR_KEYS : FOR_OTHERS;
+        boolean ordinary = onlyAwaitsOthers() && nanoTime.getAsLong() - troubledNanos < limit.toNanos();
         String line = ordinary ? cause : "ALARM: " + cause;
         if (!line.equals(told)) {
             if (ordinary) {

@@ -107,7 +107,7 @@ class ChainObservationTest {
                 null,
                 List.of(new KeyObservation(address, true, 0.1, 4, 2, 1, 2, 1, false, 0, 1, 0)),
                 null,
-                new NodeFacts(null, null, false, false, false, false, 1000));
+                new NodeFacts(null, null, false, false, false, false, 1000, false));
         assertThat(seen()).isEqualTo(expected);
         assertThat(Json.LENIENT.writeValueAsString(seen()))
                 .contains("\"missed_in_a_row\":2,\"signed_but_missing_in_a_row\":1,")
@@ -188,9 +188,50 @@ class ChainObservationTest {
     }
 
     @Test
+    void voteIsNotDeliveredToANodeThatHearsNoOtherValidator() {
+        node.hasVote(address, 101, 0, Step.PRECOMMIT);
+        lookAt(100);
+        sign(101);
+        watchFor(15);
+        assertThat(seen().nodes().voteDelivered()).isFalse();
+
+        node.hasVote(FakeNode.OTHER, 101, 0, Step.PREVOTE);
+        watchFor(6);
+        assertThat(seen().nodes().voteDelivered()).isTrue();
+    }
+
+    @Test
+    void voteThatOnlyTheOwnNodeHasIsValidButNotDelivered() {
+        addresses.add(other.uri());
+        node.usesTheKey();
+        node.hasVote(address, 101, 0, Step.PRECOMMIT);
+        lookAt(100);
+        sign(101);
+        watchFor(20);
+
+        assertThat(seen().halted()).isTrue();
+        assertThat(own().votesNotCounted()).isFalse();
+        assertThat(seen().nodes().voteDelivered()).isFalse();
+    }
+
+    @Test
+    void nodeOfNoValidatorShowsAnIdleChainOnlyForAWhile() {
+        node.validators(Map.of(address, 1L, "E".repeat(40), 9L));
+        lookAt(100);
+        lookAt(101);
+        node.waitsForTransactions();
+        watchFor(15);
+        assertThat(seen().nodes().idle()).isTrue();
+
+        watchFor(600);
+        assertThat(seen().nodes().idle()).isFalse();
+    }
+
+    @Test
     void firstHeightIsKnownAlthoughTheNodeListsNoValidators() {
         node.beginsAt(101);
         node.fail("/validators");
+        node.hasVote(FakeNode.OTHER, 101, 0, Step.PREVOTE);
         node.hasVote(address, 101, 0, Step.PRECOMMIT);
         sign(101);
         watchFor(20);

@@ -18,6 +18,7 @@ import io.raftkms.signer.marks.rpc.NodeRpc;
 import io.raftkms.signer.signing.leader.Requests;
 import java.io.IOException;
 import java.net.URI;
+import java.util.Collections;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.Executor;
@@ -94,6 +95,17 @@ class WitnessesTest {
         });
 
         assertThat(relayed.asked).isEmpty();
+    }
+
+    @Test
+    void lookAtASilentNodeDoesNotMakeItsCommitsBeReadAgain() {
+        watch();
+
+        blocks(30, height -> reach(height + 1, rpc, relayed));
+
+        assertThat(Collections.frequency(relayed.read, FIRST + 2))
+                .as("as the newest commit, and as a final one")
+                .isBetween(1, 2);
     }
 
     @Test

@@ -99,7 +99,7 @@ class KeyWatchTest {
     }
 
     @Test
-    void missingKeyIsAnAlarmOnlyIfNoOtherMemberHasItForLong() {
+    void missingKeyIsAnAlarmSoonerIfNoOtherMemberHasIt() {
         ListAppender<ILoggingEvent> lines = new ListAppender<>();
         Logger logger = (Logger) LoggerFactory.getLogger(KeyWatch.class);
         lines.start();
@@ -116,6 +116,12 @@ class KeyWatchTest {
 
             member.answerStatus(FakeMember.B, facts());
             look();
+            assertThat(lines.list).extracting(ILoggingEvent::getLevel).containsExactly(Level.WARN, Level.ERROR);
+
+            lines.list.clear();
+            member.answerStatus(FakeMember.B, facts(MemberFacts.Key.of(keyId, true)));
+            look();
+            pass(Duration.ofMinutes(6));
             assertThat(lines.list).extracting(ILoggingEvent::getLevel).containsExactly(Level.WARN, Level.ERROR);
         } finally {
             logger.detachAppender(lines);

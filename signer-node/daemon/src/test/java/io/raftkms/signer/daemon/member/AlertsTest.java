@@ -243,7 +243,7 @@ class AlertsTest {
                         "the chain waits for others",
                         ChainState.HALTED,
                         null,
-                        "nothing to do",
+                        "keep the node running",
                         ScrapedCluster::haltWithDeliveredVote),
                 after("the chain waits for a transaction", ChainState.SIGNING, null, null, one -> {
                     one.nodesAdvance = false;
@@ -326,7 +326,10 @@ class AlertsTest {
             assertRules(firing(row.alert()));
             assertThat(summary(row.alert()))
                     .contains("{{ $labels.chain }}")
-                    .containsAnyOf("`sudo raftkms status`", "--chain-id {{ $labels.chain }}");
+                    .containsAnyOf(
+                            "`sudo raftkms status`",
+                            "chain missed {{ $labels.chain }}",
+                            "--chain-id {{ $labels.chain }}");
         }
     }
 

@@ -176,6 +176,7 @@ final class ScrapedCluster implements AutoCloseable {
         height++;
         ask(Vote.LATE);
         node.hasVote(address, height, 0, Step.PRECOMMIT);
+        node.hasVote(FakeNode.OTHER, height, 0, Step.PREVOTE);
         node.haltsAfter(height - 1);
         nodesAdvance = false;
     }

@@ -64,6 +64,14 @@ public record ConsensusState(long height, int round, int step, String proposer, 
         return step >= COMMIT;
     }
 
+    /** Whether the node has such a vote as {@link #hasPresentVoteOf} means of any validator but these. */
+    public boolean hasPresentVoteOfOthers(List<String> addresses) {
+        return votes.stream()
+                .map(Vote::addressPrefix)
+                .filter(voter -> addresses.stream().noneMatch(own -> own.startsWith(voter)))
+                .anyMatch(this::hasPresentVoteOf);
+    }
+
     /** Whether the node has a validator's vote of the kind that it is waiting for. */
     public boolean hasPresentVoteOf(String address) {
         HeightRoundStep awaited = new HeightRoundStep(height, round, step >= PRECOMMIT ? Step.PRECOMMIT : Step.PREVOTE);

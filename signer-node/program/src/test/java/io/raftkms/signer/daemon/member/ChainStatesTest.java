@@ -387,7 +387,9 @@ class ChainStatesTest {
         });
         ChainStatus missing = scene.line(ChainState.MISSING_FROM_COMMITS);
         assertThat(missing.missedBlocks()).isGreaterThanOrEqualTo(3);
-        assertThat(scene.run(StatusScene.commands(missing.next()).get(0)).out()).contains("cluster");
+        assertThat(scene.works(String.join(
+                        " ", missing.why().advice().remedies().get(0).words())))
+                .startsWith(CHAIN + ": ");
 
         rpc.haltsAfter(height.get());
         scene.line(CHAIN, ChainState.WAITING_FOR_NODE, chain -> chain.cause().contains("may be stuck"));

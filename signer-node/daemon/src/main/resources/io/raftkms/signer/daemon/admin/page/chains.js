@@ -74,7 +74,7 @@ function row(chain, live, strip, listed) {
   const counts = live.members.flatMap(member => member.chains ?? []).filter(one => one.chain_id === chain.chain_id);
   return [
     chain.chain_id,
-    { text: chain.label, shade: chain.signs ? 'good' : chain.retired || (chain.state === 'prepared' && !listed) ? 'idle' : 'bad' },
+    { text: chain.label, shade: chain.signs && !chain.code ? 'good' : chain.retired || (chain.state === 'prepared' && !listed) ? 'idle' : 'bad' },
     chain.last_signed_ms === null ? NONE : `${duration(chain.last_signed_ms)} ago`,
     missed(chain, strip),
     chain.position ?? NONE,
