@@ -291,8 +291,7 @@ public final class KeyWatch {
         return LackingKey.firstReplaced(member.ledger(), keys.keySet()).isEmpty()
                 && enrolled(keys::containsKey).stream()
                         .map(keys::get)
-                        .allMatch(key ->
-                                key.share().isPresent() || key.trouble(PATIENCE).isEmpty());
+                        .allMatch(key -> key.isShared() || key.trouble(PATIENCE).isEmpty());
     }
 
     /**
