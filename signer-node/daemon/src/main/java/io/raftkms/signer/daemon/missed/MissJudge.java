@@ -37,6 +37,7 @@ import org.jspecify.annotations.Nullable;
  * <tr><td>no member had a leader<td>cluster
  * <tr><td>no member heard the relay<td>relay
  * <tr><td>a member held a request for long<td>cluster
+ * <tr><td>the node repeated a request whose answer the relay had passed on<td>node
  * <tr><td>a request was on its way for long<td>relay; cluster if no member was there to take it
  * <tr><td>the node has just had to wait for its signer<td>the cause of that wait
  * <tr><td>the node's host could not be reached, or nobody observed that time<td>unknown
@@ -49,7 +50,7 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class MissJudge {
     /** The least time that a recovery may take. After a longer fault, it may take as long as the fault. */
-    static final long RECOVERY_MS = 10_000;
+    private static final long RECOVERY_MS = 10_000;
 
     private static final long ELECTION_MS = 2_000;
     private static final long LONGEST_GRACE_MS = 250;
@@ -345,7 +346,6 @@ final class MissJudge {
 
     /** The node is blamed only if everything between it and the leader was seen to be ready. */
     private Finding ofNode(List<Asked> needed, Window window) {
-
         boolean connected = window.shows(ms ->
                 evidence.linkAt(ms).filter(link -> reachesNode(link.state())).isPresent());
         // Without the usual timing, a slow network looks like a slow node.
