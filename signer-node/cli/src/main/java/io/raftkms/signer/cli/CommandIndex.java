@@ -153,7 +153,8 @@ public final class CommandIndex {
                 task(
                         "Inspect",
                         new Entry("list", "List all chains"),
-                        new Entry("show", "Show a chain's state and settings")),
+                        new Entry("show", "Show a chain's state and settings"),
+                        new Entry("missed", "List missed blocks and their causes")),
                 task(
                         "Change a chain",
                         new Entry("set", "Change a chain's settings"),
