@@ -1,5 +1,6 @@
 package io.raftkms.signer.daemon.missed;
 
+import io.raftkms.consensus.FailoverBudget;
 import io.raftkms.signer.admin.api.Observations;
 import io.raftkms.signer.admin.api.Observations.Asked;
 import io.raftkms.signer.admin.api.Observations.Condition;
@@ -66,11 +67,33 @@ final class MissEvidence {
                 .filter(arrived -> arrived > ms)
                 .min()
                 .orElse(Long.MAX_VALUE);
-        return members.stream()
-                .flatMap(member -> member.link().stream())
-                .filter(span -> span.toMs() >= ms && span.fromMs() < Math.min(next, ms + ChainRecorder.SETTLE_MS))
-                .flatMap(span -> linkAt((span.fromMs() + span.toMs()) / 2).stream())
-                .anyMatch(later -> later.state() == ObservedState.NODE_UNREACHABLE);
+        return gaveUpLink(ms, next)
+                || members.stream()
+                        .flatMap(member -> member.link().stream())
+                        .filter(span ->
+                                span.toMs() >= ms && span.fromMs() < Math.min(next, ms + ChainRecorder.SETTLE_MS))
+                        .flatMap(span -> linkAt((span.fromMs() + span.toMs()) / 2).stream())
+                        .anyMatch(later -> later.state() == ObservedState.NODE_UNREACHABLE);
+    }
+
+    /**
+     * Whether the node was silent for as long as it waits for an answer, and then left its direct link. It may have asked for its
+     * public key, and that request has no timestamp that would show the wait.
+     */
+    private boolean gaveUpLink(long ms, long nextMs) {
+        long deadline = FailoverBudget.NODE_DEADLINE.toMillis();
+        boolean waited = requests.stream().mapToLong(Asked::arrivedMs).filter(arrived -> arrived <= ms).max().stream()
+                .anyMatch(last -> nextMs >= last + deadline && nextMs < last + 2 * deadline);
+        return waited
+                && members.stream()
+                        .anyMatch(member -> hasDirectLink(member, ms, ObservedState.ADMITTED)
+                                && hasDirectLink(member, nextMs + MemberObserver.SILENT_MS, ObservedState.PARKED));
+    }
+
+    private static boolean hasDirectLink(Observations member, long ms, ObservedState state) {
+        return best(member.link().stream(), ms)
+                .filter(link -> !link.relayed() && link.state() == state)
+                .isPresent();
     }
 
     private static Optional<Condition> best(Stream<Span> spans, long ms) {
