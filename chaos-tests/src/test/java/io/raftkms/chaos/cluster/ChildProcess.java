@@ -7,8 +7,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.awaitility.Awaitility;
 
 /** A process that the tests started, with its output in a file. The code that starts it must close it. */
 public final class ChildProcess implements AutoCloseable {
@@ -18,6 +22,8 @@ public final class ChildProcess implements AutoCloseable {
     private final String name;
     private final Process process;
     private final Path log;
+    /** The process that has replaced this one by {@code relay update}. It has the same log, but is no child. */
+    private volatile Optional<ProcessHandle> successor = Optional.empty();
 
     private ChildProcess(String name, Process process, Path log) {
         this.name = name;
@@ -58,7 +64,28 @@ public final class ChildProcess implements AutoCloseable {
     }
 
     public long pid() {
-        return process.pid();
+        return successor.map(ProcessHandle::pid).orElseGet(process::pid);
+    }
+
+    /** From now on, signals go to the process that this output of {@code relay update} names. */
+    public void followUpdate(String output) {
+        Matcher named = Pattern.compile("updated: process (\\d+)").matcher(output);
+        if (!named.find()) {
+            throw new IllegalStateException("no process in: " + output);
+        }
+        successor = Optional.of(ProcessHandle.of(Long.parseLong(named.group(1))).orElseThrow());
+    }
+
+    /** A process that has exited has no command any more, also if nobody collects its exit code. */
+    private boolean successorRuns() {
+        return successor.flatMap(next -> next.info().commandLine()).isPresent();
+    }
+
+    private void killSuccessor() {
+        successor.ifPresent(next -> {
+            next.destroyForcibly();
+            Awaitility.await("the end of " + name).atMost(GRACE).until(() -> !successorRuns());
+        });
     }
 
     public Path log() {
@@ -66,7 +93,7 @@ public final class ChildProcess implements AutoCloseable {
     }
 
     public boolean isAlive() {
-        return process.isAlive();
+        return process.isAlive() || successorRuns();
     }
 
     /** Sends a line to the standard input. */
@@ -82,12 +109,14 @@ public final class ChildProcess implements AutoCloseable {
 
     /** Sends SIGKILL and waits until the process is gone. */
     public void kill9() throws InterruptedException {
+        killSuccessor();
         process.destroyForcibly();
         awaitExit(GRACE);
     }
 
     /** Sends SIGTERM and does not wait. */
     public void terminate() {
+        successor.ifPresent(ProcessHandle::destroy);
         process.destroy();
     }
 
@@ -151,6 +180,7 @@ public final class ChildProcess implements AutoCloseable {
     /** Sends SIGTERM, then SIGKILL if the process does not end. */
     @Override
     public void close() {
+        killSuccessor();
         process.destroy();
         try {
             if (!process.waitFor(GRACE.toMillis(), TimeUnit.MILLISECONDS)) {

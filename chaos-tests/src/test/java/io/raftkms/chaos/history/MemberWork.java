@@ -38,7 +38,7 @@ final class MemberWork {
             member.become(operator.newest());
             operator.site().startAll();
         }
-        operator.links().restartAll();
+        operator.links().updateAll();
         return Result.of(operator.change("cluster finalize-upgrade"));
     }
 

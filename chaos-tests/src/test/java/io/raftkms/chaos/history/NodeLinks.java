@@ -2,6 +2,7 @@ package io.raftkms.chaos.history;
 
 import io.raftkms.chaos.cluster.ChildProcess;
 import io.raftkms.chaos.cluster.Workplace;
+import io.raftkms.consensus.message.MessageCode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -193,9 +194,18 @@ final class NodeLinks implements AutoCloseable {
         }
     }
 
-    void restartAll() throws IOException {
+    /** Updates the relays, and restarts those of a release that cannot do that. */
+    void updateAll() throws Exception {
         for (String name : List.copyOf(processes.keySet())) {
-            restart(name);
+            Patience.within(
+                    Patience.LONG,
+                    () -> shell.run("reload" + configurationOf(name)).ok());
+            Reply reply = shell.run("relay update" + configurationOf(name));
+            if (reply.text().contains(MessageCode.RELAY_NEEDS_RESTART.toString())) {
+                restart(name);
+            } else {
+                processes.get(name).followUpdate(reply.required().text());
+            }
         }
     }
 

@@ -11,11 +11,15 @@ import io.raftkms.chaos.faults.Schedule.Victim;
 import io.raftkms.chaos.judge.Judgement;
 import io.raftkms.chaos.judge.Observation;
 import io.raftkms.chaos.judge.Observation.ObservationFiles;
+import io.raftkms.chaos.run.InCi;
+import io.raftkms.chaos.run.Relays;
 import io.raftkms.chaos.run.Run;
 import io.raftkms.chaos.run.Run.Distance;
 import io.raftkms.chaos.run.Run.Plan;
 import io.raftkms.chaos.validators.ValidatorNode.LoopKind;
+import io.raftkms.consensus.message.MessageCode;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
@@ -78,6 +82,40 @@ class RelayLifecycle {
                             all.stream().map(Observation::validator).distinct().count() == 2)
                     .allMatch(all ->
                             all.stream().map(Observation::signature).distinct().count() == 1);
+            return null;
+        });
+    }
+
+    @Test
+    @InCi
+    void relayKeepsServingAfterAFailedUpdateAndLosesNoVoteInTheNextTwo() throws Exception {
+        Plan plan = new Plan(1, new Schedule(List.of()), 1, 0, Distance.LAN, 20, 0, true, "");
+        Run.with(Program.find(), plan, directory, LoopKind.NEW, seen -> {}, run -> {
+            run.begin(SIGNATURES);
+            Relays relays = run.relays();
+            Path tls = relays.firstHome().resolve("tls");
+            Path away = Files.move(tls, tls.resolveSibling("away"));
+            assertThat(relays.updateFirst().errors())
+                    .contains(MessageCode.RELAY_UPDATE_FAILED.toString(), tls.toString());
+            awaitSignatures(run);
+            Files.move(away, tls);
+
+            for (int update = 0; update < 2; update++) {
+                long old = relays.processes().values().iterator().next();
+                Program.Outcome outcome = relays.updateFirst();
+                assertThat(outcome.exitCode()).as(outcome.errors()).isZero();
+                assertThat(ProcessHandle.of(old)
+                                .flatMap(process -> process.info().commandLine()))
+                        .isEmpty();
+                awaitSignatures(run);
+            }
+            run.nodes().stop(TestValidator.LIMIT);
+
+            List<Observation> seen = ObservationFiles.read(List.of(run.observations()));
+            Judgement judgement = run.judge().judge(seen);
+            assertThat(judgement.faults()).isEmpty();
+            assertThat(judgement.lost()).isEmpty();
+            assertThat(relays.judgeBothSides(run.judge(), seen)).isEmpty();
             return null;
         });
     }

@@ -115,6 +115,21 @@ public final class Relays implements AutoCloseable {
         start();
     }
 
+    /** The home of the first relay. */
+    public Path firstHome() {
+        return home(names.get(0));
+    }
+
+    /** Runs {@code relay update} for the first relay. */
+    public Program.Outcome updateFirst() throws IOException, InterruptedException {
+        Program.Outcome outcome =
+                program.run(COMMAND, "relay", "update", "-c", firstHome().toString());
+        if (outcome.exitCode() == 0) {
+            running.get(names.get(0)).followUpdate(outcome.output());
+        }
+        return outcome;
+    }
+
     /** Sends SIGKILL to all of them. */
     public void kill() throws InterruptedException {
         for (String name : List.copyOf(running.keySet())) {
@@ -122,7 +137,7 @@ public final class Relays implements AutoCloseable {
         }
     }
 
-    Map<String, Long> processes() {
+    public Map<String, Long> processes() {
         return running.values().stream().collect(Collectors.toMap(ChildProcess::name, ChildProcess::pid));
     }
 

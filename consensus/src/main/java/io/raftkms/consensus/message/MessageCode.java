@@ -499,6 +499,22 @@ public enum MessageCode implements ProblemCode {
             "Cannot reload now",
             "The member is starting or stopping, or another reload is in progress.",
             "Run the command again."),
+    RELAY_NEEDS_RESTART(
+            1714,
+            ExitCode.WRONG_PLACE,
+            "This relay can only be restarted",
+            "The relay cannot hand over to a new process. It runs an older release, runs under an older copy of the"
+                    + " systemd unit, or is the main process of a container. Nothing has changed.",
+            "Restart the relay: `systemctl restart raftkms-relay`, or replace its container. Its nodes get no"
+                    + " signatures during the restart. If you have copied the unit, copy the current unit first."),
+    RELAY_UPDATE_FAILED(
+            1715,
+            ExitCode.WRONG_PLACE,
+            "The relay was not updated",
+            "The new process did not start, or did not reach the members and nodes that the running relay reaches."
+                    + " The running relay keeps serving.",
+            "Fix the cause, and run the command again. The relay's log also has the lines of the new process. Do not"
+                    + " restart the relay before that, because it may not start again."),
     // Processes and ports
     PORT_IN_USE(
             1401,

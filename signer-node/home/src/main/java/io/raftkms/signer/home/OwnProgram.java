@@ -83,7 +83,19 @@ public final class OwnProgram {
         return command("relay", configuration, List.of());
     }
 
+    /** The command line that starts this release, without a command. A launcher chooses the installed Java. */
+    public static List<String> launcher() {
+        String launcher = System.getProperty("raftkms.launcher");
+        return launcher == null ? program(List.of()) : List.of(launcher);
+    }
+
     private static List<String> command(String name, Path configuration, List<String> properties) {
+        List<String> command = program(properties);
+        command.addAll(List.of(name, "-c", configuration.toString()));
+        return command;
+    }
+
+    private static List<String> program(List<String> properties) {
         List<String> command = new ArrayList<>();
         if (isNative()) {
             command.add(ProcessHandle.current().info().command().orElseThrow());
@@ -102,7 +114,6 @@ public final class OwnProgram {
             command.addAll(List.of("-cp", System.getProperty("java.class.path"), "io.raftkms.signer.Main"));
         }
         command.addAll(1, libraryOptions());
-        command.addAll(List.of(name, "-c", configuration.toString()));
         return command;
     }
 
@@ -130,14 +141,26 @@ public final class OwnProgram {
      */
     public static Optional<String> startOf(long pid) {
         try {
-            String stat = Files.readString(Path.of("/proc", Long.toString(pid), "stat"));
-            // The name stands in parentheses, and may contain parentheses itself.
-            String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ");
-            return Optional.of("ticks " + fields[START_TIME]);
+            return Optional.of("ticks " + stat(Long.toString(pid))[START_TIME]);
         } catch (IOException noProc) {
             return ProcessHandle.of(pid)
                     .flatMap(process -> process.info().startInstant())
                     .map(start -> "second " + start.getEpochSecond());
         }
+    }
+
+    /** The id of this process's parent; 0 if the parent is outside its container, and -1 if it is unknown. */
+    public static long parent() {
+        try {
+            return Long.parseLong(stat("self")[1]);
+        } catch (IOException noProc) {
+            return -1;
+        }
+    }
+
+    private static String[] stat(String process) throws IOException {
+        String stat = Files.readString(Path.of("/proc", process, "stat"));
+        // The name stands in parentheses, and may contain parentheses itself.
+        return stat.substring(stat.lastIndexOf(')') + 2).split(" ");
     }
 }

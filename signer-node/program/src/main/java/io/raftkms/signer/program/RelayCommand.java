@@ -3,6 +3,7 @@ package io.raftkms.signer.program;
 import io.raftkms.consensus.DaemonThreads;
 import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.ExitCode;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.tls.CertificateSubject;
@@ -11,21 +12,25 @@ import io.raftkms.signer.cli.console.ExitHelp;
 import io.raftkms.signer.cli.console.RaftkmsCommand;
 import io.raftkms.signer.cli.console.VersionCommand;
 import io.raftkms.signer.cli.relay.RelayInitCommand;
+import io.raftkms.signer.cli.relay.RelayUpdateCommand;
 import io.raftkms.signer.config.ConfigurationFile;
 import io.raftkms.signer.config.ConfigurationReading;
 import io.raftkms.signer.config.ConfigurationReading.Problem;
 import io.raftkms.signer.config.RelayConfiguration;
 import io.raftkms.signer.daemon.relay.RelayProcess;
+import io.raftkms.signer.daemon.relay.Successor;
 import io.raftkms.signer.home.OwnProgram;
 import io.raftkms.signer.home.relay.RelayStart;
 import io.raftkms.signer.operator.config.ConfigurationCheck;
 import io.raftkms.signer.operator.host.Environment;
 import io.raftkms.signer.operator.relay.RelayMove;
 import io.raftkms.signer.signing.keys.KeyFaultException;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -45,7 +50,7 @@ import sun.misc.Signal;
                     + " member. Create the relay's home with `raftkms relay init`. SIGHUP reloads the relay's"
                     + " configuration."
         },
-        subcommands = RelayInitCommand.class,
+        subcommands = {RelayInitCommand.class, RelayUpdateCommand.class},
         exitCodeList = {
             ExitHelp.OK + "shut down normally",
             ExitHelp.WRONG_USAGE,
@@ -73,10 +78,19 @@ public final class RelayCommand extends BaseCommand {
 
     @Override
     public Integer call() throws Exception {
-        return ProcessFailStop.restartable(this::serve);
+        Optional<Successor> successor = Successor.ofProcess(environment.variables());
+        try {
+            return ProcessFailStop.restartable(() -> serve(successor));
+        } catch (Exception | Error failure) {
+            if (successor.isPresent()) {
+                successor.get().report(Objects.requireNonNullElse(failure.getMessage(), failure.toString()));
+            }
+            throw failure;
+        }
     }
 
-    private int serve() throws MemberFaultException, KeyFaultException, InterruptedException {
+    private int serve(Optional<Successor> successor)
+            throws MemberFaultException, KeyFaultException, IOException, InterruptedException {
         ConfigurationReading.OfRelay read = read();
         RelayConfiguration configuration = read.configuration();
         LogSetup.apply(configuration.log(), root.verbose());
@@ -91,7 +105,7 @@ public final class RelayCommand extends BaseCommand {
         AtomicReference<RelayProcess> running = new AtomicReference<>();
         Signal.handle(new Signal("HUP"), signal -> reload(running.get()));
         Optional<List<String>> cluster = clusterOf(configuration.home());
-        running.set(start(configuration));
+        running.set(successor.isPresent() ? succeed(successor.get(), configuration) : start(configuration));
         DaemonThreads.named("relay-move")
                 .newThread(() -> followMoves(configuration.home(), cluster, running))
                 .start();
@@ -99,7 +113,28 @@ public final class RelayCommand extends BaseCommand {
     }
 
     private RelayProcess start(RelayConfiguration configuration) throws MemberFaultException, KeyFaultException {
-        return RelayProcess.start(configuration, VersionCommand.number(), environment.clock(), environment.random());
+        RelayProcess relay =
+                RelayProcess.start(configuration, VersionCommand.number(), environment.clock(), environment.random());
+        relay.onReplaced(RelayCommand::exit);
+        return relay;
+    }
+
+    private RelayProcess succeed(Successor successor, RelayConfiguration configuration)
+            throws MemberFaultException, KeyFaultException, IOException {
+        RelayProcess relay = RelayProcess.startBeside(
+                successor.inheritedPort(),
+                configuration,
+                VersionCommand.number(),
+                environment.clock(),
+                environment.random());
+        relay.onReplaced(RelayCommand::exit);
+        successor.takeOver(relay, configuration.socket());
+        return relay;
+    }
+
+    /** The shutdown hook closes the relay. */
+    private static void exit() {
+        Runtime.getRuntime().exit(ExitCode.OK.code());
     }
 
     /** Starts the relay again whenever a {@link RelayMove} has given its home to another cluster. */

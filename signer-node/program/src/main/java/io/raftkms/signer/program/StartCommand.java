@@ -12,6 +12,7 @@ import io.raftkms.signer.cli.console.VersionCommand;
 import io.raftkms.signer.cli.options.ConfigurationOption;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.config.ConfigurationReading;
+import io.raftkms.signer.daemon.Systemd;
 import io.raftkms.signer.daemon.member.RunningMember;
 import io.raftkms.signer.home.OwnProgram;
 import io.raftkms.signer.operator.config.ConfigurationCheck;
@@ -85,6 +86,7 @@ public final class StartCommand extends BaseCommand {
     /** Waits for SIGTERM or SIGINT, then closes and ends the process. */
     public static int runUntilStopped(Runnable close) throws InterruptedException {
         Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(close), "stop"));
+        Systemd.ready();
         if (!OwnProgram.isNative()) {
             OpenJars.hold(StartCommand.class.getClassLoader());
         }

@@ -67,6 +67,7 @@ final class Readers {
             entry("signer.cli.state.StateCommand", "hands the bytes to RecoveryFile"),
             entry("signer.daemon.missed.PageFiles", "hands each line of the member's own files to AdminJson"),
             entry("signer.home.relay.SavedMembers", "the relay's own list, handed to AdminJson"),
+            entry("signer.home.relay.SavedKeys", "the relay's own list, handed to AdminJson"),
             entry("signer.home.relay.SavedChains", "the relay's own list, handed to AdminJson"),
             entry("signer.daemon.admin.RevokedRelays", "lines that must be names of relays"),
             entry("signer.operator.growth.Growth", "hands the bytes to AdminJson"),

@@ -26,6 +26,7 @@ import java.util.Set;
  * @param networks the names of the networks that it can serve; null from older releases
  * @param authorities null from older releases
  * @param unreachable the peer ports that it cannot reach. For members of older releases, they are warnings too
+ * @param waiting true from the new process of an update, while the old process still reports for the relay
  */
 public record FromRelay(
         String version,
@@ -35,7 +36,8 @@ public record FromRelay(
         Integer process,
         List<String> networks,
         AuthorityFacts authorities,
-        List<ProbedPort> unreachable) {
+        List<ProbedPort> unreachable,
+        boolean waiting) {
     private static final int MOST_MEMBERS = 16;
 
     private static final Set<KeyType> KEYS_OF_OLDER =
@@ -47,11 +49,11 @@ public record FromRelay(
 
     /** Of a relay that serves the networks of this release. */
     public FromRelay(String version, List<LinkFacts> links, List<String> warnings, String instance, Integer process) {
-        this(version, links, warnings, instance, process, NetworkSetting.names(), null, null);
+        this(version, links, warnings, instance, process, NetworkSetting.names(), null, null, false);
     }
 
-    public FromRelay with(AuthorityFacts used, List<ProbedPort> failing) {
-        return new FromRelay(version, links, warnings, instance, process, networks, used, failing);
+    public FromRelay with(AuthorityFacts used, List<ProbedPort> failing, boolean waits) {
+        return new FromRelay(version, links, warnings, instance, process, networks, used, failing, waits);
     }
 
     /** Whether the relay reads the requests of this network's nodes. Older releases pass raw bytes on. */
@@ -109,7 +111,8 @@ public record FromRelay(
                         .limit(MOST_MEMBERS)
                         .flatMap(port -> port.diagnosis("", Optional.empty()).stream())
                         .map(ProbedPort::of)
-                        .toList());
+                        .toList(),
+                said.waiting);
     }
 
     private static LinkFacts plain(LinkFacts link) {

@@ -248,7 +248,8 @@ class NetworkStatusTest {
                 null,
                 null,
                 null,
-                null);
+                null,
+                false);
 
         assertThat(FromRelay.read(AdminJson.bytes(said), List.of(chain)).links())
                 .extracting(LinkFacts::resolvedMs)

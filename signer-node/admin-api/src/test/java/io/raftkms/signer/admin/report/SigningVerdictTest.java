@@ -283,7 +283,8 @@ class SigningVerdictTest {
                 null,
                 null,
                 null,
-                null);
+                null,
+                false);
 
         FromRelay kept = FromRelay.read(AdminJson.bytes(said), List.of("chain-1"));
 

@@ -1,6 +1,7 @@
 package io.raftkms.signer.cli.sudo;
 
 import io.raftkms.signer.config.ConfigurationLocation;
+import io.raftkms.signer.operator.config.RelayFiles;
 import io.raftkms.signer.operator.host.Environment;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -106,6 +107,9 @@ final class PathArguments {
                 environment.packagedRelayHome().filter(home -> Inode.find(home).isPresent());
         if (name.equals("relay init")) {
             return packagedRelay;
+        }
+        if (name.equals("relay update")) {
+            return Optional.of(RelayFiles.defaultHome(environment));
         }
         if (name.equals("relay")) {
             return Optional.of(here);

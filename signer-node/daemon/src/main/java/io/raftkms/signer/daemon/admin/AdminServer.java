@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.IntUnaryOperator;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -89,13 +90,18 @@ public final class AdminServer implements AutoCloseable {
      * @return the port
      */
     public int listenHttp(SocketAddressText listen, boolean chosen, String setting) {
+        return onFreePort(listen, chosen, setting, port -> listenHttp(listen.host(), port));
+    }
+
+    /** Like {@link #listenHttp(SocketAddressText, boolean, String)}, with another way to bind a port. */
+    public static int onFreePort(SocketAddressText listen, boolean chosen, String setting, IntUnaryOperator bind) {
         try {
-            return listenHttp(listen.host(), listen.port());
+            return bind.applyAsInt(listen.port());
         } catch (CommandException failed) {
             if (chosen || failed.failures().get(0).code() != MessageCode.PORT_IN_USE) {
                 throw failed;
             }
-            int free = listenHttp(listen.host(), 0);
+            int free = bind.applyAsInt(0);
             LOG.warn(
                     "HTTP port {} is in use, so this process uses port {} until it restarts; set {} to choose a port",
                     listen,
@@ -116,12 +122,17 @@ public final class AdminServer implements AutoCloseable {
             return listen(readOnly.get(), SocketAddress.inetSocketAddress(port, host))
                     .actualPort();
         } catch (IOException e) {
-            boolean inUse = String.valueOf(e.getMessage()).contains("in use");
-            throw new CommandException(
-                    inUse ? MessageCode.PORT_IN_USE : MessageCode.ADDRESS_UNUSABLE,
-                    "HTTP port " + host + ":" + port + ": " + e.getMessage(),
-                    e);
+            throw unusable(host, port, e);
         }
+    }
+
+    /** The failure for an HTTP port that cannot be bound. */
+    public static CommandException unusable(String host, int port, IOException cause) {
+        boolean inUse = String.valueOf(cause.getMessage()).contains("in use");
+        return new CommandException(
+                inUse ? MessageCode.PORT_IN_USE : MessageCode.ADDRESS_UNUSABLE,
+                "HTTP port " + host + ":" + port + ": " + cause.getMessage(),
+                cause);
     }
 
     /**

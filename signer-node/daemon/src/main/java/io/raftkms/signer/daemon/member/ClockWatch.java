@@ -12,6 +12,7 @@ import io.raftkms.signer.admin.report.MemberFacts;
 import io.raftkms.signer.admin.report.ProblemKind;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.daemon.PeriodicCheck;
+import io.raftkms.signer.daemon.Systemd;
 import io.raftkms.signer.daemon.admin.AdminServer;
 import io.raftkms.signer.daemon.calls.PeerCalls;
 import io.vertx.core.Vertx;
@@ -87,6 +88,7 @@ final class ClockWatch {
         Vertx vertx = AdminTransport.vertx();
         try (AdminServer admin = AdminServer.notYet(vertx, why)) {
             AdminSide.listen(admin, configuration);
+            Systemd.ready();
             await(from.get(), clock, why);
         } finally {
             vertx.close().toCompletionStage().toCompletableFuture().join();

@@ -135,7 +135,9 @@ final class RelayCalls {
                 .filter(served::contains)
                 .distinct()
                 .toList();
-        remember(caller, said, allowed, tooOldFor);
+        if (!said.waiting()) {
+            remember(caller, said, allowed, tooOldFor);
+        }
         // An older relay does not read the chains. Without a key it does not dial.
         shown.stream()
                 .filter(key -> !said.servesVotes(networks.apply(key.chainId()), key))

@@ -43,12 +43,14 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -103,9 +105,11 @@ public final class KnownMembers implements RelayTargets, AutoCloseable {
     private final ScheduledExecutorService timer;
     private final LongSupplier nanoTime;
     private final Map<SocketAddressText, Contact> contacts = new LinkedHashMap<>();
-    private final Map<LinkId, ConsensusPublicKey> keys = new HashMap<>();
+    private final Map<LinkId, ConsensusPublicKey> keys = new ConcurrentHashMap<>();
+    private final RecalledKeys recalled;
+    private final CompletableFuture<Void> firstOutcome = new CompletableFuture<>();
     /** By chain id, as the members say; a chain that is absent has {@link Network#stock}. */
-    private final Map<String, Network> networks = new HashMap<>();
+    private final Map<String, Network> networks = new ConcurrentHashMap<>();
 
     private Supplier<FromRelay> report;
     private Runnable keysChanged = () -> {};
@@ -113,13 +117,14 @@ public final class KnownMembers implements RelayTargets, AutoCloseable {
     private Consumer<Set<SocketAddressText>> askingChanged = members -> {};
     private Consumer<Map<String, Network>> networksChanged = all -> {};
     /** The networks that the links have by now. */
-    private Map<String, Network> linked = Map.of();
+    private volatile Map<String, Network> linked;
 
     private Set<SocketAddressText> asking = Set.of();
-    private List<RelayChain> chains = List.of();
+    private volatile List<RelayChain> chains = List.of();
     private List<ValidatorSettings> validators = List.of();
     private List<SocketAddressText> voters;
     private OptionalLong firstAnswerNanos = OptionalLong.empty();
+    private long startedNanos;
     private boolean closed;
 
     /**
@@ -131,12 +136,16 @@ public final class KnownMembers implements RelayTargets, AutoCloseable {
             RelayConfiguration configuration,
             RelayIdentity identity,
             SavedMembers saved,
+            RecalledKeys recalled,
             Function<SocketAddressText, RelayChannel> dial,
             MemberTrouble.Probe probe,
             ScheduledExecutorService timer,
             LongSupplier nanoTime) {
         this.configuration = configuration;
         this.saved = saved;
+        this.recalled = recalled;
+        this.linked = recalled.networks();
+        networks.putAll(linked);
         this.identity = identity;
         this.dial = dial;
         this.probe = probe;
@@ -164,6 +173,14 @@ public final class KnownMembers implements RelayTargets, AutoCloseable {
         report = own;
         keysChanged = onKeyChange;
         connect();
+        startedNanos = nanoTime.getAsLong();
+    }
+
+    /** Blocks until the first question to any member has been answered or has failed. */
+    void awaitFirstOutcome(Duration limit) {
+        firstOutcome
+                .completeOnTimeout(null, limit.toMillis(), TimeUnit.MILLISECONDS)
+                .join();
     }
 
     /** @param listener is called with the members that have questions for the nodes' RPC; must return at once */
@@ -186,9 +203,10 @@ public final class KnownMembers implements RelayTargets, AutoCloseable {
     synchronized void serve(List<ValidatorSettings> nodes) {
         Map<LinkId, Optional<String>> named = new HashMap<>();
         nodes.forEach(node -> named.put(linkOf(node), node.key()));
-        boolean lost = keys.entrySet()
-                .removeIf(known ->
-                        !named.containsKey(known.getKey()) || !isNamed(known.getValue(), named.get(known.getKey())));
+        Predicate<Map.Entry<LinkId, ConsensusPublicKey>> unwanted =
+                known -> !named.containsKey(known.getKey()) || !isNamed(known.getValue(), named.get(known.getKey()));
+        boolean lost = keys.entrySet().removeIf(unwanted);
+        lost |= recalled.forget(unwanted);
         validators = nodes;
         learnKeys();
         if (lost) {
@@ -288,6 +306,12 @@ public final class KnownMembers implements RelayTargets, AutoCloseable {
             contact.asksRpc = said.asksRpc();
             learnWhoAsks();
         }
+        boolean settled = failure == null && (said.leads() || said.refusal() != null);
+        if ((settled || nanoTime.getAsLong() - startedNanos >= RecalledKeys.LIMIT.toNanos())
+                && recalled.forget(any -> true)) {
+            keysChanged.run();
+        }
+        firstOutcome.complete(null);
     }
 
     private MemberTrouble troubleOf(SocketAddressText address) {
@@ -346,6 +370,9 @@ public final class KnownMembers implements RelayTargets, AutoCloseable {
         }
         if (otherNetwork && !closed) {
             networksChanged.accept(Map.copyOf(networks));
+        }
+        if ((changed || otherNetwork) && !closed) {
+            recalled.save(keys, networks);
         }
         if (changed) {
             keysChanged.run();
@@ -459,15 +486,20 @@ public final class KnownMembers implements RelayTargets, AutoCloseable {
         return voters.size() / 2 + 1;
     }
 
+    /** Takes no lock: {@link #start} holds the lock while gRPC loads, and a starting node cannot wait that long. */
     @Override
-    public synchronized Optional<ConsensusPublicKey> publicKey(String chainId, String validator) {
+    public Optional<ConsensusPublicKey> publicKey(String chainId, String validator) {
+        // In the reverse order of the writes: the network, then the key, then the end of the recalled key.
+        LinkId link = new LinkId(chainId, validator);
+        Optional<ConsensusPublicKey> before = recalled.of(link);
+        Optional<ConsensusPublicKey> known = Optional.ofNullable(keys.get(link)).or(() -> before);
         boolean fits =
                 networks.getOrDefault(chainId, Network.stock()).equals(linked.getOrDefault(chainId, Network.stock()));
-        return Optional.ofNullable(keys.get(new LinkId(chainId, validator))).filter(key -> fits);
+        return known.filter(key -> fits);
     }
 
     @Override
-    public synchronized List<ConsensusPublicKey> definedKeys(String chainId) {
+    public List<ConsensusPublicKey> definedKeys(String chainId) {
         return chains.stream()
                 .filter(chain -> chain.id().equals(chainId))
                 .findFirst()

@@ -74,8 +74,13 @@ final class RelayLinks {
         return plan;
     }
 
-    /** Begins the links that can be made. Returns the faults of the identity keys of the others. */
-    synchronized List<Failure> start() {
+    /**
+     * Begins the links that can be made. Returns the faults of the identity keys of the others.
+     *
+     * @param known as in {@link #followNetworks}
+     */
+    synchronized List<Failure> start(Map<String, Network> known) {
+        networks = known;
         Opened opened = open(configuration);
         apply(opened);
         return opened.faults();

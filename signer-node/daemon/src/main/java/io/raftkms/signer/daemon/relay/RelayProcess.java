@@ -18,7 +18,6 @@ import io.raftkms.consensus.tls.RelayTls;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.admin.api.RelayState;
 import io.raftkms.signer.admin.api.ReloadReport;
-import io.raftkms.signer.admin.calls.AdminTransport;
 import io.raftkms.signer.admin.report.AuthorityFacts;
 import io.raftkms.signer.admin.report.FromRelay;
 import io.raftkms.signer.admin.report.LinkFacts;
@@ -39,6 +38,7 @@ import io.raftkms.signer.daemon.metrics.MetricRegistry;
 import io.raftkms.signer.home.relay.RelayNodes;
 import io.raftkms.signer.home.relay.RelayStart;
 import io.raftkms.signer.home.relay.SavedChains;
+import io.raftkms.signer.home.relay.SavedKeys;
 import io.raftkms.signer.marks.rpc.LoopbackRpc;
 import io.raftkms.signer.signing.keys.IdentityKeyFile;
 import io.raftkms.signer.signing.keys.KeyFaultException;
@@ -47,6 +47,7 @@ import io.raftkms.signer.signing.keys.SecretFile;
 import io.raftkms.signer.signing.leader.ClusterSignatureService.HoldLimits;
 import io.raftkms.signer.signing.leader.Contradictions;
 import io.raftkms.signer.signing.leader.DeclaredNodes;
+import io.raftkms.signer.signing.leader.RelayRehearsal;
 import io.raftkms.signer.signing.leader.RelaySignatureService;
 import io.raftkms.signer.signing.link.DecisionLog;
 import io.raftkms.signer.signing.link.LeaderWatch;
@@ -58,9 +59,6 @@ import io.raftkms.signer.signing.link.ValidatorLinks;
 import io.raftkms.signer.signing.link.ValidatorLinks.LinkCollaborators;
 import io.raftkms.signer.signing.reason.Reason;
 import io.vertx.core.Vertx;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
@@ -69,10 +67,11 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -85,12 +84,12 @@ import org.slf4j.LoggerFactory;
  */
 public final class RelayProcess implements AutoCloseable {
     public static final Logger LOG = LoggerFactory.getLogger(RelayProcess.class);
-    /** Linux has the name here. Asking Java for it can wait for a name server. */
-    private static final Path HOST_NAME = Path.of("/proc/sys/kernel/hostname");
     /** Members drop a report that is too long, and one cause can give a warning for each of 200 chains. */
     private static final int MOST_WARNINGS = 20;
 
     private static final Duration PROBE_STEP = Duration.ofSeconds(2);
+    /** At a start, the connections to the members have the processors to themselves for at most this long. */
+    private static final Duration HEAD_START = Duration.ofMillis(1500);
 
     /** One thread, for timers and for the replies of members; no task on it may wait. */
     private final ScheduledExecutorService timer = DaemonThreads.timer("relay");
@@ -106,6 +105,7 @@ public final class RelayProcess implements AutoCloseable {
     private final RelayTls tls;
     private final Clock clock;
     private final List<RelayChain> chainsAtStart;
+    private final RecalledKeys recalled;
     private final KnownMembers members;
     private final TrustExchange trust;
     private final ValidatorLinks links;
@@ -114,14 +114,15 @@ public final class RelayProcess implements AutoCloseable {
     private final MemberQuestions questions;
     private final RelayReadiness readiness;
     private final AlwaysThere watch = new AlwaysThere();
-    private Optional<Vertx> http = Optional.empty();
-    private Optional<AdminServer> admin = Optional.empty();
-    private int httpPort;
-    /** No other process has this host name and this HTTP port, so they tell the copies of a relay apart. */
-    private volatile String instance = "";
+    private final RelayAdmin admin;
+    private final RelayUpdate update;
+    /** Whether the process that this one replaces still speaks for the relay. */
+    private volatile boolean waiting;
+    /** The links before they were handed over. A link that is closed for that reason is not a fault to report. */
+    private volatile Optional<List<LinkStatus>> handedOver = Optional.empty();
 
     /**
-     * Starts a relay and returns at once, also if no member answers yet. It serves the chains that it can, and reports
+     * Starts a relay and returns when it answers on its ports, also if no member answers yet. It serves the chains that it can, and reports
      * the others.
      *
      * @param version of the program, for reports
@@ -134,8 +135,10 @@ public final class RelayProcess implements AutoCloseable {
             throws MemberFaultException, KeyFaultException {
         RelayProcess relay = new RelayProcess(configuration, RelayStart.loadTls(configuration, clock), clock, random);
         try {
-            relay.listen();
+            relay.admin.choosePort(OptionalInt.empty());
             relay.connect(version, random.nextInt());
+            relay.members.awaitFirstOutcome(HEAD_START);
+            relay.listen();
         } catch (RuntimeException failed) {
             relay.close();
             throw failed;
@@ -143,15 +146,48 @@ public final class RelayProcess implements AutoCloseable {
         return relay;
     }
 
+    /**
+     * Starts the relay of a {@link Successor}, and returns when it is warm. It fails as {@link #start} does, and the process
+     * must exit then.
+     */
+    public static RelayProcess startBeside(
+            int inheritedPort, RelayConfiguration configuration, String version, Clock clock, SecureRandom random)
+            throws MemberFaultException, KeyFaultException {
+        if (!configuration.mistakes().isEmpty()) {
+            throw new CommandException(Problem.failures(configuration.file(), configuration.mistakes()));
+        }
+        RelayProcess relay = new RelayProcess(configuration, RelayStart.loadTls(configuration, clock), clock, random);
+        relay.waiting = true;
+        relay.admin.choosePort(OptionalInt.of(inheritedPort));
+        relay.admin.rehearse();
+        RelayRehearsal.run(relay.timer, random);
+        relay.connect(version, random.nextInt());
+        return relay;
+    }
+
+    /** @param exit ends the process after an update, when its nodes have the new process */
+    public void onReplaced(Runnable exit) {
+        CompletableFuture<Void> unused = update.replaced().thenRun(() -> {
+            handedOver = Optional.of(links.status());
+            links.stopBetweenHeights();
+            exit.run();
+        });
+    }
+
     private RelayProcess(RelayConfiguration configuration, RelayTls tls, Clock clock, SecureRandom random) {
         this.configuration = configuration;
         this.tls = tls;
         this.clock = clock;
+        admin = new RelayAdmin(configuration, this::adminServer);
+        update = new RelayUpdate(configuration, admin::port);
         tls.trust().keepIn(configuration.home().resolve(TrustFile.NAME));
+        chainsAtStart = SavedChains.of(configuration).read();
+        recalled = new RecalledKeys(SavedKeys.of(configuration, files), chainsAtStart);
         members = new KnownMembers(
                 configuration,
                 tls.identity(),
                 RelayStart.savedMembers(configuration, files),
+                recalled,
                 address -> RelayChannel.open(new HostPort(address.host(), address.port()), tls, timer, timer),
                 (from, to) -> tls.probe().start(from, to, PROBE_STEP),
                 timer,
@@ -162,7 +198,7 @@ public final class RelayProcess implements AutoCloseable {
                 List.of(),
                 new LinkCollaborators(
                         LinkTimings.standard(HoldLimits.HOLD),
-                        new RelaySignatureService(members, timer, System::nanoTime, secondAsks::inc, () -> instance),
+                        new RelaySignatureService(members, timer, System::nanoTime, secondAsks::inc, admin::instance),
                         watch,
                         List.of(
                                 new DecisionLog(),
@@ -174,7 +210,6 @@ public final class RelayProcess implements AutoCloseable {
                         chain -> false),
                 random,
                 new Silence());
-        chainsAtStart = SavedChains.of(configuration).read();
         IdentityKeyFile identityKeys = new IdentityKeyFile(new SecretFile(ProcessGroups.ofThisProcess()));
         nodes = new RelayLinks(configuration, chainsAtStart, tls.identity(), identityKeys, links, this::serve);
         readiness = new RelayReadiness(nodes::plan, members, links::status);
@@ -201,7 +236,7 @@ public final class RelayProcess implements AutoCloseable {
     }
 
     private void connect(String version, int process) {
-        requireSomethingToServe(nodes.start());
+        requireSomethingToServe(nodes.start(recalled.networks()));
         SavedChains.of(configuration).createIfMissing();
         reads.follow(chainsAtStart);
         trust.start();
@@ -215,11 +250,14 @@ public final class RelayProcess implements AutoCloseable {
         members.start(
                 () -> new FromRelay(
                                 version,
-                                LinkFacts.of(links.status(), clock.instant()),
+                                LinkFacts.of(handedOver.orElseGet(links::status), clock.instant()),
                                 warnings(members.warningsForMembers()),
-                                instance,
+                                admin.instance(),
                                 process)
-                        .with(AuthorityFacts.of(tls.issuer(), tls.authorities()), members.unreachableForMembers()),
+                        .with(
+                                AuthorityFacts.of(tls.issuer(), tls.authorities()),
+                                members.unreachableForMembers(),
+                                waiting),
                 watch::keysChanged,
                 chainsAtStart,
                 chains -> {
@@ -252,7 +290,9 @@ public final class RelayProcess implements AutoCloseable {
     /** What only the relay can know, one sentence each. */
     private List<String> warnings(List<String> aboutMembers) {
         List<String> all = new ArrayList<>(nodes.plan().problems());
-        javaWatch.outdated().ifPresent(seen -> all.add(seen + "; restart the relay: systemctl restart raftkms-relay"));
+        javaWatch
+                .outdated()
+                .ifPresent(seen -> all.add(seen + "; on the relay's host, run " + Remedy.named("relay update")));
         all.addAll(aboutMembers);
         links.status().stream()
                 .filter(link ->
@@ -266,7 +306,7 @@ public final class RelayProcess implements AutoCloseable {
         return first;
     }
 
-    private RelayState state() {
+    RelayState state() {
         List<LinkStatus> nodeLinks = links.status();
         return new RelayState(
                 readiness.whyNotReady().map(Reason::toString).orElse(null),
@@ -327,7 +367,16 @@ public final class RelayProcess implements AutoCloseable {
         return new ReloadReport(changed, needsRestart);
     }
 
-    private void listen() {
+    private AdminServer adminServer(Vertx vertx) {
+        return AdminServer.ofRelay(
+                vertx,
+                () -> readiness.whyNotReady().map(Reason::toString),
+                metrics::text,
+                new RelayRoutes(this::state, this::reload, update::start, files));
+    }
+
+    void listen() {
+        waiting = false;
         RelayIdentity identity = tls.identity();
         metrics.gauge(
                 MetricFamily.RELAY_READY.series(), () -> readiness.whyNotReady().isEmpty() ? 1 : 0);
@@ -345,28 +394,12 @@ public final class RelayProcess implements AutoCloseable {
         metrics.gauge(
                 MetricFamily.RELAY_CERTIFICATE_LEFT.series(),
                 () -> Duration.between(clock.instant(), tls.identity().until()).toSeconds());
-        http = Optional.of(AdminTransport.vertx());
-        AdminServer server = AdminServer.ofRelay(
-                http.get(),
-                () -> readiness.whyNotReady().map(Reason::toString),
-                metrics::text,
-                new RelayRoutes(this::state, this::reload, files));
-        admin = Optional.of(server);
-        httpPort = server.listenHttp(configuration.http(), configuration.isHttpChosen(), "http in [relay]");
-        try {
-            server.listenSocket(configuration.socket());
-        } catch (CommandException e) {
-            // The home may be read-only, or another copy may run from it.
-            LOG.warn(
-                    Remedy.named("reload") + " and doctor cannot reach this relay, but SIGHUP reloads it: {}",
-                    e.getMessage());
-        }
-        instance = hostName() + ":" + httpPort;
+        admin.listen();
         LOG.info(
                 "relay {} runs as instance {}; health and metrics: http://{}/readyz",
                 identity.name(),
-                instance,
-                new SocketAddressText(configuration.http().host(), httpPort));
+                admin.instance(),
+                new SocketAddressText(configuration.http().host(), admin.port()));
         if (identity.selfSigned()) {
             LOG.info(
                     "if the members refuse this relay, admit the relay by running this on a member: {}",
@@ -376,33 +409,19 @@ public final class RelayProcess implements AutoCloseable {
 
     /** The port of {@code /readyz} and {@code /metrics}. */
     public int httpPort() {
-        return httpPort;
-    }
-
-    private static String hostName() {
-        try {
-            return Files.readString(HOST_NAME).strip();
-        } catch (IOException notLinux) {
-            return "localhost";
-        }
+        return admin.port();
     }
 
     /** Answers the outstanding requests, then ends. */
     @Override
     public void close() {
+        update.close();
         links.close();
         trust.close();
         members.close();
         questions.close();
         pauses.close();
-        admin.ifPresent(AdminServer::close);
-        // A relay that has moved opens the same ports again at once.
-        http.ifPresent(vertx -> vertx.close()
-                .toCompletionStage()
-                .toCompletableFuture()
-                .exceptionally(failure -> null)
-                .completeOnTimeout(null, 2, TimeUnit.SECONDS)
-                .join());
+        admin.close();
         handshakes.shutdownNow();
         timer.shutdownNow();
         files.shutdown();

@@ -117,6 +117,22 @@ class RelayCallsTest {
     }
 
     @Test
+    void newProcessOfAnUpdateGetsItsKeysButIsShownOnlyWhenItHasTakenOver() {
+        RelayCaller caller = new RelayCaller(
+                new RelayIdentity("node", List.of("chain-1"), NOW.plus(Duration.ofDays(365)), "", false), "10.0.0.5");
+        FromRelay next = new FromRelay("2", List.of(), List.of(), "val-1:26679", 2);
+        calls.answer(caller, AdminJson.bytes(new FromRelay("1", List.of(), List.of(), "val-1:26679", 1)));
+
+        assertThat(calls.answer(caller, AdminJson.bytes(next.with(null, null, true)))
+                        .keys())
+                .hasSize(1);
+        assertThat(calls.relays()).extracting(RelayReport::version).containsExactly("1");
+
+        calls.answer(caller, AdminJson.bytes(next));
+        assertThat(calls.relays()).extracting(RelayReport::version).containsExactly("2");
+    }
+
+    @Test
     void olderRelayGetsNoKeyForANetworkThatItWouldServeWrongly() {
         networks.put("chain-1", NetworkSetting.named("berachain"));
         networks.put("chain-2", Network.ofRawBytes());
@@ -126,7 +142,8 @@ class RelayCallsTest {
 
         assertThat(calls.answer(
                                 caller,
-                                AdminJson.bytes(new FromRelay("1", List.of(), List.of(), null, null, null, null, null)))
+                                AdminJson.bytes(
+                                        new FromRelay("1", List.of(), List.of(), null, null, null, null, null, false)))
                         .keys())
                 .extracting(RelayKey::chainId)
                 .containsExactly("chain-2");
@@ -154,6 +171,6 @@ class RelayCallsTest {
                 new RelayIdentity(name, List.of("chain-1"), NOW.plus(Duration.ofDays(daysLeft)), "", false);
         return calls.answer(
                 new RelayCaller(identity, address),
-                AdminJson.bytes(new FromRelay("1", List.of(), warnings, null, null, null, null, null)));
+                AdminJson.bytes(new FromRelay("1", List.of(), warnings, null, null, null, null, null, false)));
     }
 }

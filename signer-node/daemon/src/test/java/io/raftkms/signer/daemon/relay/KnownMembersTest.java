@@ -22,6 +22,7 @@ import io.raftkms.signer.config.ConfigurationReading;
 import io.raftkms.signer.config.NetworkSetting;
 import io.raftkms.signer.config.RelayConfiguration;
 import io.raftkms.signer.home.relay.RelayNodes;
+import io.raftkms.signer.home.relay.SavedKeys;
 import io.raftkms.signer.home.relay.SavedMembers;
 import io.raftkms.signer.signing.leader.RelayTarget;
 import io.raftkms.signer.signing.reason.Reason;
@@ -80,6 +81,46 @@ class KnownMembersTest {
         start("", "gone:1");
         assertThat(channels).containsOnlyKeys("a", "b", "d", "gone");
         assertThat(members.majority()).isEqualTo(2);
+    }
+
+    @Test
+    void showsItsLastKeyAtOnceUntilTheLeaderNamesAnotherOrNone() throws IOException {
+        start("", "a:1");
+        assertThat(members.publicKey("chain-1", NODE)).isEmpty();
+        answer("a", 1, said(true, 7, THREE, KEY));
+
+        members.close();
+        start("", "a:1");
+        assertThat(members.publicKey("chain-1", NODE)).contains(KEY.id().publicKey());
+        answer("a", 1, said(true, 7, THREE, OTHER));
+        assertThat(members.publicKey("chain-1", NODE)).contains(OTHER.id().publicKey());
+
+        members.close();
+        start("", "a:1");
+        assertThat(members.publicKey("chain-1", NODE)).contains(OTHER.id().publicKey());
+        answer("a", 1, said(true, 7, THREE));
+        assertThat(members.publicKey("chain-1", NODE)).isEmpty();
+    }
+
+    @Test
+    void leavesItsNodeToOtherSignersIfItIsRefusedOrReachesNoMember() throws IOException {
+        start("", "a:1");
+        answer("a", 1, said(true, 7, THREE, KEY));
+
+        members.close();
+        start("", "a:1");
+        answer("a", 1, ToRelay.refusing("a", "revoked"));
+        assertThat(members.publicKey("chain-1", NODE)).isEmpty();
+
+        members.close();
+        start("", "a:1");
+        assertThat(members.publicKey("chain-1", NODE)).isPresent();
+        now.addAndGet(RecalledKeys.LIMIT.toNanos());
+        channels.get("a").asked.completeExceptionally(new ConnectException("Connection refused"));
+        assertThat(members.publicKey("chain-1", NODE)).isEmpty();
+
+        answer("a", 1, said(true, 7, THREE, KEY));
+        assertThat(members.publicKey("chain-1", NODE)).isPresent();
     }
 
     @Test
@@ -443,6 +484,7 @@ class KnownMembersTest {
                 configuration,
                 new RelayIdentity("r", List.of(), Instant.MAX, "ab".repeat(32), true),
                 new SavedMembers(home.resolve("members.json"), Runnable::run),
+                new RecalledKeys(new SavedKeys(home.resolve("public-keys.json"), Runnable::run), List.of()),
                 address -> channels.compute(address.host(), (host, before) -> new Channel(host)),
                 (from, to) -> {
                     CompletableFuture<ConnectionStage> stage = new CompletableFuture<>();
@@ -454,7 +496,7 @@ class KnownMembersTest {
         members.serve(configuration.validators());
         members.onNetworkChange(members::linked);
         members.start(
-                () -> new FromRelay("1", List.of(), List.of(), null, null, null, null, null),
+                () -> new FromRelay("1", List.of(), List.of(), null, null, null, null, null, false),
                 () -> {},
                 List.of(),
                 learnt::add);

@@ -35,6 +35,7 @@ public final class RelayStart {
     /** Lets the next start begin with the members in relay.toml. */
     public static void forgetMembers(Path home) throws IOException {
         Files.deleteIfExists(home.resolve(MEMBERS_FILE));
+        Files.deleteIfExists(home.resolve(SavedKeys.NAME));
     }
 
     /** The failure for a {@code [[validator]]} whose chain is not in the certificate that the CA has issued. */

@@ -1,7 +1,6 @@
 package io.raftkms.signer.operator.certificate;
 
 import io.raftkms.consensus.MemberFaultException;
-import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.message.Remedy;
@@ -246,13 +245,7 @@ public abstract sealed class TlsHome {
                 if (failed.failures().get(0).code() != MessageCode.MEMBER_NOT_RUNNING) {
                     throw failed;
                 }
-                throw new CommandException(
-                        MessageCode.MEMBER_NOT_RUNNING,
-                        "no relay answers on " + configuration.socket(),
-                        Advice.of(
-                                "If the relay is running, run this command as the relay's user, or restart the relay. If the"
-                                        + " relay is stopped, start it: ",
-                                Remedy.local("relay").at(configuration.file())));
+                throw RelayFiles.notRunning(configuration);
             }
         }
     }

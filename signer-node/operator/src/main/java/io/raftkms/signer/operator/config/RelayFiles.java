@@ -1,8 +1,11 @@
 package io.raftkms.signer.operator.config;
 
 import io.raftkms.consensus.MemberFaultException;
+import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.CommandException.Failure;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.tls.RelayIdentity;
 import io.raftkms.consensus.tls.RelayTls;
 import io.raftkms.protocol.network.Network;
@@ -121,6 +124,25 @@ public record RelayFiles(
                 plan.nodes(),
                 faults.stream().distinct().toList(),
                 warnings.stream().distinct().toList());
+    }
+
+    /** The home for a command that works only on a relay, also on a host that has a member too. */
+    public static Path defaultHome(Environment environment) {
+        Path here = environment.directory();
+        return Files.exists(here.resolve(RelayConfiguration.FILE_NAME))
+                ? here
+                : environment.packagedRelayHome().orElse(here);
+    }
+
+    /** The failure of a command that needs the running relay. */
+    public static CommandException notRunning(RelayConfiguration configuration) {
+        return new CommandException(
+                MessageCode.MEMBER_NOT_RUNNING,
+                "no relay answers on " + configuration.socket(),
+                Advice.of(
+                        "If the relay is running, run this command as the relay's user, or restart the relay. If the"
+                                + " relay is stopped, start it: ",
+                        Remedy.local("relay").at(configuration.file())));
     }
 
     private static RelayFiles unusable(Failure fault) {

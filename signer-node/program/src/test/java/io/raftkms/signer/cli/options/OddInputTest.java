@@ -110,6 +110,7 @@ class OddInputTest {
             "key encrypt -c HOME/raftkms.toml",
             "log inspect HOME/data",
             "relay -c NEW",
+            "relay update -c NEW",
             "relay init node --member 127.0.0.1:1 --ca-fingerprint " + "ab".repeat(32) + " --out NEW",
             "reload -c HOME/raftkms.toml",
             "softsign combine CLUSTER/key --out NEW",

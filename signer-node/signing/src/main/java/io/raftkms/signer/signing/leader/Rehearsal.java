@@ -54,13 +54,24 @@ public final class Rehearsal implements AutoCloseable {
      * @return whether a signature was created; false once this is closed
      */
     public CompletableFuture<Boolean> sign(long height) {
+        return answer(ForwardCodec.encode(SigningRequest.of(key, "rehearsal", 0, precommit(height))))
+                .thenApply(reply -> reply instanceof Signed);
+    }
+
+    static PrivvalRequest.SignVote precommit(long height) {
         Vote vote = new Vote(
                 Step.PRECOMMIT.messageType(), height, 0, BLOCK, Instant.EPOCH, ByteString.copyFromUtf8("extension"));
-        SigningRequest asked = SigningRequest.of(key, "rehearsal", 0, new PrivvalRequest.SignVote(CHAIN, vote, false));
+        return new PrivvalRequest.SignVote(CHAIN, vote, false);
+    }
+
+    ConsensusPublicKey publicKey() {
+        return key.publicKey();
+    }
+
+    CompletableFuture<SignatureResult> answer(byte[] forwarded) {
         try {
-            SigningRequest request = (SigningRequest) ForwardCodec.decodeRequest(ForwardCodec.encode(asked));
-            return release.resultOf(request, new Decision.Reserve(request.reservation()), DEADLINE)
-                    .thenApply(reply -> reply instanceof Signed);
+            SigningRequest request = (SigningRequest) ForwardCodec.decodeRequest(forwarded);
+            return release.resultOf(request, new Decision.Reserve(request.reservation()), DEADLINE);
         } catch (ForwardFormatException defect) {
             return CompletableFuture.failedFuture(defect);
         }

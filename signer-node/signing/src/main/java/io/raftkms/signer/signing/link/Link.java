@@ -99,6 +99,7 @@ final class Link implements ConnectionOwner {
     private boolean dialing;
     private boolean awaitingLeader;
     private boolean stopping;
+    private boolean stopsAfterPrecommit;
     private int turnedAway;
     private Optional<Reason> makesWay = Optional.empty();
     private Optional<Reason> passesOn = Optional.empty();
@@ -276,6 +277,9 @@ final class Link implements ConnectionOwner {
             loop.execute(() -> connection.closeWhenIdle(CloseReason.OTHER_IS_NEARER, because));
             makesWay = Optional.empty();
         }
+        if (stopsAfterPrecommit && DecisionLog.isPrecommit(request)) {
+            CompletableFuture<Void> unused = stop();
+        }
         if (connection == current && !watch.leaderHeard()) {
             // A member that has never heard from a leader receives no event about losing one, so check the idle time
             // here.
@@ -365,6 +369,15 @@ final class Link implements ConnectionOwner {
             passesOn = Optional.of(because).filter(why -> state == LinkState.PARKED);
             passesOnSinceNanos = loop.ticker().nanoTime();
         });
+    }
+
+    /** Calls {@link #stop} after the node's next precommit, or at once if the node does not use this link. */
+    CompletableFuture<Void> stopAfterPrecommit() {
+        if (status.state() != LinkState.ADMITTED) {
+            return stop();
+        }
+        loop.execute(() -> stopsAfterPrecommit = true);
+        return closed;
     }
 
     /** Ends the link after the outstanding answer, within the drain limit; completes when the link is closed. */

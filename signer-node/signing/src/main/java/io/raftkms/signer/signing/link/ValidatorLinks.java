@@ -34,6 +34,8 @@ import java.util.function.Predicate;
 public final class ValidatorLinks implements AutoCloseable {
     private static final int MAX_LOOPS = 4;
     private static final Duration SHUTDOWN = Duration.ofSeconds(2);
+    /** A node needs 100 ms to change its signer. On a chain with longer blocks than this, that is harmless at any time. */
+    private static final Duration FAST_BLOCK = Duration.ofSeconds(2);
 
     private final EventLoopGroup loops;
     private final ExecutorService resolver;
@@ -133,6 +135,14 @@ public final class ValidatorLinks implements AutoCloseable {
      */
     private synchronized CompletableFuture<Void> stop() {
         return CompletableFuture.allOf(links.values().stream().map(Link::stop).toArray(CompletableFuture<?>[]::new));
+    }
+
+    /** Ends the links of fast chains at a time when their nodes need no signature. Blocks; {@link #close} ends the others. */
+    public void stopBetweenHeights() {
+        CompletableFuture.allOf(
+                        links.values().stream().map(Link::stopAfterPrecommit).toArray(CompletableFuture<?>[]::new))
+                .completeOnTimeout(null, FAST_BLOCK.toMillis(), TimeUnit.MILLISECONDS)
+                .join();
     }
 
     private Map<LinkId, Link> with(List<LinkSettings> validators) {
