@@ -52,7 +52,7 @@ final class MetricsPage {
 
                 The alerts treat each Prometheus job as one cluster. Give each cluster its own job, with a name that
                 begins with `raftkms`. To see the alerts and the dashboard in action, run a
-                [test cluster in Docker](../containers.md).
+                [test cluster in Docker](../../deploy/compose/compose.yml).
 
                 Alerts about signing have a `chain` label. A problem on one chain never raises a cluster-wide alert.
                 The recording rule `raftkms:chain_in_use` lists the chains that are expected to sign. A chain is
@@ -85,7 +85,7 @@ final class MetricsPage {
                 | `runtime` | `native`, `jvm` |
                 | `code` | [Reason code](messages.md#reason-codes) |
                 | `result` of a guess | `right`, `late`, `wrong` |
-                | `result` of a commit | See [the commit watch](../monitor.md#watch-the-chain). |
+                | `result` of a commit | `in_time`, `late` (signed, but not in the commit), `missing` (not signed), `foreign` (from another signer), `unknown` |
                 """);
         row(page, "`outcome`", words(RequestOutcome.values(), MetricsPage::word));
         row(page, "`reason`", words(RefusalReason.values(), MetricsPage::word));
