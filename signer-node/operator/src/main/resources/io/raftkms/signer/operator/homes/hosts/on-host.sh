@@ -79,6 +79,11 @@ fail_with_log() {
   fail "$* See journalctl -u $unit, and look up the RK code in docs/reference/messages.md."
 }
 
+# systemctl fails if the process exits before it answers, but only the log says why.
+launch() { # SYSTEMCTL-ARGUMENT...
+  (quietly systemctl "$@" "$unit") || fail_with_log "$unit did not start."
+}
+
 # ---- homes ----
 
 # Prints the state of the home: empty, staged (copied, but cannot start), placed (can start), started,
@@ -156,7 +161,7 @@ place() { # FINGERPRINT
 }
 
 start() {
-  quietly systemctl enable --now "$unit"
+  launch enable --now
   [ "$name" != :relay ] || await_relay
 }
 
@@ -191,7 +196,7 @@ init_relay() { # RELAY OPTIONS
 
 admit_relay() { quietly raftkms cluster relay admit "$1" --fingerprint "$2" -c "$home/$config"; } # RELAY FINGERPRINT
 
-# A relay checks its files at startup, and exits if they are wrong.
+# A relay checks its files at startup, and exits if they are wrong. With the unit of an older release, systemctl does not wait for that.
 await_relay() {
   local run
   run=$(invocation)
@@ -333,6 +338,22 @@ progress() { # deb|tarball SUM
   fi
 }
 
+# Restarts the relay only if it cannot be updated, because its nodes get no signatures during a restart.
+update_relay() {
+  local said code=0 needs_restart=E799
+  if running; then
+    said=$("$(program)" relay update -c "$home/$config" 2>&1 </dev/null 9>&-) || code=$?
+    [ "$code" -ne 0 ] || return 0
+    # Exit code 2 means that the installed version lacks the command.
+    if running && [[ $code -ne 2 && $said != *"$needs_restart"* ]]; then
+      fail "The package is installed, but the update of the relay failed. The relay was not restarted."$'\n'"$said"
+    fi
+  fi
+  launch restart
+  await_relay
+  echo "$(uname -n): the relay could not be updated in place, so it was restarted" >&2 || true
+}
+
 upgrade() { # deb|tarball SUM SECONDS; reads the package, prints the version
   local code deadline
   code=$(systemctl show -p ExecMainStatus --value "$unit")
@@ -340,10 +361,10 @@ upgrade() { # deb|tarball SUM SECONDS; reads the package, prints the version
   if ! running && [ "$code" -ge 20 ] && [ "$code" -le 29 ]; then
     fail_with_log "The package is installed, but $unit was not restarted, because it had refused to run for safety (exit code $code)."
   fi
-  quietly systemctl restart "$unit"
   if [ "$name" = :relay ]; then
-    await_relay
+    update_relay
   else
+    launch restart
     deadline=$((SECONDS + $3))
     until [ "$(own_health)" = HEALTHY ]; do
       [ "$(systemctl is-active "$unit")" != failed ] || fail_with_log "$unit has exited."

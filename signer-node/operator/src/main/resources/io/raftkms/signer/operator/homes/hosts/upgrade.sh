@@ -2,8 +2,9 @@
 # Usage: upgrade.sh [--relay HOST]... [--check] [--wait SECONDS] PACKAGE
 #
 # Install a .deb or .tar.gz of raftkms on the hosts in hosts.txt, and restart raftkms on one host at a time: first the followers,
-# then the leader, then the relays. Before and after each member's restart, the script waits until the cluster is HEALTHY,
+# then the leader. Before and after each member's restart, the script waits until the cluster is HEALTHY,
 # no member is behind, and there is no WARNING about a member's key.
+# The relays come last. They keep serving during `raftkms relay update`, and are restarted only where that command is unavailable.
 # A halted, paused or prepared chain does not block the upgrade.
 # If the cluster needs a member for every signature, as with 2 of 2 shares, the script warns you and still restarts that member.
 # The script does not change any home directory. After an interruption, run the same command again.
@@ -142,7 +143,7 @@ upgrade() { # HOST NAME TITLE
   fi
   version=$(feed "$1" "$2" upgrade "$kind" "$package_sum" "$patience" <"$package") ||
     fail "$3 was not upgraded, and no further host was changed. Fix the error and run the same command again, or roll back: $0 OLD-PACKAGE"
-  changed "$3: restarted, $version"
+  if [ "$2" = :relay ]; then changed "$3: updated, $version"; else changed "$3: restarted, $version"; fi
 }
 
 await_cluster "$first"
