@@ -1,4 +1,4 @@
-# Sourced by the suites guides, hosts and members, after library.sh: hosts with systemd. A host is a copy of a bare Debian that
+# Sourced by suites and benchmarks, after library.sh: hosts with systemd. A host is a copy of a bare Debian that
 # systemd-nspawn boots in a network namespace of its own. The hosts share one bridge with this machine, which is 10.0.0.254, and reach
 # nothing else. The user "you" has sudo on each host, and ssh to all others.
 # shellcheck shell=bash disable=SC2034,SC2154 # variables are shared with the suite and its other files
@@ -89,7 +89,7 @@ remove_hosts() {
 }
 
 # Starts the calling suite again with `isolated`. There, it sets "logs" to target/SUITE, moves to $work and creates the network.
-isolate_suite() { # SUITE
+isolate_suite() { # SUITE [SCRIPT ARGUMENT...]
   logs=$root/target/$1
   log=$logs/boot.log
   if [ -z "$work" ]; then
@@ -97,12 +97,31 @@ isolate_suite() { # SUITE
     rm -rf "$logs"
     mkdir -p "$logs"
     trap remove_hosts EXIT
-    isolated "$root/chaos-tests/suites/$1"
+    isolated "${2:-$root/chaos-tests/suites/$1}" "${@:3}"
     exit
   fi
   trap keep_journals EXIT
   cd "$work" || exit
   make_network
+}
+
+# ---- the package ----
+
+# After isolate_suite: writes $work/release/raftkms.deb, which is RAFTKMS_DEB, or else a portable package of the jars that are built.
+provide_package() {
+  mkdir release
+  if [ -n "${RAFTKMS_DEB:-}" ]; then cp "$RAFTKMS_DEB" release/raftkms.deb; else make_package; fi
+}
+
+make_package() {
+  local version
+  version=$(project_version "$root")
+  mkdir -p build/sbom
+  ln -s "$root"/signer-node/target/{lib,"raftkms-signer-node-$version.jar"} build/
+  touch build/sbom/{THIRD-PARTY.txt,sbom.json}
+  export SOURCE_DATE_EPOCH=$EPOCHSECONDS RAFTKMS_MAINTAINER='Nobody <nobody@example.invalid>'
+  "$root/deploy/build/dist/package" --portable "$work/build" "$version"
+  "$root/deploy/build/debian/package" "build/portable/raftkms-$version" "$version" "$work/release/raftkms.deb"
 }
 
 # ---- waiting ----
