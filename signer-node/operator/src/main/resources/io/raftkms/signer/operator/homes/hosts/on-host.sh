@@ -79,9 +79,9 @@ fail_with_log() {
   fail "$* See journalctl -u $unit, and look up the RK code in docs/reference/messages.md."
 }
 
-# systemctl fails if the process exits before it answers, but only the log says why.
-launch() { # SYSTEMCTL-ARGUMENT...
-  (quietly systemctl "$@" "$unit") || fail_with_log "$unit did not start."
+# systemctl fails if the process exits before it answers, but only the log says why. The units set no time limit for a start.
+launch() { # SECONDS SYSTEMCTL-ARGUMENT...
+  (quietly timeout -v "$1" systemctl "${@:2}" "$unit") || fail_with_log "$unit did not start."
 }
 
 # ---- homes ----
@@ -161,7 +161,7 @@ place() { # FINGERPRINT
 }
 
 start() {
-  launch enable --now
+  launch 300 enable --now
   [ "$name" != :relay ] || await_relay
 }
 
@@ -349,7 +349,7 @@ update_relay() {
       fail "The package is installed, but the update of the relay failed. The relay was not restarted."$'\n'"$said"
     fi
   fi
-  launch restart
+  launch 300 restart
   await_relay
   echo "$(uname -n): the relay could not be updated in place, so it was restarted" >&2 || true
 }
@@ -364,7 +364,7 @@ upgrade() { # deb|tarball SUM SECONDS; reads the package, prints the version
   if [ "$name" = :relay ]; then
     update_relay
   else
-    launch restart
+    launch "$3" restart
     deadline=$((SECONDS + $3))
     until [ "$(own_health)" = HEALTHY ]; do
       [ "$(systemctl is-active "$unit")" != failed ] || fail_with_log "$unit has exited."
