@@ -1,5 +1,6 @@
 package io.raftkms.signer.daemon.relay;
 
+import java.util.HashSet;
 import io.raftkms.consensus.DaemonThreads;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.message.Remedy;
@@ -110,6 +111,8 @@ public final class KnownMembers implements RelayTargets, AutoCloseable {
     private final CompletableFuture<Void> firstOutcome = new CompletableFuture<>();
     /** By chain id, as the members say; a chain that is absent has {@link Network#stock}. */
     private final Map<String, Network> networks = new ConcurrentHashMap<>();
+    /** The chains whose network a member has named since the start. */
+    private final Set<String> networksHeard = new HashSet<>();
 
     private Supplier<FromRelay> report;
     private Runnable keysChanged = () -> {};
@@ -386,7 +389,7 @@ public final class KnownMembers implements RelayTargets, AutoCloseable {
      * @return whether the chain's links need another network
      */
     private boolean learnNetwork(String chainId) {
-        boolean known = networks.containsKey(chainId);
+        boolean known = networksHeard.contains(chainId);
         List<RelayKey> said = answering()
                 .filter(contact -> !known || contact.leads())
                 .flatMap(contact -> contact.keysOn(chainId).stream())
@@ -397,7 +400,7 @@ public final class KnownMembers implements RelayTargets, AutoCloseable {
                 .flatMap(Network::named)
                 .or(() -> known || said.isEmpty() ? Optional.empty() : Optional.of(Network.ofRawBytes()));
         Network before = networks.getOrDefault(chainId, Network.stock());
-        now.ifPresent(network -> networks.put(chainId, network));
+        now.ifPresent(network -> { networks.put(chainId, network); networksHeard.add(chainId); });
         return !now.orElse(before).equals(before);
     }
 

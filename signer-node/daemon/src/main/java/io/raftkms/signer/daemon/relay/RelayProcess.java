@@ -1,5 +1,6 @@
 package io.raftkms.signer.daemon.relay;
 
+import io.raftkms.consensus.message.MessageCode;
 import com.codahale.metrics.Counter;
 import io.raftkms.consensus.DaemonThreads;
 import io.raftkms.consensus.MemberFaultException;
@@ -158,6 +159,8 @@ public final class RelayProcess implements AutoCloseable {
         }
         RelayProcess relay = new RelayProcess(configuration, RelayStart.loadTls(configuration, clock), clock, random);
         relay.waiting = true;
+        // Dial only after a member has answered: older nodes lose 3 s on each dead connection in their queue.
+        relay.recalled.forget(any -> true);
         relay.admin.choosePort(OptionalInt.of(inheritedPort));
         relay.admin.rehearse();
         RelayRehearsal.run(relay.timer, random);
@@ -169,8 +172,7 @@ public final class RelayProcess implements AutoCloseable {
     public void onReplaced(Runnable exit) {
         CompletableFuture<Void> unused = update.replaced().thenRun(() -> {
             handedOver = Optional.of(links.status());
-            links.stopBetweenHeights();
-            exit.run();
+            try { links.stopBetweenHeights(); } finally { exit.run(); }
         });
     }
 
@@ -333,6 +335,10 @@ public final class RelayProcess implements AutoCloseable {
      *     never ends a link that signs
      */
     public ReloadReport reload() {
+        if (update.isUnderWay()) {
+            // The new process may have read the files already.
+            throw new CommandException(MessageCode.RELOAD_NOT_NOW, "the relay is being updated");
+        }
         ConfigurationReading reading = ConfigurationFile.readRelay(configuration.file());
         List<Problem> problems = reading instanceof ConfigurationReading.Invalid invalid
                 ? invalid.problems()

@@ -74,7 +74,7 @@ final class RelayUpdate implements AutoCloseable {
 
     /** Returns at once. */
     CompletableFuture<RelayUpdateReport> start(RelayUpdateRequest request) {
-        whyImpossible(System.getenv(), ProcessHandle.current().pid(), OwnProgram.parent())
+        whyImpossible(System.getenv(), ProcessHandle.current().pid(), OwnProgram.parent(), isRunByInit())
                 .ifPresent(why -> {
                     throw new CommandException(MessageCode.RELAY_NEEDS_RESTART, why);
                 });
@@ -90,8 +90,8 @@ final class RelayUpdate implements AutoCloseable {
     }
 
     /** Why the new process would be killed when this process exits. */
-    static Optional<String> whyImpossible(Map<String, String> variables, long pid, long parent) {
-        if (pid == 1 || parent == 0) {
+    static Optional<String> whyImpossible(Map<String, String> variables, long pid, long parent, boolean runByInit) {
+        if (pid == 1 || parent == 0 || runByInit) {
             return Optional.of("the relay is the main process of a container");
         }
         boolean mainOfUnit = variables.containsKey("SYSTEMD_EXEC_PID")
@@ -100,6 +100,18 @@ final class RelayUpdate implements AutoCloseable {
         return mainOfUnit && !variables.containsKey(Systemd.SOCKET)
                 ? Optional.of("the relay was started by a systemd unit without Type=notify")
                 : Optional.empty();
+    }
+
+    /** Whether process 1 only waits for a relay, as with {@code docker run --init}. */
+    private static boolean isRunByInit() {
+        return ProcessHandle.of(1)
+                .flatMap(init -> init.info().commandLine())
+                .filter(line -> line.matches("\\S+ (-\\S+ )*\\S*raftkms (-v )?relay\\b.*"))
+                .isPresent();
+    }
+
+    boolean isUnderWay() {
+        return underWay.get();
     }
 
     private void run(List<String> program, CompletableFuture<RelayUpdateReport> reply) {

@@ -43,9 +43,11 @@ public final class UpdateFile implements AutoCloseable {
     /** Blocks until no other process holds the lock. */
     public void lock() throws IOException {
         file.getChannel().lock();
+        requireCurrent();
     }
 
     public void write(String entry, Object text) throws IOException {
+        requireCurrent();
         file.seek(file.length());
         file.write((entry + " " + text.toString().replace('\n', ' ') + "\n").getBytes(StandardCharsets.UTF_8));
     }
@@ -60,6 +62,13 @@ public final class UpdateFile implements AutoCloseable {
                 .filter(line -> line.startsWith(entry + " "))
                 .map(line -> line.substring(entry.length() + 1))
                 .reduce((earlier, later) -> later);
+    }
+
+    /** The old process deletes the file if it gives up. A new process that it could not kill must exit then. */
+    private void requireCurrent() throws IOException {
+        if (Files.notExists(path)) {
+            throw new IOException("the update was abandoned");
+        }
     }
 
     /** Deletes the file, and releases the lock. */
