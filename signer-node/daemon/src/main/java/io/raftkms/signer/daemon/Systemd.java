@@ -59,7 +59,12 @@ public final class Systemd {
             }
         } catch (LinkageError e) {
             // Before systemd 246, this program's notification can get lost, so it is only the second choice.
-            if (new ProcessBuilder("systemd-notify", state).start().onExit().join().exitValue() != 0) {
+            if (new ProcessBuilder("systemd-notify", state)
+                            .start()
+                            .onExit()
+                            .join()
+                            .exitValue()
+                    != 0) {
                 throw new IOException("cannot notify systemd, because a helper library cannot be loaded: " + e, e);
             }
         }

@@ -155,7 +155,10 @@ public final class RelayInitCommand extends BaseCommand {
                 made.created()
                         ? "Created the home of relay " + made.name() + " in " + home + "."
                         : "Relay " + made.name() + " keeps its key in " + home + "."
-                                + (made.caChanged() ? " Its CA certificates have changed. Restart the relay." : ""));
+                                + (made.caChanged()
+                                        ? " Its CA certificates have changed. To apply them, run "
+                                                + Remedy.named("reload") + "."
+                                        : ""));
         out.println("To admit the relay, run on a member:");
         out.println("  " + made.admit());
         out.println("To start the relay, run on this host:");

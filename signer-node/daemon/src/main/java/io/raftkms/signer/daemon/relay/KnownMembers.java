@@ -1,6 +1,5 @@
 package io.raftkms.signer.daemon.relay;
 
-import java.util.HashSet;
 import io.raftkms.consensus.DaemonThreads;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.message.Remedy;
@@ -35,6 +34,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -400,7 +400,10 @@ public final class KnownMembers implements RelayTargets, AutoCloseable {
                 .flatMap(Network::named)
                 .or(() -> known || said.isEmpty() ? Optional.empty() : Optional.of(Network.ofRawBytes()));
         Network before = networks.getOrDefault(chainId, Network.stock());
-        now.ifPresent(network -> { networks.put(chainId, network); networksHeard.add(chainId); });
+        now.ifPresent(network -> {
+            networks.put(chainId, network);
+            networksHeard.add(chainId);
+        });
         return !now.orElse(before).equals(before);
     }
 

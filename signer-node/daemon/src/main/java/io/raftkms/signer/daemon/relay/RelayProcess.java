@@ -1,12 +1,12 @@
 package io.raftkms.signer.daemon.relay;
 
-import io.raftkms.consensus.message.MessageCode;
 import com.codahale.metrics.Counter;
 import io.raftkms.consensus.DaemonThreads;
 import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.Silence;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.CommandException.Failure;
+import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.names.HostNames;
 import io.raftkms.consensus.names.HostPort;
@@ -172,7 +172,11 @@ public final class RelayProcess implements AutoCloseable {
     public void onReplaced(Runnable exit) {
         CompletableFuture<Void> unused = update.replaced().thenRun(() -> {
             handedOver = Optional.of(links.status());
-            try { links.stopBetweenHeights(); } finally { exit.run(); }
+            try {
+                links.stopBetweenHeights();
+            } finally {
+                exit.run();
+            }
         });
     }
 

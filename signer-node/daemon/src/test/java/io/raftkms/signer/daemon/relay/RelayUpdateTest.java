@@ -30,7 +30,8 @@ class RelayUpdateTest {
         Map<String, String> variables =
                 Stream.of(names.split(" ")).collect(Collectors.toMap(name -> name, name -> "7"));
 
-        assertThat(RelayUpdate.whyImpossible(variables, pid, parent, false).isEmpty()).isEqualTo(possible);
+        assertThat(RelayUpdate.whyImpossible(variables, pid, parent, false).isEmpty())
+                .isEqualTo(possible);
     }
 
     @ParameterizedTest

@@ -41,8 +41,8 @@ public record MemberService(String unit, List<String> systemctl, Duration limit)
     }
 
     /**
-     * Enables and starts the unit. systemd reports success as soon as the process exists, so this also waits for an
-     * answer. A unit that is active is not restarted.
+     * Enables and starts the unit. With an older copy of the unit, systemd reports success as soon as the process
+     * exists, so this also waits for an answer. A unit that is active is not restarted.
      *
      * @param role "member" or "relay"
      * @throws CommandException {@code MEMBER_NOT_RUNNING} if the process exits or does not answer

@@ -121,7 +121,9 @@ public record Situation(
                 Advice.of(
                         change + " in the raftkms.toml of " + holder + ", then run on that member: ",
                         Remedy.run("reload").onMember(holder.name()));
-            case RELAY -> Advice.of(change + " in the relay.toml of " + holder + ", then restart the relay");
+            case RELAY ->
+                Advice.of(
+                        change + " in the relay.toml of " + holder + ", then run " + Remedy.named("reload") + " there");
         };
     }
 }

@@ -340,7 +340,7 @@ progress() { # deb|tarball SUM
 
 # Restarts the relay only if it cannot be updated, because its nodes get no signatures during a restart.
 update_relay() {
-  local said code=0 needs_restart=E799
+  local said code=0 needs_restart=RK-1714
   if running; then
     said=$("$(program)" relay update -c "$home/$config" 2>&1 </dev/null 9>&-) || code=$?
     [ "$code" -ne 0 ] || return 0
