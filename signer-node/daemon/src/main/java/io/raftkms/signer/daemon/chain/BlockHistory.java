@@ -97,18 +97,18 @@ final class BlockHistory {
     }
 
     private static BlockMark mark(Commit commit, WatchedKey key) {
-        Optional<BlockMark> vote = vote(commit, key.address());
-        if (vote.isPresent()) {
-            return vote.get() == BlockMark.SIGNED && key.hasProposed(commit) ? BlockMark.PROPOSED : vote.get();
-        }
-        if (!commit.isFinal()) {
-            return BlockMark.NOT_SEEN;
-        }
-        return key.isOutsideTheSet() ? BlockMark.OUTSIDE : BlockMark.MISSED;
+        BlockMark mark = mark(commit, key.address(), key.isOutsideTheSet());
+        return mark == BlockMark.SIGNED && key.hasProposed(commit) ? BlockMark.PROPOSED : mark;
+    }
+
+    /** An unfinished commit does not show that a vote is missing. */
+    static BlockMark mark(Commit commit, String address, boolean outsideTheSet) {
+        BlockMark absent = outsideTheSet ? BlockMark.OUTSIDE : BlockMark.MISSED;
+        return vote(commit, address).orElse(commit.isFinal() ? absent : BlockMark.NOT_SEEN);
     }
 
     /** Empty if the commit has no precommit of this address. */
-    static Optional<BlockMark> vote(Commit commit, String address) {
+    private static Optional<BlockMark> vote(Commit commit, String address) {
         return Optional.ofNullable(commit.precommits().get(address))
                 .map(readable -> readable.map(vote -> vote.blockId().isNil() ? BlockMark.NIL : BlockMark.SIGNED)
                         .orElse(BlockMark.NOT_SEEN));

@@ -65,8 +65,6 @@ final class ChainCommits {
 
     /** A check begins no further commit after this time, so that a slow node does not make the status old. */
     private static final long COMPARE_NANOS = Duration.ofSeconds(5).toNanos();
-    /** A pruning node drops its oldest blocks while they are read, so reading resumes this far above them. */
-    private static final int PRUNING_MARGIN = 5;
     /** A cache that cannot be passed keeps an unfinished commit for a day, so it is awaited only for so many blocks. */
     private static final int UNFINISHED_BLOCKS = 5;
 
@@ -406,7 +404,7 @@ final class ChainCommits {
                 commit = commits.next();
             } catch (IOException e) {
                 long earliest = node.earliestAbove(next).orElseThrow(() -> e);
-                next = Math.max(earliest, Math.min(newest, earliest + PRUNING_MARGIN));
+                next = Math.max(earliest, Math.min(newest, earliest + ChainRpc.PRUNING_MARGIN));
                 skipped = true;
                 return true;
             }

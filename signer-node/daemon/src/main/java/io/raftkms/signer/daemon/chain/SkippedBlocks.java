@@ -61,11 +61,7 @@ public final class SkippedBlocks {
     }
 
     private BlockMark mark(Commit commit, String address) {
-        return BlockHistory.vote(commit, address)
-                .or(() -> validators
-                        .set()
-                        .filter(set -> commit.isFinal())
-                        .map(set -> set.contains(address) ? BlockMark.MISSED : BlockMark.OUTSIDE))
-                .orElse(BlockMark.NOT_SEEN);
+        boolean outside = validators.set().filter(set -> !set.contains(address)).isPresent();
+        return BlockHistory.mark(commit, address, outside);
     }
 }

@@ -10,6 +10,7 @@ import io.raftkms.signer.admin.api.Observations;
 import io.raftkms.signer.daemon.chain.CommitWatch;
 import io.raftkms.signer.daemon.chain.ReadBlock;
 import io.raftkms.signer.marks.evidence.RetryPause;
+import io.raftkms.signer.marks.rpc.ChainRpc;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -46,8 +47,6 @@ final class ChainRecorder {
     static final int DETAILED = 30;
 
     private static final long ASK_MS = 3_000;
-    /** A pruning node drops its oldest blocks while they are read. */
-    private static final int PRUNING_MARGIN = 5;
 
     private static final int READ_ATTEMPTS = 6;
     private static final int PAGE_BLOCKS = 200;
@@ -227,7 +226,7 @@ final class ChainRecorder {
             next = ahead.firstKey();
         } else {
             around.earliestAbove(next)
-                    .ifPresent(earliest -> next = Math.min(earliest + PRUNING_MARGIN, ahead.firstKey()));
+                    .ifPresent(earliest -> next = Math.min(earliest + ChainRpc.PRUNING_MARGIN, ahead.firstKey()));
         }
     }
 

@@ -21,6 +21,9 @@ import java.util.stream.Collectors;
  * work, so keep it for repeated reads: an address that hangs then costs its time limit only once.
  */
 public final class ChainRpc {
+    /** A pruning node drops its oldest blocks while they are read, so reading resumes this far above them. */
+    public static final int PRUNING_MARGIN = 5;
+
     private final String chainId;
     private final List<Address> addresses;
     /** The address that gave the last answer that was used. */
