@@ -140,16 +140,16 @@ final class CommitmentStock {
     }
 
     private static List<Pair> paired(MemberId from, Reply reply, List<Drawn> drawn) {
-        ShareRefusal.unless(
-                reply.getCommitmentsCount() == drawn.size(),
-                from.name() + ": it did not send the" + " requested commitments");
+        if (reply.getCommitmentsCount() != drawn.size()) {
+            throw new ShareRefusal(from, "it did not send the requested commitments");
+        }
         try {
             return IntStream.range(0, drawn.size())
                     .mapToObj(i -> new Pair(
                             FrostCommitment.of(reply.getHolding().getIndex(), reply.getCommitments(i)), drawn.get(i)))
                     .toList();
         } catch (IllegalArgumentException e) {
-            throw new ShareRefusal(from.name() + ": it sent an invalid commitment");
+            throw new ShareRefusal(from, "it sent an invalid commitment");
         }
     }
 

@@ -303,7 +303,7 @@ final class JointSignature {
 
         void committed(MemberId other, Pair pair) {
             if (pair.theirs().index() != circle.others().get(other).getIndex()) {
-                failed(other, new ShareRefusal(other.name() + ": it now has a different key share"));
+                failed(other, new ShareRefusal(other, "it now has a different key share"));
                 return;
             }
             boolean complete;
@@ -422,9 +422,7 @@ final class JointSignature {
                     LOG.warn(
                             "member {} sent an invalid signature share",
                             culprit.get().name());
-                    failed(
-                            culprit.get(),
-                            new ShareRefusal(culprit.get().name() + ": it sent an invalid signature" + " share"));
+                    failed(culprit.get(), new ShareRefusal(culprit.get(), "it sent an invalid signature share"));
                     return;
                 }
                 // If the signature is invalid and no partner is at fault, the caller's own verification raises the
@@ -449,7 +447,7 @@ final class JointSignature {
 
         private void failed(MemberId other, Throwable failure) {
             String reason = ShareRefusal.reason(failure);
-            partners.avoid(other, reason.replaceFirst("^[a-z0-9-]+: ", ""));
+            partners.avoid(other, ShareRefusal.unnamedReason(failure));
             synchronized (JointSignature.this) {
                 busy.removeAll(awaited);
                 awaited.clear();

@@ -122,13 +122,14 @@ final class Partners {
                 .handle((reply, failure) -> {
                     if (failure != null) {
                         unanswered(to);
-                        throw new ShareRefusal(to.name() + ": " + SILENT);
+                        throw new ShareRefusal(to, SILENT);
                     }
                     answered(to, reply.getHolding());
                     String refusal = reply.getRefusal();
                     if (!refusal.isEmpty()) {
-                        throw new ShareRefusal(to.name() + ": "
-                                + refusal.substring(0, Math.min(refusal.length(), LONGEST_REFUSAL))
+                        throw new ShareRefusal(
+                                to,
+                                refusal.substring(0, Math.min(refusal.length(), LONGEST_REFUSAL))
                                         .replaceAll("\\p{Cntrl}", "?"));
                     }
                     return reply;
@@ -155,7 +156,7 @@ final class Partners {
 
     private synchronized void refused(MemberId other, Throwable failure) {
         if (!of(other).silent) {
-            of(other).refusal = ShareRefusal.reason(failure).replaceFirst("^[a-z0-9-]+: ", "");
+            of(other).refusal = ShareRefusal.unnamedReason(failure);
         }
     }
 

@@ -372,8 +372,17 @@ final class ShareRule {
     static final class ShareRefusal extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
+        private final String why;
+
         ShareRefusal(String why) {
             super(why, null, false, false);
+            this.why = why;
+        }
+
+        /** The refusal of another member. The message begins with its name. */
+        ShareRefusal(MemberId by, String why) {
+            super(by.name() + ": " + why, null, false, false);
+            this.why = why;
         }
 
         static void unless(boolean condition, String why) {
@@ -386,6 +395,12 @@ final class ShareRule {
         static String reason(Throwable failure) {
             Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
             return cause.getMessage() == null ? "the request timed out" : cause.getMessage();
+        }
+
+        /** As {@link #reason}, without the name of the member that has refused. */
+        static String unnamedReason(Throwable failure) {
+            Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+            return cause instanceof ShareRefusal refusal ? refusal.why : reason(failure);
         }
     }
 }
