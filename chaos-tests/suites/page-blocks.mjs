@@ -32,10 +32,11 @@ function twentyChains({ status, live }) {
       verdict: 'DOWN',
       chain_id: id,
       state: 'halted',
+      group: 'halts',
       cause: `${id} has no block after ${NEWEST + 1}`,
       next: `check the node of ${id}`,
     })),
-    { ...problem, cause: WARNING, next: 'start the relay' },
+    { ...problem, group: 'relays', cause: WARNING, next: 'start the relay' },
   ];
   const blocks = chains.map(({ chain_id }) => ({
     chain_id,

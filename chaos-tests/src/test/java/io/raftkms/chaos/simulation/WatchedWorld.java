@@ -94,7 +94,7 @@ final class WatchedWorld {
                 watch.observations(),
                 List.of(),
                 List.of(),
-                List.of(DefinedChain.of(definition, null, null)),
+                List.of(DefinedChain.of(definition, List.of(), null)),
                 List.of(),
                 List.of());
         MemberFacts facts = new MemberFacts(

@@ -93,6 +93,11 @@ public final class Advice {
         return parts.stream().flatMap(part -> part.remedy().stream()).toList();
     }
 
+    /** The text between the remedies. */
+    public String words() {
+        return parts.stream().flatMap(part -> part.words().stream()).collect(Collectors.joining());
+    }
+
     public String sentence() {
         return parts.stream().map(Part::text).collect(Collectors.joining());
     }

@@ -52,6 +52,11 @@ public record Problem(
         return new Problem(code, severity, subject, headline, cause + more, other);
     }
 
+    /** The same problem, with these words before its cause. */
+    public Problem after(String words) {
+        return new Problem(code, severity, subject, headline, words + cause, advice);
+    }
+
     /** The same, with this configuration file in its commands, unless it is null. */
     public Problem on(@Nullable String configuration) {
         return configuration == null ? this : with(advice.at(configuration));

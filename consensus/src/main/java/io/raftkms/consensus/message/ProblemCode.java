@@ -8,14 +8,14 @@ public interface ProblemCode {
     /** The stable name in JSON, such as {@code node_syncing} or {@code RK-1222}. */
     String word();
 
-    /** A problem with this code, of severity {@code DEGRADED} and without a subject. */
-    default Problem because(String headline, String cause, Advice advice) {
+    /** A {@code DEGRADED} problem without a subject. The pieces of the advice are those of {@link Advice#of}. */
+    default Problem because(String headline, String cause, Object... advice) {
         String seen = this instanceof MessageCode ? word() + " " + cause : cause;
-        return new Problem(this, Verdict.DEGRADED, Problem.Subject.NONE, headline, seen, advice);
+        return new Problem(this, Verdict.DEGRADED, Problem.Subject.NONE, headline, seen, Advice.of(advice));
     }
 
-    /** For a cause that is its own headline. The pieces of the advice are those of {@link Advice#of}. */
+    /** For a cause that is its own headline. */
     default Problem seen(String cause, Object... advice) {
-        return because(cause, cause, Advice.of(advice));
+        return because(cause, cause, advice);
     }
 }

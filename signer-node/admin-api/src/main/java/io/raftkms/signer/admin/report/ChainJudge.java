@@ -243,7 +243,7 @@ final class ChainJudge {
     }
 
     /** Advice to keep a node as it is would otherwise forbid the cure of a broken node. */
-    private Optional<HeldVote> neededVote() {
+    Optional<HeldVote> neededVote() {
         return vote.filter(chain::mayNeed);
     }
 
@@ -327,33 +327,28 @@ final class ChainJudge {
                 .filter(height -> chain.observedKeys().stream().anyMatch(KeyObservation::votesNotCounted))
                 // The node that RPC shows may be the one that was refused.
                 .filter(height -> vote.filter(HeldVote::contested).isEmpty())
-                .map(height -> ChainTrouble.outside(
-                        ChainState.MISSING_FROM_COMMITS,
-                        ChainState.MISSING_FROM_COMMITS.because(
-                                headline,
-                                headline
-                                        + (chain.isHaltProven()
-                                                ? ", and the chain is halted at height "
-                                                : ", and RPC shows no block at height ")
-                                        + height,
-                                Advice.of(
-                                        "check the node's peers. If it has peers, look for an invalid signature in the node's log; "
-                                                + ifFork() + ". Restart the node after the fix"))));
+                .map(height -> ChainTrouble.uncounted(ChainState.MISSING_FROM_COMMITS.because(
+                        headline,
+                        headline
+                                + (chain.isHaltProven()
+                                        ? ", and the chain is halted at height "
+                                        : ", and RPC shows no block at height ")
+                                + height,
+                        "check the node's peers. If it has peers, look for an invalid signature in the node's log; "
+                                + ifFork() + ". Restart the node after the fix")));
     }
 
     private Optional<ChainTrouble> proposalsLost() {
         return chain.observedKeys().stream()
                 .filter(key -> chain.signs() && key.proposalsLostInARow() >= MISSED_IN_A_ROW)
                 .findFirst()
-                .map(key -> ChainTrouble.outside(
-                        ChainState.MISSING_FROM_COMMITS,
-                        ProblemKind.LOST_PROPOSALS.because(
-                                "proposals of " + chain.id() + " are signed, but do not become blocks",
-                                "the last " + key.proposalsLostInARow() + " proposals of " + chain.id()
-                                        + " were signed, but did not become blocks",
-                                Advice.of("look for an invalid or late block in the node's log; " + ifFork()
-                                        + ". This state clears when a proposal becomes a block, or 100 blocks after"
-                                        + " the last lost proposal"))));
+                .map(key -> ChainTrouble.uncounted(ProblemKind.LOST_PROPOSALS.because(
+                        "proposals of " + chain.id() + " are signed, but do not become blocks",
+                        "the last " + key.proposalsLostInARow() + " proposals of " + chain.id()
+                                + " were signed, but did not become blocks",
+                        "look for an invalid or late block in the node's log; " + ifFork()
+                                + ". This state clears when a proposal becomes a block, or 100 blocks after"
+                                + " the last lost proposal")));
     }
 
     /** For a fork that neither its key, its id nor its requests show. */
@@ -424,14 +419,14 @@ final class ChainJudge {
                     headline,
                     headline + ": the validators vote, but agree on no block. The cause can be this validator's node"
                             + " or the other validators",
-                    Advice.of("look for an invalid or late block in the node's log, and compare its binary with that of"
-                            + " the other validators"));
+                    "look for an invalid or late block in the node's log, and compare its binary with that of"
+                            + " the other validators");
         }
         return ProblemKind.WAITING_FOR_OTHERS.because(
                 headline,
                 headline + ", and waits for other validators: this validator's vote is delivered",
-                Advice.of("keep the node running, and compare that height with a block explorer. If the chain is ahead,"
-                        + " check the peers of the node and of the RPC node"));
+                "keep the node running, and compare that height with a block explorer. If the chain is ahead,"
+                        + " check the peers of the node and of the RPC node");
     }
 
     /** @param answered whether a restart helps only if the chain is ahead */
@@ -441,12 +436,10 @@ final class ChainJudge {
                 "compare that height with a block explorer. If the chain is ahead, the validator is missing"
                         + " blocks: " + NodeTroubles.UNSTICK + ". If the chain is at that height too, ",
                 ifHalted);
-        return ChainTrouble.outside(
-                ChainState.WAITING_FOR_NODE,
-                ProblemKind.NODE_STUCK_OR_CHAIN_HALTED.because(
-                        headline,
-                        headline + ": it gets no new block, and no independent node confirms a halt" + unsigned,
-                        answered ? next.then(Remedy.restartNode(chain.id()).asOptional()) : next));
+        return ChainTrouble.waiting(ProblemKind.NODE_STUCK_OR_CHAIN_HALTED.because(
+                headline,
+                headline + ": it gets no new block, and no independent node confirms a halt" + unsigned,
+                answered ? next.then(Remedy.restartNode(chain.id()).asOptional()) : next));
     }
 
     private Optional<ChainTrouble> missesOften() {
@@ -463,11 +456,8 @@ final class ChainJudge {
                             + key.blocksSeen() + " blocks, and can be jailed; this cluster signed "
                             + key.signedButMissing() + " of the missing votes";
                     return 2 * key.signedButMissing() >= key.missed()
-                            ? ChainTrouble.outside(
-                                    ChainState.MISSING_FROM_COMMITS,
-                                    ProblemKind.MISSED_BLOCKS.because(headline, cause, lateVotes()))
-                            : ChainTrouble.outside(
-                                    ChainState.WAITING_FOR_NODE,
+                            ? ChainTrouble.uncounted(ProblemKind.MISSED_BLOCKS.because(headline, cause, lateVotes()))
+                            : ChainTrouble.waiting(
                                     ProblemKind.MISSED_BLOCKS.because(
                                             headline,
                                             cause,
@@ -492,13 +482,11 @@ final class ChainJudge {
         return chain.observedKeys().stream()
                 .filter(key -> chain.signs() && key.signedButMissingInARow() >= MISSED_IN_A_ROW)
                 .findFirst()
-                .map(key -> ChainTrouble.outside(
-                        ChainState.MISSING_FROM_COMMITS,
-                        ProblemKind.MISSED_BLOCKS.because(
-                                "votes of " + chain.id() + " are signed, but missing from the commits",
-                                "the last " + key.signedButMissingInARow() + " votes of " + chain.id()
-                                        + " were signed, but are missing from the commits",
-                                lateVotes())));
+                .map(key -> ChainTrouble.uncounted(ProblemKind.MISSED_BLOCKS.because(
+                        "votes of " + chain.id() + " are signed, but missing from the commits",
+                        "the last " + key.signedButMissingInARow() + " votes of " + chain.id()
+                                + " were signed, but are missing from the commits",
+                        lateVotes())));
     }
 
     /** A recent signature proves little while the chain makes blocks without the validator. */
@@ -506,14 +494,12 @@ final class ChainJudge {
         return chain.observedKeys().stream()
                 .filter(key -> chain.signs() && key.missedInARow() >= MISSED_IN_A_ROW)
                 .findFirst()
-                .map(key -> ChainTrouble.outside(
-                        ChainState.WAITING_FOR_NODE,
-                        ProblemKind.MISSED_BLOCKS.because(
-                                "the node of " + chain.id() + " is not keeping up with the chain",
-                                "the last " + key.missedInARow() + " commits of " + chain.id()
-                                        + " lack the validator's vote, and this cluster did not sign at least one of"
-                                        + " these votes",
-                                whyMissed("If the node has just come back, wait for three blocks"))));
+                .map(key -> ChainTrouble.waiting(ProblemKind.MISSED_BLOCKS.because(
+                        "the node of " + chain.id() + " is not keeping up with the chain",
+                        "the last " + key.missedInARow() + " commits of " + chain.id()
+                                + " lack the validator's vote, and this cluster did not sign at least one of"
+                                + " these votes",
+                        whyMissed("If the node has just come back, wait for three blocks"))));
     }
 
     private Optional<ChainTrouble> unconfirmed() {

@@ -27,6 +27,14 @@ record ChainTrouble(ChainState state, boolean canSign, Optional<ReasonCode> reas
         return new ChainTrouble(state, true, Optional.empty(), why);
     }
 
+    static ChainTrouble waiting(Problem why) {
+        return outside(ChainState.WAITING_FOR_NODE, why);
+    }
+
+    static ChainTrouble uncounted(Problem why) {
+        return outside(ChainState.MISSING_FROM_COMMITS, why);
+    }
+
     ChainTrouble with(Problem other) {
         return new ChainTrouble(state, canSign, reason, other);
     }

@@ -2,6 +2,7 @@ package io.raftkms.signer.admin.report;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.raftkms.consensus.ledger.LedgerState;
+import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.files.ConsensusAddress;
@@ -23,6 +24,7 @@ import java.util.stream.Collectors;
  * @param nextAddress of the key of a pending rotation; null if there is none
  * @param threshold how many shares sign; null for a whole key, and from older releases
  * @param relays the names of the relays that the definition lists; empty from older releases
+ * @param problems the source of {@code fault}; empty from older releases
  */
 public record DefinedChain(
         String chainId,
@@ -32,16 +34,18 @@ public record DefinedChain(
         String address,
         String nextAddress,
         Integer threshold,
-        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> relays) {
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> relays,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<ProblemReport> problems) {
     public DefinedChain {
         relays = relays == null ? List.of() : relays;
+        problems = problems == null ? List.of() : problems;
     }
 
-    public static DefinedChain of(ChainDefinition chain, String fault, String noiseIdentity) {
+    public static DefinedChain of(ChainDefinition chain, List<Problem> faults, String noiseIdentity) {
         return new DefinedChain(
                 chain.id(),
                 chain.removed(),
-                fault,
+                faults.isEmpty() ? null : faults.stream().map(Problem::toString).collect(Collectors.joining("; ")),
                 noiseIdentity,
                 address(chain.publicKey()),
                 chain.next() == null ? null : address(chain.next().publicKey()),
@@ -49,7 +53,19 @@ public record DefinedChain(
                 chain.relays().stream()
                         .map(ChainDefinition.RelayNode::relay)
                         .distinct()
-                        .toList());
+                        .toList(),
+                faults.stream().map(ProblemReport::of).toList());
+    }
+
+    /** @param member the one that says this */
+    List<Problem> problemsOn(String member) {
+        String where = "chain " + chainId + " on member " + member + ": ";
+        if (fault != null && problems.isEmpty()) {
+            return List.of(ProblemKind.UNKNOWN.seen(where + fault, OlderWarnings.advice(fault, member)));
+        }
+        return problems.stream()
+                .map(one -> one.problem().after(where).ofMember(member))
+                .toList();
     }
 
     /** Whether a rotation to this key, in hex, is pending. */

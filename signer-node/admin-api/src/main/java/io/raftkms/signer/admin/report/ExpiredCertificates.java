@@ -1,6 +1,5 @@
 package io.raftkms.signer.admin.report;
 
-import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.message.Problem;
 import java.time.Instant;
@@ -39,8 +38,8 @@ public final class ExpiredCertificates {
                 "a certificate has expired",
                 "new connections fail, because these certificates have expired: "
                         + String.join(", ", owners.stream().distinct().toList()),
-                Advice.of("do not restart any member or relay before you renew the certificates; see"
-                        + " docs/members.md#renew-the-certificates")));
+                "do not restart any member or relay before you renew the certificates; see"
+                        + " docs/members.md#renew-the-certificates"));
     }
 
     private static boolean isPast(String time, Instant now) {

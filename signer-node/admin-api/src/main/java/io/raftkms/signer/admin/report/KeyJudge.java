@@ -32,11 +32,12 @@ public final class KeyJudge {
 
     /** Empty if the key would sign a vote now. The problem's code is a {@link ChainState}. */
     public Optional<Problem> find(KeyId key) {
-        Optional<ChainTrouble> trouble = report.key(key)
+        return report.key(key)
                 .filter(enrolled -> chains.containsKey(key.chainId()))
-                .map(enrolled -> new KeyTroubles(report, chains.get(key.chainId())).ofKey(enrolled, signer))
-                .orElseGet(() -> Optional.of(ChainTrouble.blocking(
-                        ChainState.NOT_ENROLLED, NotReady.notEnrolled(key.chainId(), enrolling.apply(key)))));
-        return trouble.map(found -> report.complete(found.why()));
+                .map(enrolled -> new KeyTroubles(report, chains.get(key.chainId()))
+                        .ofKey(enrolled, signer)
+                        .map(ChainTrouble::why))
+                .orElseGet(() -> Optional.of(NotReady.notEnrolled(key.chainId(), enrolling.apply(key))))
+                .map(report::complete);
     }
 }

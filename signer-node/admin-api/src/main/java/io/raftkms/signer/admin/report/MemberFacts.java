@@ -36,7 +36,8 @@ import java.util.stream.Collectors;
  * @param reach null if the member does not report it
  * @param outdatedJava a sentence, if the Java that it runs has been updated or removed since its start; else null, and
  *     absent from the JSON
- * @param problems the source of {@code commits} and {@code warnings}; null if an older member sent or passed on the facts
+ * @param problems the source of {@code commits}, {@code warnings} and the warnings of the certificate and the disk, in
+ *     that order; null if an older member sent or passed on the facts
  */
 public record MemberFacts(
         String version,

@@ -252,7 +252,7 @@ final class NetworkTroubles {
                 ChainState.NETWORK_MISMATCH.because(
                         headline,
                         headline + ": the installed release does not support " + NetworkSetting.line(need.network()),
-                        Advice.of(upgrade(older))),
+                        upgrade(older)),
                 isActive(older)));
     }
 
@@ -281,7 +281,7 @@ final class NetworkTroubles {
                 ChainState.NETWORK_MISMATCH.because(
                         headline,
                         headline + ": the installed release does not support " + unknown,
-                        Advice.of("upgrade " + relays + " (docs/maintain.md#upgrade)")),
+                        "upgrade " + relays + " (docs/maintain.md#upgrade)"),
                 acute));
     }
 

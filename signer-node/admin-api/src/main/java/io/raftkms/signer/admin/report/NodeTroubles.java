@@ -1,5 +1,7 @@
 package io.raftkms.signer.admin.report;
 
+import static io.raftkms.signer.admin.report.ChainTrouble.waiting;
+
 import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.Placeholder;
 import io.raftkms.consensus.message.Problem;
@@ -75,7 +77,7 @@ final class NodeTroubles {
             return Optional.of(waiting(ProblemKind.NODE_SYNCING.because(
                     node + " is catching up",
                     node + " is catching up at block " + seen.syncingAt() + ", and does not vote until it is in sync",
-                    Advice.of("wait while that height rises. If it does not, check the node's peers and its log"))));
+                    "wait while that height rises. If it does not, check the node's peers and its log")));
         }
         return Optional.ofNullable(seen.stuckAt())
                 .map(height -> waiting(ProblemKind.NODE_STUCK.because(
@@ -94,8 +96,8 @@ final class NodeTroubles {
                 headline,
                 headline + ": it is connected, but has not asked for a vote, and no node serves RPC yet"
                         + chain.rpcTrouble().map(why -> " (" + why + ")").orElse(""),
-                Advice.of("wait for the genesis time. If it has passed, the validator is missing blocks: check the"
-                        + " node's peers, its log and its RPC port")));
+                "wait for the genesis time. If it has passed, the validator is missing blocks: check the"
+                        + " node's peers, its log and its RPC port"));
     }
 
     private Problem noLink() {
@@ -261,9 +263,5 @@ final class NodeTroubles {
                         "key " + key.address() + " of chain " + chain.id() + " has signed nothing above height "
                                 + key.mark().height(),
                         "another key is signing at height " + newest + ". Check the node that uses the idle key")));
-    }
-
-    private static ChainTrouble waiting(Problem why) {
-        return ChainTrouble.outside(ChainState.WAITING_FOR_NODE, why);
     }
 }

@@ -65,9 +65,8 @@ record PreparedTroubles(ClusterReport report, ChainEvidence chain) {
             return ChainState.PREPARED.because(
                     headline(),
                     headline() + ", but " + other.seen(chain.id()),
-                    Advice.of(
-                            "keep the old signer running. ",
-                            ChainIdMismatch.inOneLine(ChainIdMismatch.ofRpc(chain.id(), other, configured))));
+                    "keep the old signer running. ",
+                    ChainIdMismatch.inOneLine(ChainIdMismatch.ofRpc(chain.id(), other, configured)));
         });
     }
 
@@ -85,9 +84,8 @@ record PreparedTroubles(ClusterReport report, ChainEvidence chain) {
                 .map(node -> ChainState.PREPARED.because(
                         headline(),
                         headline() + ", but its node " + node + " no longer answers, so the validator may be down",
-                        Advice.of(
-                                "if no takeover has begun, check the node. If you have stopped the node for a"
-                                        + " takeover, finish that takeover, or repeat it: ",
-                                NextStep.takeOver(chain.id()))));
+                        "if no takeover has begun, check the node. If you have stopped the node for a"
+                                + " takeover, finish that takeover, or repeat it: ",
+                        NextStep.takeOver(chain.id())));
     }
 }

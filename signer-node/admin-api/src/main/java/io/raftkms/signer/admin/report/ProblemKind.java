@@ -13,11 +13,12 @@ public enum ProblemKind implements ProblemCode {
     MEMBER_SILENT,
     MEMBER_CUT_OFF,
     MEMBER_LACKS_KEY,
+    /** A member cannot open the key or a link of a chain that the cluster defines. */
+    CHAIN_NOT_LOADED,
     CONNECTION,
     NO_SPARE,
     DRILL,
     DRAINED,
-    CERTIFICATE,
     DISK,
     CLOCK,
     CONFIGURATION,

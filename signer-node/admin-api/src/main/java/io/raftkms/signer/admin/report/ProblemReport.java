@@ -10,6 +10,8 @@ import io.raftkms.signer.admin.api.RemedyReport;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -25,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param next what to do; never empty
  * @param remedies the steps of the advice, in order
  * @param code the {@link ProblemCode#word}
+ * @param group equal for problems that differ only in their subject and details. A screen shows the first of each group
  */
 @NullMarked
 public record ProblemReport(
@@ -36,18 +39,40 @@ public record ProblemReport(
         String next,
         List<RemedyReport> remedies,
         String code,
-        Problem.Subject subject) {
+        Problem.Subject subject,
+        String group) {
     private static final Map<String, ProblemCode> CODES = Stream.<ProblemCode[]>of(
                     ChainState.values(), ProblemKind.values(), MessageCode.values())
             .flatMap(Arrays::stream)
             .collect(Collectors.toUnmodifiableMap(ProblemCode::word, code -> code));
 
+    /** Screens put {@code member} before the cause, and these causes name it themselves. */
+    private static final Set<ProblemCode> NAME_THE_MEMBER =
+            Set.of(ProblemKind.MEMBER_LACKS_KEY, ProblemKind.CHAIN_NOT_LOADED);
+
+    /** Detectors can share a code, so the advice tells their problems apart. Advice for a relay names its host. */
     public static ProblemReport of(Problem problem) {
-        return of(problem, null, null);
+        return of(
+                problem,
+                null,
+                null,
+                problem.subject().relay() == null ? problem.advice().words() : "");
     }
 
-    /** For the problem that keeps a chain from signing. */
-    public static ProblemReport of(Problem problem, @Nullable String chainId, @Nullable String state) {
+    /**
+     * For the problem that keeps a chain from signing.
+     *
+     * @param variant differs between problems that must not form a group despite equal codes and commands
+     */
+    public static ProblemReport of(Problem problem, @Nullable String chainId, @Nullable String state, String variant) {
+        boolean namesMember = NAME_THE_MEMBER.contains(problem.code());
+        int group = Objects.hash(
+                problem.severity().name(),
+                state,
+                problem.code().word(),
+                namesMember ? problem.subject().member() : null,
+                problem.advice().remedies().stream().map(Remedy::command).toList(),
+                problem.code() == ProblemKind.UNKNOWN ? OlderWarnings.shape(problem) : variant);
         String general = problem.code() instanceof MessageCode message
                 ? message.toDo()
                 : "read the member's log (journalctl -u raftkms), and run: " + Remedy.named("doctor");
@@ -55,16 +80,13 @@ public record ProblemReport(
                 problem.severity().name(),
                 chainId,
                 state,
-
-                // Screens put this name before the cause, and that cause begins with it.
-                problem.code() == ProblemKind.MEMBER_LACKS_KEY
-                        ? null
-                        : problem.subject().member(),
+                namesMember ? null : problem.subject().member(),
                 problem.cause(),
                 problem.next().isBlank() ? general : problem.next(),
                 RemedyReport.of(problem.advice()),
                 problem.code().word(),
-                problem.subject());
+                problem.subject(),
+                Integer.toHexString(group));
     }
 
     /** Restores a problem from the fields of any report. Another release can send an unknown code, or none. */

@@ -52,7 +52,7 @@ final class Problems {
         this.report = report;
         this.chains = chains;
         ChainEvidence.all(report).forEach(chain -> evidence.put(chain.id(), chain));
-        reported = report.answering().stream().flatMap(Problems::reportedBy).toList();
+        reported = report.answering().stream().flatMap(this::reportedBy).toList();
         causes.addAll(reported);
         chains.stream()
                 .filter(chain -> !chain.signs())
@@ -137,7 +137,12 @@ final class Problems {
     private void ofChain(ChainStatus chain) {
         Verdict verdict = verdict(chain);
         if (verdict != Verdict.OK) {
-            found.add(ProblemReport.of(chain.why().as(verdict), chain.chainId(), chain.state()));
+            // A warning against wiping a node must not be folded into the problem of another chain.
+            boolean holdsVote = new ChainJudge(report, evidence.get(chain.chainId()))
+                    .neededVote()
+                    .isPresent();
+            String variant = chain.reason() + " " + holdsVote;
+            found.add(ProblemReport.of(chain.why().as(verdict), chain.chainId(), chain.state(), variant));
         }
         // The line of a chain with several keys can be about another key.
         Inheritance inheritance = new Inheritance(report, evidence.get(chain.chainId()));
@@ -204,16 +209,6 @@ final class Problems {
     private void ofMember(ClusterReport.Member member) {
         MemberFacts facts = member.facts();
         Consumer<Problem> own = problem -> add(problem.ofMember(member.name()));
-        if (facts.certificate() != null && facts.certificate().warning() != null) {
-            own.accept(ProblemKind.CERTIFICATE.seen(
-                    facts.certificate().warning(),
-                    "renew the certificate or replace the CA; see docs/members.md#renew-the-certificates. A renewal"
-                            + " begins on the member's host with: ",
-                    Remedy.run("cluster cert request").onMember(member.name())));
-        }
-        if (facts.disk() != null && facts.disk().warning() != null) {
-            own.accept(ProblemKind.DISK.seen(facts.disk().warning(), "free up space for its data directory"));
-        }
         if (facts.drained()) {
             own.accept(ProblemKind.DRAINED.seen(
                     "it is drained, and does not lead",
@@ -263,15 +258,21 @@ final class Problems {
         }
     }
 
-    /** A member's advice has conditions that only the operator can check, so its steps are optional. */
-    private static Stream<Problem> reportedBy(ClusterReport.Member member) {
-        MemberFacts facts = member.facts();
-        Stream<Problem> said = facts.problems() != null
-                ? facts.problems().stream().map(ProblemReport::problem)
-                : Stream.of(facts.commits(), facts.warnings())
-                        .filter(Objects::nonNull)
-                        .flatMap(List::stream)
-                        .map(sentence -> OlderWarnings.read(sentence, member.name()));
-        return said.map(one -> one.with(one.advice().map(Remedy::asOptional)).ofMember(member.name()));
+    private Stream<Problem> reportedBy(ClusterReport.Member member) {
+        List<ProblemReport> typed = member.facts().problems();
+        Stream<Problem> said = typed != null
+                ? typed.stream().map(ProblemReport::problem)
+                : OlderWarnings.of(member, evidence.keySet());
+        return said.map(one -> one.with(advice(one, member.name())).ofMember(member.name()));
+    }
+
+    /** A member's own advice has conditions that only the operator can check, so its steps are optional. */
+    private static Advice advice(Problem reported, String member) {
+        return reported.code() == MessageCode.CERTIFICATE_ENDS_SOON
+                ? Advice.of(
+                        "renew the certificate or replace the CA; see docs/members.md#renew-the-certificates. A renewal"
+                                + " begins on the member's host with: ",
+                        Remedy.run("cluster cert request").onMember(member))
+                : reported.advice().map(Remedy::asOptional);
     }
 }

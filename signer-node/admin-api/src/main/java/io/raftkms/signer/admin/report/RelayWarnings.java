@@ -36,14 +36,11 @@ final class RelayWarnings {
         List<ConnectionDiagnosis> seen = relay.unreachable().stream()
                 .flatMap(port -> port.diagnosis("relay " + relay.name(), Optional.empty()).stream())
                 .toList();
-        List<String> worded = seen.stream().map(ConnectionDiagnosis::sentence).toList();
         return Stream.concat(
                         seen.stream()
                                 .filter(one -> !one.connected())
                                 .map(one -> ofConnection(report, title, one, examine)),
-                        relay.warnings().stream()
-                                .filter(warning -> !worded.contains(warning))
-                                .map(warning -> ProblemKind.UNKNOWN.seen(title + ": " + warning, examine)))
+                        OlderWarnings.of(relay, title, seen).map(said -> said.with(examine)))
                 .map(problem -> problem.ofRelay(relay.name()))
                 .toList();
     }

@@ -20,11 +20,13 @@ public final class SiteWarnings {
             for (KeyReport key : report.keys()) {
                 List<String> able = signers(report.members(), key);
                 if (able.size() == 1 && !key.state().equals(KeyReport.SEALED)) {
-                    warnings.add(ProblemKind.NO_SPARE.seen(
-                            "only member " + able.get(0) + " still has the key of chain " + key.chainId()
-                                    + ". If that member fails, signing stops, because a witness has no key",
-                            "bring back the other members with the key, or replace them; see"
-                                    + " docs/members.md#replace-a-member"));
+                    warnings.add(ProblemKind.NO_SPARE
+                            .seen(
+                                    "only member " + able.get(0) + " still has the key of chain " + key.chainId()
+                                            + ". If that member fails, signing stops, because a witness has no key",
+                                    "bring back the other members with the key, or replace them; see"
+                                            + " docs/members.md#replace-a-member")
+                            .ofChain(key.chainId()));
                 }
             }
         }

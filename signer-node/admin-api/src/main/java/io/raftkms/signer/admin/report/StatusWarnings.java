@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -60,12 +61,6 @@ final class StatusWarnings {
                 : Advice.of(warning).then(steps);
     }
 
-    static Advice orExamine(String first, String member) {
-        return Advice.of(
-                first + ". For details, read the log of " + member + " (journalctl -u raftkms), and run there: ",
-                Remedy.run("doctor").onMember(member).asOptional());
-    }
-
     static List<Problem> all(ClusterReport report, List<ChainEvidence> chains) {
         StatusWarnings found = new StatusWarnings(report, chains);
         // Without a leader, the fault of the cluster names the connections.
@@ -75,7 +70,7 @@ final class StatusWarnings {
         report.answering().forEach(found::ofMember);
         report.relays().forEach(relay -> found.warnings.addAll(RelayWarnings.of(report, relay)));
         found.warnings.addAll(StandbyNodes.warnings(report, chains));
-        chains.forEach(found::ofChain);
+        chains.forEach(chain -> found.ofChain(chain, problem -> found.warnings.add(problem.ofChain(chain.id()))));
         StoredKeyHolders.all(report).forEach(key -> key.warning().ifPresent(found.warnings::add));
         found.warnings.addAll(SiteWarnings.of(report));
         return found.warnings;
@@ -206,28 +201,20 @@ final class StatusWarnings {
                                 && unused.publicKey().equals(key.publicKey())));
     }
 
-    private void ofChain(ChainEvidence chain) {
-        chain.definedOn().forEach((member, said) -> {
-            if (said.fault() != null) {
-                warnings.add(ProblemKind.UNKNOWN
-                        .seen(
-                                "chain " + chain.id() + " on member " + member + ": " + said.fault(),
-                                OlderWarnings.read(said.fault(), member).advice())
-                        .ofChain(chain.id()));
-            }
-        });
+    private void ofChain(ChainEvidence chain, Consumer<Problem> warn) {
+        chain.definedOn().forEach((member, said) -> said.problemsOn(member).forEach(warn));
         DefinedTroubles defined = new DefinedTroubles(report, chain);
-        defined.differentIdentities().ifPresent(warnings::add);
-        defined.lacksNextKey().ifPresent(warnings::add);
+        defined.differentIdentities().ifPresent(warn);
+        defined.lacksNextKey().ifPresent(warn);
         NetworkTroubles networks = new NetworkTroubles(report, chain);
-        warnings.addAll(networks.warnings());
+        networks.warnings().forEach(warn);
         boolean secondKey = !chain.inUse().isEmpty()
                 && chain.notEnrolled().stream()
                         .anyMatch(own -> chain.inUse().stream()
                                 .allMatch(key -> chain.heldBy(own.member(), key.publicKey())
                                         .isPresent()));
         if (secondKey) {
-            warnings.add(ChainState.NOT_ENROLLED.seen(
+            warn.accept(ChainState.NOT_ENROLLED.seen(
                     "another key of chain " + chain.id() + " is configured, but not enrolled",
                     "To identify the key, run: ",
                     Remedy.run("doctor").asOptional()));
@@ -236,56 +223,47 @@ final class StatusWarnings {
         for (HeldLink link : chain.links()) {
             String node = "node " + link.link().validator() + " of " + chain.id();
             if (link.signs() && link.link().answers().late() >= RequestTroubles.LOST) {
-                warnings.add(ProblemKind.SLOW_SIGNING
-                        .seen(
-                                "the last " + link.link().answers().late() + " signatures for " + node
-                                        + " took more than a second each, and may have missed their blocks",
-                                "To measure the disk's speed, run this on the leader's host: ",
-                                Remedy.run("doctor").onLeader().asOptional())
-                        .ofChain(chain.id()));
+                warn.accept(ProblemKind.SLOW_SIGNING.seen(
+                        "the last " + link.link().answers().late() + " signatures for " + node
+                                + " took more than a second each, and may have missed their blocks",
+                        "To measure the disk's speed, run this on the leader's host: ",
+                        Remedy.run("doctor").onLeader().asOptional()));
             }
             link.unsigned()
                     .filter(last -> last.refused() && last.inRow() >= RequestTroubles.LOST)
                     .filter(last -> link.admitted() && chain.signs())
-                    .ifPresent(last -> warnings.add(ProblemKind.STANDBY_UNFIT
-                            .seen(
-                                    link.holder() + " refuses the votes of " + node
-                                            + ", while another node's votes are signed: " + last.sentence(),
-                                    "check that this node is in sync with the chain. To see what each node asks for,"
-                                            + " run: ",
-                                    Remedy.run("cluster status")
-                                            .chain(chain.id())
-                                            .asOptional())
-                            .ofChain(chain.id())));
+                    .ifPresent(last -> warn.accept(ProblemKind.STANDBY_UNFIT.seen(
+                            link.holder() + " refuses the votes of " + node
+                                    + ", while another node's votes are signed: " + last.sentence(),
+                            "check that this node is in sync with the chain. To see what each node asks for,"
+                                    + " run: ",
+                            Remedy.run("cluster status").chain(chain.id()).asOptional())));
             // The votes between them are signed, so the chain's line does not show these.
             if (link.signs()) {
                 UnsignedRequests proposal = link.link().reasons().proposal();
                 // A takeover often costs a proposal. Nothing is left to do once the mark is confirmed.
                 boolean confirmed = chain.keys().stream().allMatch(key -> key.unconfirmed() == null);
                 if (proposal != null && !(proposal.reasonCode() == ReasonCode.UNCONFIRMED && confirmed)) {
-                    unsigned("proposal", proposal, link, requests);
+                    unsigned("proposal", proposal, link, requests, warn);
                 }
                 UnsignedRequests rawBytes = link.link().reasons().rawBytes();
                 // A mismatch names the right network, while the advice for this refusal can only guess it.
                 if (rawBytes != null
                         && !(rawBytes.reasonCode() == ReasonCode.RAW_BYTES_OFF && networks.anyMismatch())) {
-                    unsigned("request for raw bytes", rawBytes, link, requests);
+                    unsigned("request for raw bytes", rawBytes, link, requests, warn);
                 }
             }
         }
     }
 
-    private void unsigned(String what, UnsignedRequests last, HeldLink link, RequestTroubles requests) {
-        if (last != null
-                && last.refused()
-                && (last.inRow() >= RequestTroubles.LOST || last.agoMs() < HeldLink.QUIET_MS)) {
-            warnings.add(ChainState.REFUSED
-                    .seen(
-                            "the last " + what + " of " + link.link().chainId() + " was refused: " + last.sentence(),
-                            last.reasonCode() == ReasonCode.PAUSED
-                                    ? requests.advice(last, link.holder())
-                                    : last.advice(requests.situation(link.holder())))
-                    .ofChain(link.link().chainId()));
+    private void unsigned(
+            String what, UnsignedRequests last, HeldLink link, RequestTroubles requests, Consumer<Problem> warn) {
+        if (last.refused() && (last.inRow() >= RequestTroubles.LOST || last.agoMs() < HeldLink.QUIET_MS)) {
+            warn.accept(ChainState.REFUSED.seen(
+                    "the last " + what + " of " + link.link().chainId() + " was refused: " + last.sentence(),
+                    last.reasonCode() == ReasonCode.PAUSED
+                            ? requests.advice(last, link.holder())
+                            : last.advice(requests.situation(link.holder()))));
         }
     }
 }

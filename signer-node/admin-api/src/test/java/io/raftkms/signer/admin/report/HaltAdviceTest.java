@@ -7,10 +7,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.message.ProblemCode;
 import io.raftkms.consensus.message.Verdict;
+import io.raftkms.signer.RecordedKey;
+import io.raftkms.signer.admin.api.AdminJson;
 import io.raftkms.signer.admin.api.ChainObservation;
+import io.raftkms.signer.admin.api.KeyReport;
 import io.raftkms.signer.admin.api.LedgerReport;
 import io.raftkms.signer.admin.api.NodeFacts;
 import io.raftkms.signer.signing.reason.ReasonCode;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -152,6 +156,69 @@ class HaltAdviceTest {
     }
 
     @Test
+    void keyOutsideTheSetDoesNotHideTheLostVotesOfAnotherKey() {
+        String other = new RecordedKey(2).publicKey().hex();
+        String entry = AdminJson.text(cluster.keys.get(0))
+                .replace(ReportSketch.KEY, other)
+                .replace(ReportSketch.ADDRESS, "BB");
+        cluster.keys.add(AdminJson.read(entry.getBytes(StandardCharsets.UTF_8), KeyReport.class));
+        cluster.held.add(new MemberFacts.Key(ReportSketch.CHAIN, other, true));
+        cluster.links.add(link(LOCAL, VOTE, 600_000L, null));
+
+        for (boolean otherInSet : List.of(true, false)) {
+            List<ChainObservation.KeyObservation> keys =
+                    List.of(seen(ReportSketch.ADDRESS, false), seen("BB", otherInSet));
+            cluster.observed =
+                    List.of(new ChainObservation(ReportSketch.CHAIN, 600L, 100L, false, null, false, null, keys));
+
+            assertThat(cluster.line().chainState()).isEqualTo(ChainState.NOT_IN_VALIDATOR_SET);
+            assertThat(cluster.line().waits()).isEqualTo(!otherInSet);
+            assertThat(cluster.verdict()).isEqualTo(otherInSet ? Verdict.DOWN : Verdict.DEGRADED);
+        }
+    }
+
+    @Test
+    void ageOfASignatureCountsInBlocksWhileRpcFails() {
+        cluster.links.add(link(LOCAL, VOTE, 25_000L, null));
+
+        failRpc(null, 6000);
+        assertThat(cluster.line().signs()).as("after 4 blocks").isTrue();
+        failRpc(null, 1000);
+        assertThat(cluster.line().signs()).as("after 25 blocks").isFalse();
+    }
+
+    @Test
+    void nodeThatSyncsAfterARestartDoesNotSignAndIsNoFailureOfRpc() {
+        cluster.links.add(new LinkFactsBuilder(ReportSketch.CHAIN, LOCAL, "admitted")
+                .sinceSeconds(2)
+                .lastAsked(VOTE)
+                .answers(new MemberFacts.Answers(8000L, 0, 0, null, false, null))
+                .build());
+        failRpc(9L, 1000);
+        report(ProblemKind.RPC_FAILING);
+
+        assertThat(cluster.line().signs()).isFalse();
+        assertThat(cluster.line().rpcTrouble()).isNull();
+        assertThat(cluster.report().overview().problems())
+                .extracting(ProblemReport::code)
+                .containsExactly("node_syncing");
+    }
+
+    @Test
+    void warningAgainstWipingANodeIsInAGroupOfItsOwn() {
+        cluster.relays.put("val-1", link(LOCAL, VOTE, 16_000L, null));
+        cluster.observe(9, true, 0.1, false);
+        ProblemReport needed = cluster.report().overview().problems().get(0);
+        observe(true, NodeFacts.UNKNOWN, true);
+        ProblemReport free = cluster.report().overview().problems().get(0);
+
+        assertThat(needed.next()).contains("not be wiped");
+        assertThat(free.next()).doesNotContain("not be wiped");
+        assertThat(free.code()).isEqualTo(needed.code());
+        assertThat(free.group()).isNotEqualTo(needed.group());
+    }
+
+    @Test
     void absentNodeHidesNoWarningAboutTheMarkWhileRpcWorks() {
         cluster.observe(10, false, 0.1, false);
         report(ProblemKind.BLOCKS_NOT_SEARCHED, ProblemKind.CONFIRMATION_BLOCKED, MessageCode.COPIED_KEY);
@@ -183,9 +250,17 @@ class HaltAdviceTest {
                 .toList();
     }
 
+    private void failRpc(Long syncingAt, long blockMillis) {
+        NodeFacts nodes = new NodeFacts(syncingAt, null, false, false, false, false, blockMillis, syncingAt != null);
+        cluster.observed = List.of(new ChainObservation(
+                ReportSketch.CHAIN, 9L, 100L, null, null, false, "no block", List.of(), null, nodes));
+    }
+
+    private static ChainObservation.KeyObservation seen(String address, boolean inSet) {
+        return new ChainObservation.KeyObservation(address, inSet, inSet ? 0.1 : 0, 0, 0, 0, 0, 0, false, 0, 0, 0);
+    }
+
     private void observe(boolean halted, NodeFacts nodes, boolean inSet) {
-        ChainObservation.KeyObservation key = new ChainObservation.KeyObservation(
-                ReportSketch.ADDRESS, inSet, inSet ? 0.1 : 0, 0, 0, 0, 0, 0, false, 0, 0, 0);
         cluster.observed = List.of(new ChainObservation(
                 ReportSketch.CHAIN,
                 9L,
@@ -194,7 +269,7 @@ class HaltAdviceTest {
                 halted ? 10L : null,
                 nodes.roundsFail(),
                 null,
-                List.of(key),
+                List.of(seen(ReportSketch.ADDRESS, inSet)),
                 null,
                 nodes));
     }

@@ -458,7 +458,7 @@ class NetworkStatusTest {
                 List.of(),
                 defined && has
                         ? List.of(new DefinedChain(
-                                chain, false, null, null, address().hex(), null, null, null))
+                                chain, false, null, null, address().hex(), null, null, null, null))
                         : List.of(),
                 older.contains(name) ? null : List.of(new ChainFacts.Traits(chain, settings.get(name), prefix)),
                 recovered);

@@ -6,16 +6,21 @@ import static io.raftkms.consensus.message.Verdict.OK;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Problem;
+import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.message.Verdict;
 import io.raftkms.signer.admin.api.AdminJson;
 import io.raftkms.signer.admin.api.RemedyReport;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class OverviewTest {
     private static final String CHAIN = "chain-1";
@@ -152,6 +157,68 @@ class OverviewTest {
         assertThat(AdminJson.text(report)).contains("\"overview\"");
         assertThat(AdminJson.read(AdminJson.bytes(report), ClusterReport.class).overview())
                 .isEqualTo(report.overview());
+    }
+
+    @Test
+    void oneMayFailWhateverTheNodesDo() {
+        SampleCluster cluster = new SampleCluster(1).stopNode(CHAIN);
+
+        assertThat(cluster.report().overview().cluster()).endsWith("1 may fail");
+        assertThat(cluster.lose("c").report().overview().cluster()).endsWith("none may fail");
+    }
+
+    @Test
+    void codeAndAdviceDecideTheGroupAndTheCauseDoesNot() {
+        String group = group(ProblemKind.RPC_FAILING, "juno", "see ");
+
+        assertThat(group(ProblemKind.RPC_FAILING, "osmosis", "see ")).isEqualTo(group);
+        assertThat(group(ProblemKind.RPC_FAILING, "juno", "stop it, and see ")).isNotEqualTo(group);
+        assertThat(group(ProblemKind.NIL_VOTES, "juno", "see ")).isNotEqualTo(group);
+    }
+
+    private static String group(ProblemKind code, String chain, String advice) {
+        return ProblemReport.of(code.seen(
+                                "seen on " + chain,
+                                advice,
+                                Remedy.run("chain show").with(chain))
+                        .ofChain(chain))
+                .group();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void diskAndCertificateAreListedOnceWithTheirOwnAdvice(boolean older) {
+        Problem expires = MessageCode.CERTIFICATE_ENDS_SOON.seen("soon");
+        Problem slow = MessageCode.DISK_SLOW.seen("slow");
+        MemberFactsBuilder facts = new MemberFactsBuilder("1")
+                .certificate(new MemberFacts.Certificate("1", null, null, expires.cause(), null))
+                .disk(new MemberFacts.Disk(1, MemberFacts.Disk.FLOOR, slow.cause()));
+        MemberFacts said = (older ? facts : facts.problems(List.of(expires, slow))).build();
+        ClusterReport.Member member = new ClusterReport.Member("a", "0a", "a:1", "leader", true, 0L, 0L, said, false);
+        ClusterReport report =
+                new ClusterReport(true, null, null, "c", "a", "a", 1, 1, 1, List.of(member), List.of(), null, null);
+
+        List<ProblemReport> problems = report.overview().problems();
+
+        assertThat(problems).extracting(ProblemReport::code).containsExactly("RK-1704", "RK-2904");
+        assertThat(problems.get(0).remedies())
+                .extracting(RemedyReport::name, RemedyReport::optional)
+                .containsExactly(tuple("a", false));
+        assertThat(problems.get(1).next()).isEqualTo(MessageCode.DISK_SLOW.toDo());
+    }
+
+    @Test
+    void faultOfADefinedChainIsReadFromItsSentenceOnlyForAnOlderMember() {
+        List<ProblemReport> typed = List.of(ProblemReport.of(ProblemKind.CHAIN_NOT_LOADED.seen("broken", "fix it")));
+
+        assertThat(Stream.of(typed, null)
+                        .map(problems -> new DefinedChain(
+                                CHAIN, false, "broken: fix it", null, "AA", null, null, null, problems))
+                        .flatMap(chain -> chain.problemsOn("b").stream()))
+                .extracting(Problem::code, Problem::cause)
+                .containsExactly(
+                        tuple(ProblemKind.CHAIN_NOT_LOADED, "chain chain-1 on member b: broken"),
+                        tuple(ProblemKind.UNKNOWN, "chain chain-1 on member b: broken: fix it"));
     }
 
     @Test

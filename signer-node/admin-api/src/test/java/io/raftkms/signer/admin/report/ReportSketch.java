@@ -35,6 +35,7 @@ final class ReportSketch {
     final List<KeyReport> keys = new ArrayList<>();
     final List<LinkFacts> links = new ArrayList<>();
     final Map<String, LinkFacts> relays = new TreeMap<>();
+    final List<MemberFacts.Key> held = new ArrayList<>(List.of(new MemberFacts.Key(CHAIN, KEY, true)));
     List<ChainFacts.Recovered> recovered = List.of();
     List<ChainObservation> observed = List.of();
     List<ProblemReport> problems = List.of();
@@ -133,14 +134,16 @@ final class ReportSketch {
                 leads ? observed : List.of(),
                 List.of(),
                 List.of(),
-                defined ? List.of(new DefinedChain(CHAIN, removed, null, null, ADDRESS, null, null, null)) : List.of(),
+                defined
+                        ? List.of(new DefinedChain(CHAIN, removed, null, null, ADDRESS, null, null, null, null))
+                        : List.of(),
                 List.of(),
                 recovered,
                 procedures.get(name));
         MemberFacts facts = new MemberFacts(
                 "0.1.0",
                 leads ? links : List.of(),
-                defined && !withoutKey.contains(name) ? List.of(new MemberFacts.Key(CHAIN, KEY, true)) : List.of(),
+                defined && !withoutKey.contains(name) ? held : List.of(),
                 null,
                 new MemberPlaceBuilder().appliedIndex(57).entryVersion(5).build(),
                 null,

@@ -222,7 +222,7 @@ class StandbyNodesTest {
 
     private ClusterReport report(List<RelayReport> relays) {
         List<DefinedChain> defined = chains.stream()
-                .map(id -> new DefinedChain(id, false, null, null, "AA", null, null, declared))
+                .map(id -> new DefinedChain(id, false, null, null, "AA", null, null, declared, null))
                 .toList();
         MemberFacts facts = new MemberFactsBuilder("1")
                 .links(direct)

@@ -1,29 +1,24 @@
 package io.raftkms.signer.cli.status;
 
+import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.signer.admin.api.RemedyReport;
-import io.raftkms.signer.admin.report.ChainState;
 import io.raftkms.signer.admin.report.ChainStatus;
 import io.raftkms.signer.admin.report.ClusterReport;
 import io.raftkms.signer.admin.report.Overview;
 import io.raftkms.signer.admin.report.ProblemReport;
-import io.raftkms.signer.admin.report.RelayReport;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /**
  * The text of {@code status}, which is also the top of {@code top}. It fits a given number of rows, however many problems
- * there are. Problems that differ only in names and numbers form a group, of which the first is shown. Groups that do not
+ * there are. Of each {@linkplain ProblemReport#group group} of problems, the first is shown. Groups that do not
  * fit are cut to one row, and then only counted.
  */
 final class OverviewText {
@@ -36,19 +31,14 @@ final class OverviewText {
     /** Older members and some warnings send a command only as the end of a sentence. */
     private static final Pattern LAST_COMMAND = Pattern.compile("(?:^|(?<=: ))raftkms [a-z](?:(?![.,;:] ).)*$");
 
-    private static final Pattern PUNCTUATION = Pattern.compile("^[(`'\"]+|[)`'\".,;:]+$");
-    private static final Pattern DIGIT = Pattern.compile("[0-9]");
-
     private final Overview overview;
-    private final Set<String> chains;
-    private final Set<String> relays;
+    private final Map<String, String> labels;
     private final boolean wholeCommands;
 
     /** @param wholeCommands whether a long command stays on one line, so that it can be pasted; {@code top} cuts long lines */
     OverviewText(ClusterReport report, Overview overview, boolean wholeCommands) {
         this.overview = overview;
-        this.chains = report.chains().stream().map(ChainStatus::chainId).collect(Collectors.toSet());
-        this.relays = report.relays().stream().map(RelayReport::name).collect(Collectors.toSet());
+        this.labels = report.chains().stream().collect(Collectors.toMap(ChainStatus::chainId, ChainStatus::label));
         this.wholeCommands = wholeCommands;
     }
 
@@ -89,27 +79,9 @@ final class OverviewText {
     }
 
     private List<List<ProblemReport>> groups() {
-        Map<List<String>, List<ProblemReport>> groups = new LinkedHashMap<>();
-        for (ProblemReport problem : overview.problems()) {
-            String shape = words(problem).stream()
-                    .map(word -> isName(word) || DIGIT.matcher(word).find() ? "*" : word)
-                    .collect(Collectors.joining(" "));
-            groups.computeIfAbsent(
-                            List.of(problem.verdict(), Objects.toString(problem.state(), ""), shape),
-                            key -> new ArrayList<>())
-                    .add(problem);
-        }
-        return List.copyOf(groups.values());
-    }
-
-    private boolean isName(String word) {
-        return chains.contains(word) || relays.contains(word);
-    }
-
-    private static List<String> words(ProblemReport problem) {
-        return Stream.of(problem.cause().split(" ", -1))
-                .map(word -> PUNCTUATION.matcher(word).replaceAll(""))
-                .toList();
+        return List.copyOf(overview.problems().stream()
+                .collect(Collectors.groupingBy(ProblemReport::group, LinkedHashMap::new, Collectors.toList()))
+                .values());
     }
 
     private List<String> block(List<ProblemReport> group) {
@@ -128,14 +100,14 @@ final class OverviewText {
         return lines;
     }
 
-    private static String title(ProblemReport problem) {
+    private String title(ProblemReport problem) {
         if (problem.chainId() != null) {
-            return problem.chainId() + ": " + ChainState.ofWord(problem.state()).label();
+            return problem.chainId() + ": " + labels.get(problem.chainId());
         }
         return (problem.member() == null ? "" : "member " + problem.member() + ": ") + problem.cause();
     }
 
-    private static String brief(List<ProblemReport> group) {
+    private String brief(List<ProblemReport> group) {
         String more = group.size() == 1 ? "" : " (and " + (group.size() - 1) + " more)";
         String title = title(group.get(0));
         int room = WIDTH - more.length();
@@ -148,10 +120,10 @@ final class OverviewText {
         String separator = ": ";
         List<String> names = group.stream()
                 .skip(1)
-                .flatMap(other -> name(other, group.get(0)).stream())
+                .flatMap(other -> name(other.subject(), group.get(0).subject()).stream())
                 .distinct()
                 .toList();
-        // Problems that differ in several words, such as relay and member, cannot each be named by one word.
+        // Problems that differ in several subjects, such as relay and member, cannot each be named by one word.
         if (group.get(0).chainId() == null && names.size() < group.size() - 1) {
             return line.toString();
         }
@@ -165,24 +137,15 @@ final class OverviewText {
         return line.toString();
     }
 
-    /** What tells a problem from the first of its group. Both have the same number of words. */
-    private Optional<String> name(ProblemReport problem, ProblemReport first) {
-        if (problem.chainId() != null) {
-            return Optional.of(problem.chainId());
-        }
-        List<String> own = words(problem);
-        List<String> shown = words(first);
-        List<String> different = IntStream.range(0, own.size())
-                .filter(i -> !own.get(i).equals(shown.get(i)))
-                .mapToObj(own::get)
-                .toList();
-        return different.stream()
-                .filter(this::isName)
-                .findFirst()
-                .or(() -> Optional.ofNullable(problem.member())
-                        .filter(member -> !member.equals(first.member()))
-                        .map(member -> "member " + member))
-                .or(() -> different.stream().findFirst());
+    /** What tells a problem from the first of its group. */
+    private static Optional<String> name(Problem.Subject own, Problem.Subject first) {
+        return unless(own.chain(), first.chain())
+                .or(() -> unless(own.relay(), first.relay()))
+                .or(() -> unless(own.member(), first.member()).map(member -> "member " + member));
+    }
+
+    private static Optional<String> unless(String name, String shown) {
+        return Optional.ofNullable(name).filter(own -> !own.equals(shown));
     }
 
     private List<String> wrapped(String indent, String text, ProblemReport problem) {

@@ -84,8 +84,9 @@ public final class SampleMembers {
                 null,
                 null,
                 bare || locked ? List.of() : plain.shares());
-        List<DefinedChain> defined =
-                inFile ? List.of() : List.of(new DefinedChain("chain-1", false, null, null, ADDRESS, null, null, null));
+        List<DefinedChain> defined = inFile
+                ? List.of()
+                : List.of(new DefinedChain("chain-1", false, null, null, ADDRESS, null, null, null, null));
         return new MemberFactsBuilder("1")
                 .keys(
                         bare

@@ -1,6 +1,5 @@
 package io.raftkms.signer.daemon.chain;
 
-import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.signer.admin.api.ChainObservation.KeyObservation;
@@ -112,9 +111,8 @@ final class Attendance {
         return Optional.of(ProblemKind.MISSED_BLOCKS.seen(
                 "chain " + chainId + ": " + missedInARow + " commits in a row, up to block " + upTo
                         + ", lack the vote of " + address,
-                Advice.of(
-                        "To see why, run: ",
-                        Remedy.run("chain missed").with(chainId).asOptional())));
+                "To see why, run: ",
+                Remedy.run("chain missed").with(chainId).asOptional()));
     }
 
     /** @param set the present validators, if they are known */

@@ -1,6 +1,5 @@
 package io.raftkms.signer.daemon.chain;
 
-import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.rule.KeyState;
@@ -102,8 +101,7 @@ final class OwnProposals {
                         "chain " + chainId + ": " + lost + " proposals of " + address + " in a row, up to height "
                                 + lastLost
                                 + ", were signed but did not become blocks",
-                        Advice.of(
-                                "To see why, run: ",
-                                Remedy.run("chain missed").with(chainId).asOptional())));
+                        "To see why, run: ",
+                        Remedy.run("chain missed").with(chainId).asOptional()));
     }
 }

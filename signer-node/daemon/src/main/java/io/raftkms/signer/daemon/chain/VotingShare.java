@@ -140,7 +140,8 @@ public final class VotingShare implements VotingPower {
                         troubles.values().stream(),
                         shares.entrySet().stream()
                                 .filter(entry -> entry.getValue().isThird())
-                                .map(entry -> warning(entry.getKey(), entry.getValue())))
+                                .map(entry -> warning(entry.getKey(), entry.getValue())
+                                        .ofChain(entry.getKey())))
                 .toList();
     }
 

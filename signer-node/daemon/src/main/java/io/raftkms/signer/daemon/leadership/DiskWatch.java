@@ -3,6 +3,7 @@ package io.raftkms.signer.daemon.leadership;
 import io.raftkms.consensus.FailStop;
 import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.storage.DataSpace.FreeSpace;
 import io.raftkms.consensus.storage.SpaceSource;
 import io.raftkms.signer.admin.report.MemberFacts;
@@ -10,6 +11,7 @@ import io.raftkms.signer.config.DiskSettings;
 import io.raftkms.signer.daemon.PeriodicCheck;
 import java.time.Duration;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -114,15 +116,24 @@ public final class DiskWatch {
         return now == null
                 ? null
                 : new MemberFacts.Disk(
-                        now.space().bytes(), now.level().name().toLowerCase(Locale.ROOT), spaceWarning(now));
+                        now.space().bytes(),
+                        now.level().name().toLowerCase(Locale.ROOT),
+                        spaceWarning(now).map(Problem::cause).orElse(null));
     }
 
     /** The space, or the speed if that is the trouble: other members do not hand leadership to one at the floor. */
     public MemberFacts.Disk facts() {
         MemberFacts.Disk space = space();
         return slow && space != null && !space.state().equals(MemberFacts.Disk.FLOOR)
-                ? new MemberFacts.Disk(space.freeBytes(), MemberFacts.Disk.FLOOR, slowWarning())
+                ? new MemberFacts.Disk(
+                        space.freeBytes(), MemberFacts.Disk.FLOOR, slowWarning().cause())
                 : space;
+    }
+
+    /** The problem that {@link #facts} has as a sentence. */
+    public Optional<Problem> warning() {
+        return Optional.ofNullable(seen)
+                .flatMap(now -> slow && now.level() != Level.FLOOR ? Optional.of(slowWarning()) : spaceWarning(now));
     }
 
     /** Holds no lock: reading may take as long as the disk hangs, and the thread that writes the log needs the lock. */
@@ -169,22 +180,21 @@ public final class DiskWatch {
                 LOG.info(
                         "{} MB are free for the data directory again",
                         now.space().bytes() / MEGABYTE);
-            case LOW -> LOG.warn("{}", spaceWarning(now));
-            case FLOOR -> LOG.error("ALARM: {}", spaceWarning(now));
+            case LOW -> LOG.warn("{}", spaceWarning(now).orElseThrow());
+            case FLOOR -> LOG.error("ALARM: {}", spaceWarning(now).orElseThrow());
         }
     }
 
-    private String spaceWarning(Seen now) {
-        long free = now.space().bytes() / MEGABYTE;
+    private static Optional<Problem> spaceWarning(Seen now) {
+        String left = now.space().roomForFiles()
+                ? "only " + now.space().bytes() / MEGABYTE + " MB are free for the data directory"
+                : "no more files can be created in the data directory: no inodes or no space";
         return switch (now.level()) {
-            case OK -> null;
-            case LOW -> MessageCode.DISK_SPACE_LOW + " only " + free + " MB are free for the data directory";
+            case OK -> Optional.empty();
+            case LOW -> Optional.of(MessageCode.DISK_SPACE_LOW.seen(left));
             case FLOOR ->
-                MessageCode.DISK_SPACE_FLOOR
-                        + (now.space().roomForFiles()
-                                ? " only " + free + " MB are free for the data directory"
-                                : " no more files can be created in the data directory: no inodes or no space")
-                        + "; this member leads only if no other member can";
+                Optional.of(
+                        MessageCode.DISK_SPACE_FLOOR.seen(left + "; this member leads only if no other member can"));
         };
     }
 
@@ -230,8 +240,8 @@ public final class DiskWatch {
         candidacy.setReason(Handicap.DISK_SPEED, slow);
     }
 
-    private synchronized String slowWarning() {
-        return MessageCode.DISK_SLOW + " the disk of the data directory is too slow: fsync of a log entry took "
-                + slowest.toMillis() + " ms; this member leads only if no other member can";
+    private synchronized Problem slowWarning() {
+        return MessageCode.DISK_SLOW.seen("the disk of the data directory is too slow: fsync of a log entry took "
+                + slowest.toMillis() + " ms; this member leads only if no other member can");
     }
 }

@@ -1,6 +1,7 @@
 package io.raftkms.signer.daemon.member;
 
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.tls.MemberCertificates;
 import io.raftkms.consensus.tls.MemberCertificates.CertificateFacts;
 import io.raftkms.signer.admin.report.AuthorityFacts;
@@ -44,13 +45,16 @@ final class CertificateWatch {
     MemberFacts.Certificate facts() {
         CertificateFacts own = certificates.own();
         CertificateFacts authority = authority();
-        String warning = warning("the certificate of this member", own);
         return new MemberFacts.Certificate(
                 own.serial(),
                 own.until().toString(),
                 authority.until().toString(),
-                warning != null ? warning : warning("the certificate of the cluster's CA", authority),
+                warning().map(Problem::cause).orElse(null),
                 AuthorityFacts.of(Optional.of(authority), certificates.authorities()));
+    }
+
+    Optional<Problem> warning() {
+        return warning("this member", certificates.own()).or(() -> warning("the cluster's CA", authority()));
     }
 
     /** Seconds until this member's certificate expires; negative afterwards. */
@@ -64,28 +68,29 @@ final class CertificateWatch {
     }
 
     private synchronized void check() {
-        tell("the certificate of this member", certificates.own());
-        tell("the certificate of the cluster's CA", authority());
+        tell("this member", certificates.own());
+        tell("the cluster's CA", authority());
     }
 
-    private void tell(String what, CertificateFacts certificate) {
+    private void tell(String owner, CertificateFacts certificate) {
         long limit = limit(certificate);
         Long before = told.put(certificate.serial(), limit);
-        if (limit != NO_LIMIT && (before == null || limit < before)) {
-            LOG.warn(warning(what, certificate));
+        if (before == null || limit < before) {
+            warning(owner, certificate).map(Problem::cause).ifPresent(LOG::warn);
         }
     }
 
-    /** The warning; null while there is enough time. */
-    private String warning(String what, CertificateFacts certificate) {
+    /** Empty while there is enough time. */
+    private Optional<Problem> warning(String owner, CertificateFacts certificate) {
         if (limit(certificate) == NO_LIMIT) {
-            return null;
+            return Optional.empty();
         }
         long days = left(certificate).toDays();
         String when = left(certificate).isNegative()
                 ? "expired at " + certificate.until() + ": no new connections can be made"
                 : "expires at " + certificate.until() + ", in " + days + " days";
-        return MessageCode.CERTIFICATE_ENDS_SOON + " " + what + " (serial number " + certificate.serial() + ") " + when;
+        return Optional.of(MessageCode.CERTIFICATE_ENDS_SOON.seen(
+                "the certificate of " + owner + " (serial number " + certificate.serial() + ") " + when));
     }
 
     private long limit(CertificateFacts certificate) {

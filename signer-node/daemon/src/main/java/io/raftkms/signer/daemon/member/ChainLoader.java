@@ -1,7 +1,9 @@
 package io.raftkms.signer.daemon.member;
 
 import com.google.protobuf.ByteString;
+import io.raftkms.consensus.message.CommandException.Failure;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.Secp256k1;
@@ -11,6 +13,7 @@ import io.raftkms.protocol.noise.PeerId;
 import io.raftkms.protocol.secretconnection.IdentityKey;
 import io.raftkms.signer.admin.api.ChainDefinition;
 import io.raftkms.signer.admin.report.DefinedChain;
+import io.raftkms.signer.admin.report.ProblemKind;
 import io.raftkms.signer.config.ChainSettings;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.config.KeySettings;
@@ -156,9 +159,9 @@ final class ChainLoader {
         }
     }
 
-    /** A fault as one sentence, with what to do. */
-    static String sentence(KeyFaultException fault) {
-        return fault.failure().problem().toString();
+    private static Problem notLoaded(KeyFaultException fault) {
+        Failure failure = fault.failure();
+        return ProblemKind.CHAIN_NOT_LOADED.seen(failure.problem().cause(), failure.adviceOrGeneral());
     }
 
     /** Builds one {@link LoadedChains}. */
@@ -209,7 +212,7 @@ final class ChainLoader {
                         definedKeys.containsKey(chain.id())
                                 ? addLinks(
                                         chain, nodes.getOrDefault(chain.id(), List.of()), dialled.contains(chain.id()))
-                                : DefinedChain.of(chain, null, null));
+                                : DefinedChain.of(chain, List.of(), null));
             }
             return new LoadedChains(
                     file,
@@ -240,7 +243,7 @@ final class ChainLoader {
                         file.ring());
                 plan.settings().forEach(link -> add(link, plan.keys().get(link.id())));
             } catch (KeyFaultException e) {
-                LOG.warn("chain {}: {}", chain.id(), sentence(e));
+                LOG.warn("chain {}: {}", chain.id(), notLoaded(e));
             }
         }
 
@@ -311,10 +314,11 @@ final class ChainLoader {
                 return new DefinedKey(
                         id,
                         kept,
-                        kept.map(key -> "the key is only in memory and will be lost on restart")
+                        kept.map(key -> ProblemKind.CHAIN_NOT_LOADED.seen(
+                                        "the key is only in memory and will be lost on restart"))
                                 .or(() -> withOtherType(id.publicKey())));
             } catch (KeyFaultException e) {
-                return new DefinedKey(id, open, Optional.of(sentence(e)));
+                return new DefinedKey(id, open, Optional.of(notLoaded(e)));
             }
         }
 
@@ -326,18 +330,18 @@ final class ChainLoader {
         }
 
         /** A device knows only the curve of a key, so its table can name the wrong type. */
-        private Optional<String> withOtherType(ConsensusPublicKey wanted) {
+        private Optional<Problem> withOtherType(ConsensusPublicKey wanted) {
             return file.ring().keys().stream()
                     .map(VerifiedKey::publicKey)
                     .filter(own -> wanted.type().onSecp256k1() && own.type().onSecp256k1())
                     .filter(own -> Secp256k1.ofPoint(wanted.type(), own.bytes().toByteArray())
                             .equals(Optional.of(wanted)))
                     .findFirst()
-                    .map(own -> "this member loaded the chain's key as type "
-                            + own.type().wireName()
-                            + "; for a device, set algorithm = \""
-                            + wanted.type().wireName()
-                            + "\" in its table under [providers], and reload");
+                    .map(own -> ProblemKind.CHAIN_NOT_LOADED.seen(
+                            "this member loaded the chain's key as type "
+                                    + own.type().wireName(),
+                            "For a device, set algorithm = \"" + wanted.type().wireName()
+                                    + "\" in its table under [providers], and reload"));
         }
 
         private VerifiedKey open(KeySettings pushed, KeyId id, Optional<VerifiedKey> open) throws KeyFaultException {
@@ -367,7 +371,7 @@ final class ChainLoader {
          */
         private DefinedChain addLinks(ChainDefinition chain, List<ValidatorSettings> nodes, boolean dial) {
             DefinedKey key = definedKeys.get(chain.id());
-            List<String> faults = new ArrayList<>(key.fault().stream().toList());
+            List<Problem> faults = new ArrayList<>(key.fault().stream().toList());
             String noiseIdentity = null;
             for (ValidatorSettings node : nodes) {
                 try {
@@ -389,10 +393,10 @@ final class ChainLoader {
                                 key.id().publicKey());
                     }
                 } catch (KeyFaultException e) {
-                    faults.add("not connecting to " + node.address() + ": " + sentence(e));
+                    faults.add(notLoaded(e).after("not connecting to " + node.address() + ": "));
                 }
             }
-            return DefinedChain.of(chain, faults.isEmpty() ? null : String.join("; ", faults), noiseIdentity);
+            return DefinedChain.of(chain, faults, noiseIdentity);
         }
 
         /** As in a reload, a key that the file already uses for both purposes only causes a warning. */

@@ -1,6 +1,7 @@
 package io.raftkms.signer.daemon.member;
 
 import com.google.protobuf.ByteString;
+import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.signer.admin.api.ChainDefinition;
 import io.raftkms.signer.admin.report.DefinedChain;
@@ -68,7 +69,7 @@ record LoadedChains(
      *
      * @param fault why its file cannot be opened; a key that was open before goes on signing
      */
-    record DefinedKey(KeyId id, Optional<VerifiedKey> key, Optional<String> fault) {}
+    record DefinedKey(KeyId id, Optional<VerifiedKey> key, Optional<Problem> fault) {}
 
     LinkPlan plan() {
         return offer.plan();

@@ -81,6 +81,10 @@ final class LocalFacts {
     MemberFacts read() {
         List<Problem> alarms = alarms();
         List<Problem> warnings = warnings();
+        List<Problem> all = new ArrayList<>(alarms);
+        all.addAll(warnings);
+        parts.health().certificates().warning().ifPresent(all::add);
+        parts.health().disk().warning().ifPresent(all::add);
         return new MemberFacts(
                 startup.version(),
                 LinkFacts.of(parts.links().links().status(), startup.clock().instant()),
@@ -114,9 +118,7 @@ final class LocalFacts {
                 null,
                 null,
                 javaWatch.outdated().orElse(null),
-                Stream.concat(alarms.stream(), warnings.stream())
-                        .map(ProblemReport::of)
-                        .toList());
+                all.stream().map(ProblemReport::of).toList());
     }
 
     /** The command that enrols a key, ready to be pasted. */

@@ -261,7 +261,8 @@ public final class MemberKeys implements OwnKeys, ChainOptions, AutoCloseable {
         now.nextKeys()
                 .forEach((chainId, next) -> next.fault()
                         .ifPresent(fault -> all.add(ProblemKind.ROTATION.seen(
-                                "chain " + chainId + ", the key of the pending rotation: " + fault))));
+                                "chain " + chainId + ", the key of the pending rotation: " + fault.cause(),
+                                fault.advice()))));
         return all;
     }
 

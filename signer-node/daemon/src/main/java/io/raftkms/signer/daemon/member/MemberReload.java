@@ -256,7 +256,11 @@ final class MemberReload {
                 .forEach(id -> changed.add("the tables of chain " + id + ": the cluster defines this chain, so these"
                         + " tables can add only Unix sockets, identity keys, and rpc addresses with a path. Use"
                         + " " + Remedy.named("chain set") + " for other settings"));
-        next.file().ring().unopened().forEach(fault -> changed.add("key not loaded: " + ChainLoader.sentence(fault)));
+        next.file()
+                .ring()
+                .unopened()
+                .forEach(fault ->
+                        changed.add("key not loaded: " + fault.failure().problem()));
     }
 
     /** A mistyped chain id looks like a new chain. The links that ended show which one was meant. */

@@ -215,6 +215,7 @@ class DiskWatchTest {
         assertThat(watch.facts().state()).isEqualTo(MemberFacts.Disk.FLOOR);
         assertThat(watch.facts().warning())
                 .startsWith("RK-2904 the disk of the data directory is too slow: fsync of a log entry took 1600 ms; ");
+        assertThat(watch.warning().orElseThrow().code()).isEqualTo(MessageCode.DISK_SLOW);
     }
 
     @Test

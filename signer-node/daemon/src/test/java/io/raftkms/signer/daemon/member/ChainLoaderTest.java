@@ -10,6 +10,7 @@ import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.protocol.files.SecretSeed;
 import io.raftkms.signer.admin.api.ChainDefinition;
 import io.raftkms.signer.admin.api.ChainDraft;
+import io.raftkms.signer.admin.report.ProblemReport;
 import io.raftkms.signer.config.ChainSettings;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.config.ConfigurationFile;
@@ -160,6 +161,9 @@ class ChainLoaderTest {
 
         assertThat(loaded.plan().settings()).extracting(LinkSettings::name).containsExactly(NODE);
         assertThat(loaded.facts().get(0).fault()).contains("different key");
+        assertThat(loaded.facts().get(0).problems())
+                .extracting(ProblemReport::code)
+                .containsExactly("chain_not_loaded");
         assertThat(loaded.facts().get(1).fault()).contains("shared_key");
     }
 

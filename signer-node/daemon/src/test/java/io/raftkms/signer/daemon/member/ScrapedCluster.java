@@ -242,7 +242,9 @@ final class ScrapedCluster implements AutoCloseable {
                 watch.observations(),
                 List.of(),
                 List.of(),
-                defined ? List.of(new DefinedChain(CHAIN, false, null, null, address, null, null, null)) : List.of(),
+                defined
+                        ? List.of(new DefinedChain(CHAIN, false, null, null, address, null, null, null, null))
+                        : List.of(),
                 List.of(),
                 recovered ? List.of(new ChainFacts.Recovered(CHAIN, address)) : List.of());
         MemberFacts facts = new MemberFactsBuilder("0.1.0")

@@ -3,6 +3,9 @@ package io.raftkms.signer.daemon.missed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.raftkms.signer.admin.api.BlockPage;
 import io.raftkms.signer.admin.api.Miss;
 import io.raftkms.signer.daemon.metrics.SignerMetrics;
@@ -12,6 +15,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.slf4j.LoggerFactory;
 
 class MissCausesTest {
     @ParameterizedTest
@@ -170,6 +174,34 @@ class MissCausesTest {
         SignerMetrics metrics = new SignerMetrics();
         world.stored.forEach(new MissAnnouncements(metrics)::announce);
         assertThat(metrics.text()).containsPattern("raftkms_missed_blocks_total.*cause=\"node\".*} 100\\b");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "RELAY_AWAY, 15000, relay",
+        "RELAY_AWAY, 1600, relay",
+        "NODE_FROZEN, 1600, node",
+        "NODE_DOWN, 100000, node"
+    })
+    void aRunOfMissesGetsOneLogLineWithItsCause(Fault fault, long millis, String cause) throws InterruptedException {
+        MissWorld world = signing();
+        world.run(fault, millis);
+        world.run(Fault.NONE, 13_000);
+        ListAppender<ILoggingEvent> lines = new ListAppender<>();
+        Logger logger = (Logger) LoggerFactory.getLogger(MissAnnouncements.class);
+        lines.start();
+        logger.addAppender(lines);
+        try {
+            world.stored.forEach(new MissAnnouncements(new SignerMetrics())::announce);
+        } finally {
+            logger.detachAppender(lines);
+        }
+
+        assertThat(lines.list)
+                .extracting(ILoggingEvent::getFormattedMessage)
+                .singleElement()
+                .asString()
+                .contains("Cause: " + cause);
     }
 
     private static MissWorld signing() throws InterruptedException {

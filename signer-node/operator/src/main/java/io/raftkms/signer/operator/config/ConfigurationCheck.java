@@ -58,7 +58,7 @@ public record ConfigurationCheck(Report report, List<Failure> failures, List<Str
         ConfiguredFiles.Findings found = files.check().warningOf(files.storedKeyFaults());
         List<Notice> notices = notices(valid, environment);
         List<String> warnings =
-                found.warnings().stream().map(warning -> warning.text()).toList();
+                found.warnings().stream().map(warning -> warning.cause()).toList();
         Report report = report(
                 file,
                 found.faults(),
@@ -72,7 +72,7 @@ public record ConfigurationCheck(Report report, List<Failure> failures, List<Str
             lines.addAll(report.shares());
             report.noise().forEach(admission -> lines.add(admission.text()));
             notices.forEach(notice -> lines.add(line(file, notice)));
-            found.warnings().forEach(one -> lines.add("warning: " + one.text() + ". To do: " + one.toDo()));
+            found.warnings().forEach(one -> lines.add("warning: " + one.cause() + ". To do: " + one.next()));
         } else {
             // They may be the reason why a file is missing.
             notices.stream().filter(Notice::probableMistake).forEach(notice -> lines.add(line(file, notice)));

@@ -7,6 +7,7 @@ import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.CommandException.Failure;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.message.Placeholder;
+import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.storage.DataDirectory;
 import io.raftkms.consensus.storage.Identity;
@@ -18,6 +19,7 @@ import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.protocol.files.FileKind;
 import io.raftkms.protocol.files.SecretSeed;
 import io.raftkms.protocol.files.ShareFile;
+import io.raftkms.signer.admin.report.ProblemKind;
 import io.raftkms.signer.admin.report.Quorum;
 import io.raftkms.signer.config.ClusterSettings;
 import io.raftkms.signer.config.Configuration;
@@ -68,7 +70,7 @@ public final class ConfiguredFiles {
     private final SecretFile secrets = new SecretFile(ProcessGroups.ofThisProcess());
     private final KeyStores stores;
     private final List<Failure> faults = new ArrayList<>();
-    private final List<Warning> warnings = new ArrayList<>();
+    private final List<Problem> warnings = new ArrayList<>();
     private final List<String> shares = new ArrayList<>();
     private final Map<ConsensusPublicKey, String> wholeKeys = new LinkedHashMap<>();
     private final Set<ConsensusPublicKey> sharedKeys = new HashSet<>();
@@ -79,9 +81,10 @@ public final class ConfiguredFiles {
      * What was found in the files.
      *
      * @param faults everything that a start would refuse, each with a remedy; keys come first
+     * @param warnings what a start accepts, or may accept
      * @param shares a sentence for each threshold key: this member's share, and how many members may fail
      */
-    public record Findings(List<Failure> faults, List<Warning> warnings, List<String> shares) {
+    public record Findings(List<Failure> faults, List<Problem> warnings, List<String> shares) {
         public Findings {
             faults = List.copyOf(faults);
             warnings = List.copyOf(warnings);
@@ -90,15 +93,11 @@ public final class ConfiguredFiles {
 
         /** The same findings, with a warning for each of these faults. */
         public Findings warningOf(List<Failure> tolerated) {
-            List<Warning> all = new ArrayList<>(warnings);
-            tolerated.forEach(fault -> all.add(new Warning(
-                    fault.code() + " " + fault.detail(), fault.adviceOrGeneral().sentence())));
+            List<Problem> all = new ArrayList<>(warnings);
+            tolerated.forEach(fault -> all.add(fault.problem().with(fault.adviceOrGeneral())));
             return new Findings(faults, all, shares);
         }
     }
-
-    /** Something that a start accepts, or may accept. */
-    public record Warning(String text, String toDo) {}
 
     /** @param clock to check whether certificates are valid now */
     public ConfiguredFiles(Configuration configuration, Clock clock) {
@@ -170,7 +169,8 @@ public final class ConfiguredFiles {
             wholeKeys.put(seed.publicKey(), file.name());
             if (seed.publicKey().type() == KeyType.BLS12_381) {
                 Bls12381.slownessWarning()
-                        .ifPresent(text -> warnings.add(new Warning(text, "see docs/reference/networks.md#bls-keys")));
+                        .ifPresent(text -> warnings.add(
+                                ProblemKind.CONFIGURATION.seen(text, "see docs/reference/networks.md#bls-keys")));
             }
         } catch (KeyFaultException e) {
             if (e.fault() == MessageCode.KEY_MISSING) {
@@ -225,7 +225,7 @@ public final class ConfiguredFiles {
                 (int) Math.max(1, voters.stream().filter(id -> !id.isWitness()).count());
         String key = "key " + ConsensusAddress.of(file.publicKey()) + " of " + chainsOf(settings.chainIds());
         if (holders < file.threshold()) {
-            warnings.add(new Warning(
+            warnings.add(ProblemKind.CONFIGURATION.seen(
                     key + " needs " + file.threshold() + " shares to sign, but the cluster has only "
                             + Text.counted(holders, "member") + " with keys",
                     "add members, or split the key again with a lower threshold"));
@@ -238,7 +238,7 @@ public final class ConfiguredFiles {
                     .cluster()
                     .map(cluster -> cluster.self().id().name())
                     .orElse("NAME");
-            warnings.add(new Warning(
+            warnings.add(ProblemKind.CONFIGURATION.seen(
                     settings.path() + " has no share yet, so this member cannot take part in signing",
                     "on as many other members as the threshold requires, run: "
                             + Remedy.local("cluster shares repair").with(self)
@@ -261,7 +261,7 @@ public final class ConfiguredFiles {
     }
 
     private void warn(StrayKeyFile stray) {
-        warnings.add(new Warning(
+        warnings.add(ProblemKind.STRAY_KEY.seen(
                 stray.cause() + ": " + StrayKeyFile.ADVICE,
                 "wait until the cluster signs on every chain that uses this key. If you want a backup of the key,"
                         + " store the backup offline. Then run: shred -u " + Text.shellWord(stray.file())));
@@ -270,7 +270,7 @@ public final class ConfiguredFiles {
     /** There is no passphrase_file, and no systemd credential that this process sees. */
     private void warnLocked(Path file, String provider) {
         locked = true;
-        warnings.add(new Warning(
+        warnings.add(ProblemKind.CONFIGURATION.seen(
                 file + " is encrypted, and no passphrase was found. There is no passphrase_file, and no"
                         + " systemd credential " + file.getFileName()
                         + ".pass here. On a terminal, `" + Remedy.named("start")

@@ -79,7 +79,7 @@ final class FileChecks {
                         .filter(file -> !file.isConfigured())
                         .count();
         files.faults().forEach(fault -> findings.add(Finding.fail(subject(fault), fault)));
-        files.warnings().forEach(warning -> findings.add(Finding.warn(KEYS, warning.text(), warning.toDo())));
+        files.warnings().forEach(warning -> findings.add(Finding.warn(KEYS, warning.cause(), warning.next())));
         if (findings.stream().noneMatch(finding -> finding.check().equals(KEYS))) {
             findings.add(Finding.pass(
                     KEYS,

@@ -3,6 +3,7 @@ package io.raftkms.signer.operator.doctor;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.CommandException.Failure;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.message.Verdict;
 import io.raftkms.consensus.names.HostPort;
 import io.raftkms.consensus.names.SocketAddressText;
@@ -11,7 +12,6 @@ import io.raftkms.consensus.tls.RelayTls;
 import io.raftkms.signer.admin.api.RelayState;
 import io.raftkms.signer.admin.calls.AdminClient;
 import io.raftkms.signer.admin.calls.RelayRoute;
-import io.raftkms.signer.admin.report.ProblemReport;
 import io.raftkms.signer.config.ConfigurationReading;
 import io.raftkms.signer.config.RelayConfiguration;
 import io.raftkms.signer.config.ValidatorSettings;
@@ -139,9 +139,9 @@ final class RelayChecks {
         if (state.notReady() != null && found.isEmpty() && !explained) {
             found.add(Finding.fail("relay", "not ready: " + state.notReady(), RelayTroubles.READ_LOG));
         }
-        for (ProblemReport node : troubles.unconnected()) {
+        for (Problem node : troubles.unconnected()) {
             found.add(
-                    Verdict.valueOf(node.verdict()) == Verdict.DOWN
+                    node.severity() == Verdict.DOWN
                             ? Finding.fail("node", text(node), node.next())
                             : Finding.warn("node", text(node), node.next()));
         }
@@ -151,13 +151,14 @@ final class RelayChecks {
                     "ready, with " + Text.counted(state.links().size(), "link")
                             + state.links().stream().map(link -> "\n" + link).collect(Collectors.joining())));
         }
-        troubles.warnings()
-                .forEach(warning -> found.add(Finding.warn("relay", printable(warning), RelayTroubles.READ_LOG)));
+        troubles.warnings(RelayTroubles.READ_LOG)
+                .forEach(warning -> found.add(Finding.warn("relay", text(warning), warning.next())));
         return found;
     }
 
-    private static String text(ProblemReport problem) {
-        return printable((problem.chainId() == null ? "" : problem.chainId() + ": ") + problem.cause());
+    private static String text(Problem problem) {
+        String chain = problem.subject().chain();
+        return printable((chain == null ? "" : chain + ": ") + problem.cause());
     }
 
     /** Members and nodes have supplied parts of the text. */

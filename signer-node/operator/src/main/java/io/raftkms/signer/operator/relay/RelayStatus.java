@@ -4,7 +4,7 @@ import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.ExitCode;
 import io.raftkms.consensus.message.MessageCode;
-import io.raftkms.consensus.message.ProblemCode;
+import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.message.Verdict;
 import io.raftkms.consensus.reach.ConnectionStage;
@@ -71,10 +71,8 @@ public record RelayStatus(
         }
     }
 
-    /** @param chainId null unless it concerns one chain */
-    static ProblemReport problem(
-            ProblemCode code, Verdict verdict, @Nullable String chainId, String cause, String next) {
-        return ProblemReport.of(code.seen(cause, next).as(verdict).ofChain(chainId), chainId, null);
+    private static ProblemReport report(Problem problem) {
+        return ProblemReport.of(problem, problem.subject().chain(), null, problem.next());
     }
 
     /** Reads the relay's home, and asks its process. */
@@ -97,6 +95,8 @@ public record RelayStatus(
             RelayConfiguration configuration, RelayIdentity own, List<RelayChain> defined, String seen) {
         Stream<Chain> planned = RelayNodes.of(configuration, own, defined).nodes().stream()
                 .map(node -> Chain.of(node.chainId(), node.address().toString(), UNKNOWN));
+        Problem silent =
+                ProblemKind.RELAY_SILENT.seen(seen, "start the relay: " + StartLine.ofRelay(configuration.file()));
         return new RelayStatus(
                 Verdict.DOWN.name(),
                 Verdict.DOWN + ": relay " + own.name() + " is not running",
@@ -106,12 +106,7 @@ public record RelayStatus(
                 null,
                 List.of(),
                 withInactive(planned, defined),
-                List.of(problem(
-                        ProblemKind.RELAY_SILENT,
-                        Verdict.DOWN,
-                        null,
-                        seen,
-                        "start the relay: " + StartLine.ofRelay(configuration.file()))));
+                List.of(report(silent.as(Verdict.DOWN))));
     }
 
     static RelayStatus running(
@@ -120,27 +115,22 @@ public record RelayStatus(
         List<Member> members = troubles.members();
         List<Chain> dialed = troubles.dialed();
         boolean answered = members.stream().anyMatch(member -> member.name() != null);
-        List<ProblemReport> problems = new ArrayList<>();
+        List<Problem> problems = new ArrayList<>();
         for (Member member : members) {
             if (member.problem() != null) {
-                problems.add(problem(
-                        ProblemKind.CONNECTION,
-                        answered ? Verdict.DEGRADED : Verdict.DOWN,
-                        null,
-                        member.problem(),
-                        Objects.requireNonNullElse(member.next(), examine(configuration))));
+                String next = Objects.requireNonNullElse(member.next(), examine(configuration));
+                problems.add(ProblemKind.CONNECTION
+                        .seen(member.problem(), next)
+                        .as(answered ? Verdict.DEGRADED : Verdict.DOWN));
             }
         }
         problems.addAll(troubles.obstacles(!problems.isEmpty()));
         problems.addAll(troubles.unconnected());
-        troubles.warnings()
-                .forEach(warning -> problems.add(
-                        problem(ProblemKind.UNKNOWN, Verdict.DEGRADED, null, warning, examine(configuration))));
-        problems.sort(Comparator.comparing(ProblemReport::severity).reversed());
-        String verdict =
-                problems.isEmpty() ? Verdict.OK.name() : problems.get(0).verdict();
+        problems.addAll(troubles.warnings(examine(configuration)));
+        problems.sort(Comparator.comparing(Problem::severity).reversed());
+        Verdict verdict = problems.isEmpty() ? Verdict.OK : problems.get(0).severity();
         return new RelayStatus(
-                verdict,
+                verdict.name(),
                 verdict + ": relay " + own.name() + " is running, and " + connected(dialed),
                 own.name(),
                 own.fingerprint(),
@@ -148,7 +138,7 @@ public record RelayStatus(
                 own.selfSigned() ? admitted(members, answered) : null,
                 members,
                 withInactive(dialed.stream(), defined),
-                problems);
+                problems.stream().map(RelayStatus::report).toList());
     }
 
     private static @Nullable Boolean admitted(List<Member> members, boolean answered) {

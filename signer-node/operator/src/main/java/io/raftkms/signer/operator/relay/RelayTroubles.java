@@ -1,6 +1,7 @@
 package io.raftkms.signer.operator.relay;
 
 import io.raftkms.consensus.message.Advice;
+import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.message.RemedyPlace;
 import io.raftkms.consensus.message.Verdict;
@@ -10,7 +11,6 @@ import io.raftkms.signer.admin.api.RelayState.Member;
 import io.raftkms.signer.admin.api.RelayState.Node;
 import io.raftkms.signer.admin.report.ChainState;
 import io.raftkms.signer.admin.report.ProblemKind;
-import io.raftkms.signer.admin.report.ProblemReport;
 import io.raftkms.signer.admin.report.RelayChain;
 import io.raftkms.signer.config.RelayConfiguration;
 import io.raftkms.signer.operator.relay.RelayStatus.Chain;
@@ -76,45 +76,44 @@ public record RelayTroubles(
         return Objects.requireNonNullElse(state.members(), List.of());
     }
 
-    /** The relay's warnings, except those about {@link #members}. */
-    public List<String> warnings() {
+    /**
+     * The relay's warnings, except those about {@link #members}.
+     *
+     * @param examine the advice for a warning that has none apart from its sentence
+     */
+    public List<Problem> warnings(String examine) {
         return state.warnings().stream()
                 .filter(warning -> members().stream().noneMatch(member -> warning.equals(member.problem())))
+                .map(warning -> ProblemKind.UNKNOWN.seen(warning, examine))
                 .toList();
     }
 
     /** @param explained whether other problems say why members do not answer */
-    public List<ProblemReport> obstacles(boolean explained) {
+    public List<Problem> obstacles(boolean explained) {
         if (state.obstacles() == null) {
             return Stream.ofNullable(state.notReady())
-                    .map(why -> RelayStatus.problem(ProblemKind.UNKNOWN, Verdict.DOWN, null, why, ASK_A_MEMBER))
+                    .map(why -> ProblemKind.UNKNOWN.seen(why, ASK_A_MEMBER).as(Verdict.DOWN))
                     .toList();
         }
-        List<ProblemReport> problems = new ArrayList<>();
+        List<Problem> problems = new ArrayList<>();
         for (RelayState.Obstacle obstacle : state.obstacles()) {
             ReasonCode reason = ReasonCode.ofWord(obstacle.reason());
             if (reason != ReasonCode.MEMBERS_UNREACHABLE) {
-                Verdict verdict = reason == ReasonCode.PAUSED ? Verdict.DEGRADED : Verdict.DOWN;
-                problems.add(RelayStatus.problem(
-                        ChainState.REFUSED,
-                        verdict,
-                        obstacle.chainId(),
-                        obstacle.cause(),
-                        advice(reason, obstacle.chainId())));
+                problems.add(ChainState.REFUSED
+                        .seen(obstacle.cause(), advice(reason, obstacle.chainId()))
+                        .as(reason == ReasonCode.PAUSED ? Verdict.DEGRADED : Verdict.DOWN)
+                        .ofChain(obstacle.chainId()));
             } else if (!explained) {
-                problems.add(RelayStatus.problem(
-                        ProblemKind.CONNECTION,
-                        Verdict.DOWN,
-                        null,
-                        "no member has answered yet",
-                        "wait a few seconds, and check again"));
+                problems.add(ProblemKind.CONNECTION
+                        .seen("no member has answered yet", "wait a few seconds, and check again")
+                        .as(Verdict.DOWN));
             }
         }
         return problems;
     }
 
     /** The nodes that are not connected. A link that waits for its key does not dial, so it has seen nothing of its node. */
-    public List<ProblemReport> unconnected() {
+    public List<Problem> unconnected() {
         List<Chain> dialed = dialed();
         return nodes().stream()
                 .filter(node -> node.state().equals(LinkState.DIALING.text())
@@ -123,17 +122,16 @@ public record RelayTroubles(
                 .toList();
     }
 
-    private ProblemReport unconnected(Node node, List<Chain> dialed) {
+    private Problem unconnected(Node node, List<Chain> dialed) {
         boolean hasOther = dialed.stream()
                 .anyMatch(other -> other.connected() && other.chainId().equals(node.chainId()));
         ReasonCode reason = ReasonCode.ofWord(node.reason());
-        return RelayStatus.problem(
-                ProblemKind.NODE_ABSENT,
-                hasOther ? Verdict.DEGRADED : Verdict.DOWN,
-                node.chainId(),
-                "no node is connected at " + node.address()
-                        + (node.lastError() == null ? "" : " (" + node.lastError() + ")"),
-                advice(reason == ReasonCode.UNKNOWN ? ReasonCode.NODE_NOT_LISTENING : reason, node.chainId()));
+        String error = node.lastError() == null ? "" : " (" + node.lastError() + ")";
+        String next = advice(reason == ReasonCode.UNKNOWN ? ReasonCode.NODE_NOT_LISTENING : reason, node.chainId());
+        return ProblemKind.NODE_ABSENT
+                .seen("no node is connected at " + node.address() + error, next)
+                .as(hasOther ? Verdict.DEGRADED : Verdict.DOWN)
+                .ofChain(node.chainId());
     }
 
     List<Chain> dialed() {

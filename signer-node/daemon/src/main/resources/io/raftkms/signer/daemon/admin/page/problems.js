@@ -2,7 +2,7 @@ import { children, find, write } from './dom.js';
 
 /**
  * What needs attention, the worst first, each with what to do. As in `raftkms status`, problems that differ only in
- * names and numbers form a group. Its first problem is shown and the others are folded, so that forty chains with one
+ * their subject form a group. Its first problem is shown and the others are folded, so that forty chains with one
  * fault hide no other fault.
  *
  * @typedef {object} Entry
@@ -80,26 +80,13 @@ function ofProblem(problem, status) {
   const chain = status.chains.find(one => one.chain_id === problem.chain_id);
   const general = problem.member === null ? problem.cause : `Member ${problem.member}: ${problem.cause}`;
   return {
-    kind: `${problem.verdict} ${problem.state} ${shape(problem.cause, status)}`,
+    kind: problem.group,
     name: problem.chain_id,
     title: chain === undefined ? sentence(general) : `${chain.chain_id}: ${chain.label}`,
     shade: problem.verdict === 'DOWN' ? 'bad' : 'warn',
     cause: chain === undefined ? '' : problem.cause,
     help: problem.next === null ? '' : `To do: ${problem.next}`,
   };
-}
-
-/**
- * A cause without its numbers and chain ids.
- *
- * @param {string} cause
- * @param {import('./reports.js').Status} status
- */
-function shape(cause, status) {
-  return cause
-    .split(/[\s():,;]+/)
-    .map(word => (/\d/.test(word) || status.chains.some(chain => chain.chain_id === word) ? '*' : word))
-    .join(' ');
 }
 
 /**

@@ -23,7 +23,7 @@
  * @typedef {{title: string, address: string, version: string | null, heard_ms: number, reachable: boolean}} Relay
  * @typedef {{healthy: boolean, cause: string | null, next: string | null}} Health
  * @typedef {{verdict: string, chain_id: string | null, state: string | null, member: string | null,
- *     cause: string, next: string | null}} Problem
+ *     cause: string, next: string | null, group: string}} Problem
  * @typedef {{verdict: 'OK' | 'DEGRADED' | 'DOWN', headline: string, cluster: string, problems: Problem[]}} Overview
  * @typedef {{address: string, chains: string[], threshold: number, generation: number, fitting: string[],
  *     unfinished: string[]}} Shares
