@@ -2,6 +2,7 @@ package io.raftkms.signer.daemon.relay;
 
 import io.raftkms.consensus.DaemonThreads;
 import io.raftkms.consensus.MemberId;
+import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.consensus.names.SocketAddressText;
 import io.raftkms.consensus.peer.MemberReply;
@@ -15,6 +16,7 @@ import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.protocol.network.Network;
 import io.raftkms.signer.admin.api.AdminJson;
 import io.raftkms.signer.admin.api.RelayState;
+import io.raftkms.signer.admin.report.ChainState;
 import io.raftkms.signer.admin.report.FromRelay;
 import io.raftkms.signer.admin.report.ProbedPort;
 import io.raftkms.signer.admin.report.RelayChain;
@@ -91,9 +93,9 @@ public final class KnownMembers implements RelayTargets, AutoCloseable {
     private static final int LEAST_ROUND_TRIPS = 3;
 
     private static final String CHOOSE_KEY =
-            ". In the [[validator]] table of relay.toml, set key to the address of the node's key";
+            "In the [[validator]] table of relay.toml, set key to the address of the node's key";
     private static final String NEW_ID =
-            ". If the chain has a new id, set that id in relay.toml. Then issue a certificate for the new id with" + " "
+            "If the chain has a new id, set that id in relay.toml. Then issue a certificate for the new id with "
                     + Remedy.named("cluster relay renew");
 
     public static final Logger LOG = LoggerFactory.getLogger(KnownMembers.class);
@@ -550,8 +552,8 @@ public final class KnownMembers implements RelayTargets, AutoCloseable {
                 .or(() -> fitting(validator).stream().findFirst().flatMap(RelayKey::reason));
     }
 
-    /** What only the relay can know, one sentence each. */
-    synchronized List<String> warnings() {
+    /** What only the relay can know. */
+    synchronized List<Problem> warnings() {
         return warnings(failing());
     }
 
@@ -559,7 +561,7 @@ public final class KnownMembers implements RelayTargets, AutoCloseable {
      * The warnings that the members are told. A relay's first reports would otherwise carry the refusals from before its
      * admission.
      */
-    synchronized List<String> warningsForMembers() {
+    synchronized List<Problem> warningsForMembers() {
         return warnings(failingForMembers());
     }
 
@@ -576,21 +578,22 @@ public final class KnownMembers implements RelayTargets, AutoCloseable {
         return settled ? failing() : Stream.empty();
     }
 
-    private List<String> warnings(Stream<Contact> failing) {
+    private List<Problem> warnings(Stream<Contact> failing) {
         return Stream.concat(
-                        failing.map(contact -> contact.trouble.sentence()),
+                        failing.map(contact -> contact.trouble.problem()),
                         validators.stream()
-                                .flatMap(one -> whyNoKey(one).map(why -> why.sentence() + advice(one, why)).stream()))
+                                .flatMap(one -> whyNoKey(one).map(why -> withoutKey(one.chainId(), why)).stream()))
                 .distinct()
                 .toList();
     }
 
     /** For a defined chain there is nothing to change on the relay. */
-    private String advice(ValidatorSettings validator, Reason why) {
-        if (chains.stream().anyMatch(chain -> chain.id().equals(validator.chainId()))) {
-            return "";
-        }
-        return why.code() == ReasonCode.SEVERAL_KEYS ? CHOOSE_KEY : NEW_ID;
+    private Problem withoutKey(String chainId, Reason why) {
+        boolean defined = chains.stream().anyMatch(chain -> chain.id().equals(chainId));
+        String advice = why.code() == ReasonCode.SEVERAL_KEYS ? CHOOSE_KEY : NEW_ID;
+        return ChainState.NOT_CONFIGURED
+                .seen(why.sentence(), defined ? "" : advice)
+                .ofChain(chainId);
     }
 
     private Stream<Contact> failing() {
@@ -611,7 +614,7 @@ public final class KnownMembers implements RelayTargets, AutoCloseable {
                                         .diagnosis()
                                         .map(seen -> seen.stage().name())
                                         .orElse(null),
-                        contact.trouble.exists() ? contact.trouble.sentence() : null,
+                        contact.trouble.exists() ? contact.trouble.problem().cause() : null,
                         contact.trouble.diagnosis().map(this::advice).orElse(null)))
                 .toList();
     }

@@ -1,10 +1,12 @@
 package io.raftkms.signer.daemon.relay;
 
+import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.names.HostPort;
 import io.raftkms.consensus.names.SocketAddressText;
 import io.raftkms.consensus.reach.ConnectionDiagnosis;
 import io.raftkms.consensus.reach.ConnectionStage;
 import io.raftkms.consensus.reach.MemberPort;
+import io.raftkms.signer.admin.report.ProblemKind;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -120,8 +122,10 @@ final class MemberTrouble {
                 + ")";
     }
 
-    /** The trouble must exist. */
-    String sentence() {
-        return diagnosis.map(ConnectionDiagnosis::sentence).orElseGet(() -> "no answer from the member at " + brief());
+    /** The trouble must exist. It has no advice, because members recognize the sentence of a diagnosis. */
+    Problem problem() {
+        return ProblemKind.CONNECTION.seen(diagnosis
+                .map(ConnectionDiagnosis::sentence)
+                .orElseGet(() -> "no answer from the member at " + brief()));
     }
 }

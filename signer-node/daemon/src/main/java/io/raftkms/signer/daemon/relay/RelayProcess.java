@@ -294,16 +294,16 @@ public final class RelayProcess implements AutoCloseable {
     }
 
     /** What only the relay can know, one sentence each. */
-    private List<String> warnings(List<String> aboutMembers) {
+    private List<String> warnings(List<io.raftkms.consensus.message.Problem> aboutMembers) {
         List<String> all = new ArrayList<>(nodes.plan().problems());
         javaWatch
                 .outdated()
                 .ifPresent(seen -> all.add(seen + "; on the relay's host, run " + Remedy.named("relay update")));
-        all.addAll(aboutMembers);
+        aboutMembers.forEach(problem -> all.add(problem.toString()));
         links.status().stream()
                 .filter(link ->
                         link.state() == LinkState.DIALING && link.lastError().isPresent())
-                .forEach(link -> RelayNodes.hiddenByUnit(link.address()).ifPresent(all::add));
+                .forEach(link -> RelayNodes.hiddenByUnit(link.address()).ifPresent(one -> all.add(one.toString())));
         if (all.size() <= MOST_WARNINGS) {
             return all;
         }

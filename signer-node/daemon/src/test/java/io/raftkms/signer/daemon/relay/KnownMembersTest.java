@@ -3,6 +3,7 @@ package io.raftkms.signer.daemon.relay;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkms.consensus.MemberId;
+import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.peer.MemberReply;
 import io.raftkms.consensus.peer.RelayChannel;
 import io.raftkms.consensus.reach.ConnectionDiagnosis;
@@ -199,7 +200,9 @@ class KnownMembersTest {
 
         assertThat(order()).containsExactly("c", "b", "a");
         assertThat(notReady()).isEmpty();
-        assertThat(members.warnings()).containsExactly("no answer from the member at a:1 (connection refused)");
+        assertThat(members.warnings())
+                .map(Problem::toString)
+                .containsExactly("no answer from the member at a:1 (connection refused)");
 
         members.overtaken(members.inOrder(KEY.id()).get(0));
         assertThat(order()).containsExactly("b", "c", "a");
@@ -215,7 +218,9 @@ class KnownMembersTest {
         fail("a");
         assertThat(probes).hasSize(1);
         assertThat(members.states().get(0).stage()).isEqualTo("SILENT");
-        assertThat(members.warnings()).containsExactly(members.states().get(0).problem());
+        assertThat(members.warnings())
+                .map(Problem::toString)
+                .containsExactly(members.states().get(0).problem());
 
         now.addAndGet(MemberTrouble.PROBE_PAUSE.toNanos());
         fail("a");

@@ -77,6 +77,9 @@ class RelayNodesTest {
                 chain("a", true, 2));
 
         assertThat(dialled(plan)).containsExactly("old@tcp://localhost:1", "a@tcp://127.0.0.1:2");
+        assertThat(plan.warnings())
+                .extracting(one -> one.subject().chain())
+                .containsExactly(null, "foreign", "same-port");
         assertThat(plan.problems())
                 .satisfiesExactly(
                         one -> assertThat(one).contains("relay.toml:5:", "tcp://nowhere"),
@@ -88,7 +91,8 @@ class RelayNodesTest {
     @Test
     void namesTheUnitForASocketThatItHides() {
         assertThat(RelayNodes.hiddenByUnit(new ValidatorAddress.Unix(Path.of("/home/node/s"))))
-                .hasValueSatisfying(text -> assertThat(text).contains("ProtectHome", "/run/raftkms-relay"));
+                .hasValueSatisfying(
+                        hidden -> assertThat(hidden.toString()).contains("ProtectHome", "/run/raftkms-relay"));
         assertThat(RelayNodes.hiddenByUnit(new ValidatorAddress.Unix(Path.of("/run/raftkms-relay/s"))))
                 .isEmpty();
     }

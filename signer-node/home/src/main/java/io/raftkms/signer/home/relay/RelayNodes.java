@@ -1,12 +1,14 @@
 package io.raftkms.signer.home.relay;
 
 import io.raftkms.consensus.message.CommandException.Failure;
+import io.raftkms.consensus.message.Problem;
 import io.raftkms.consensus.names.SocketAddressText;
 import io.raftkms.consensus.tls.RelayIdentity;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.files.ConsensusAddress;
+import io.raftkms.signer.admin.report.ProblemKind;
 import io.raftkms.signer.admin.report.RelayChain;
-import io.raftkms.signer.config.ConfigurationReading.Problem;
+import io.raftkms.signer.config.ConfigurationReading;
 import io.raftkms.signer.config.RelayConfiguration;
 import io.raftkms.signer.config.ValidatorSettings;
 import io.raftkms.signer.signing.link.RelayedRequests;
@@ -101,7 +103,8 @@ public record RelayNodes(List<ValidatorSettings> nodes, Map<String, Reason> unse
                 unserved.put(node.chainId(), ReasonCode.RELAY_PORT_IN_USE.because(node.address(), owner));
             }
         }
-        return new RelayNodes(nodes, unserved, Problem.failures(configuration.file(), configuration.mistakes()));
+        return new RelayNodes(
+                nodes, unserved, ConfigurationReading.Problem.failures(configuration.file(), configuration.mistakes()));
     }
 
     private static List<ValidatorSettings> nodesOf(
@@ -161,24 +164,31 @@ public record RelayNodes(List<ValidatorSettings> nodes, Map<String, Reason> unse
         return nodes.stream().anyMatch(node -> loopbackPort(node).equals(Optional.of(port)));
     }
 
-    /** One sentence for each mistake, and for each chain that is not served. */
+    /** One for each mistake, and for each chain that is not served. */
+    public List<Problem> warnings() {
+        List<Problem> all = new ArrayList<>();
+        mistakes.forEach(
+                one -> all.add(ProblemKind.CONFIGURATION.seen("a [[validator]] is not used: " + one.detail())));
+        unserved.forEach((chain, why) -> all.add(ProblemKind.CONFIGURATION
+                .seen("chain " + chain + " is not served: " + why.sentence())
+                .ofChain(chain)));
+        return all;
+    }
+
+    /** The {@link #warnings} as lines for the log. */
     public List<String> problems() {
-        return Stream.concat(
-                        mistakes.stream().map(mistake -> "a [[validator]] is not used: " + mistake.detail()),
-                        unserved.entrySet().stream()
-                                .map(one -> "chain " + one.getKey() + " is not served: "
-                                        + one.getValue().sentence()))
-                .toList();
+        return warnings().stream().map(Problem::toString).toList();
     }
 
     /** A warning if the relay cannot see this address when it runs as a service. */
-    public static Optional<String> hiddenByUnit(ValidatorAddress address) {
+    public static Optional<Problem> hiddenByUnit(ValidatorAddress address) {
         return HIDDEN.stream()
                 .filter(hidden -> address instanceof ValidatorAddress.Unix unix
                         && unix.path().startsWith(hidden))
                 .findFirst()
-                .map(hidden -> "the relay's systemd unit hides " + hidden
-                        + " (ProtectHome, PrivateTmp), so the service cannot reach " + address
-                        + "; put the socket in /run/raftkms-relay");
+                .map(hidden -> ProblemKind.CONFIGURATION.seen(
+                        "the relay's systemd unit hides " + hidden
+                                + " (ProtectHome, PrivateTmp), so the service cannot reach " + address,
+                        "Put the socket in /run/raftkms-relay"));
     }
 }

@@ -110,7 +110,7 @@ public record RelayFiles(
         IdentityKeyFile identityKeys = new IdentityKeyFile(SecretFile.ofThisProcess());
         Stream.concat(configuration.validators().stream(), plan.nodes().stream())
                 .forEach(node -> {
-                    RelayNodes.hiddenByUnit(node.address()).ifPresent(warnings::add);
+                    RelayNodes.hiddenByUnit(node.address()).ifPresent(hidden -> warnings.add(hidden.toString()));
                     try {
                         node.link(identityKeys, LinkMode.ALL, Network.stock())
                                 .identity()
