@@ -61,6 +61,9 @@ public record FailoverBudget(Timeouts timeouts) {
     /** A leadership that has lasted this long is stable. */
     public static final Duration SETTLED = NODE_DEADLINE.multipliedBy(2);
 
+    /** A member whose Raft has run for this long is warm: it has opened its connections, and compiled its code. */
+    public static final Duration WARM = SETTLED.multipliedBy(6);
+
     /** However near the members are, a cold JVM or a busy disk can need this long for one call. */
     private static final Duration SLOW_CALL = Duration.ofSeconds(1);
 
@@ -109,6 +112,14 @@ public record FailoverBudget(Timeouts timeouts) {
     /** The upper bound of the election timeout on a starved member. Two timeouts still fit into {@link #leaderless}. */
     public Duration starvedElection() {
         return leaderless().dividedBy(2);
+    }
+
+    /**
+     * How long a leader stays without answers from a majority, until it has led for {@link #WARM}. While the last leader
+     * restarts, the majority may depend on one cold follower. The followers' timeouts do not change.
+     */
+    public Duration newLeaderPatience() {
+        return appendAnswer(timeouts.max());
     }
 
     /** The upper bound of the election timeout after many failed elections. */

@@ -114,6 +114,7 @@ public final class RatisClusterMember implements ClusterMember {
     private final AtomicBoolean handedOver = new AtomicBoolean();
     private final AtomicBoolean closed = new AtomicBoolean();
     private volatile boolean stands = true;
+    private volatile boolean stopping;
     private volatile Supplier<CompletableFuture<Void>> beforeHandover = () -> CompletableFuture.completedFuture(null);
     private volatile Runnable membershipListener = () -> {};
     private boolean resourcesClosed;
@@ -535,6 +536,15 @@ public final class RatisClusterMember implements ClusterMember {
     }
 
     /**
+     * Call this before the handover of a member that stops. From now on it neither stands for election, nor helps a rival
+     * of its successor. Otherwise a successor whose first heartbeat is late would lose its term to a second election.
+     */
+    public void prepareToStop() {
+        stopping = true;
+        raft().ifPresent(running -> running.patience.resume());
+    }
+
+    /**
      * True if this member may request Raft votes now: it stands for election, and Ratis would count the votes using the
      * newest membership that this member knows. Checked right before each vote request is sent.
      *
@@ -546,6 +556,7 @@ public final class RatisClusterMember implements ClusterMember {
      */
     boolean mayRequestVotes() {
         return stands
+                && !stopping
                 && groups.newestInEffect()
                 && raft().filter(running -> running.stall.isStalled()).isEmpty();
     }

@@ -87,6 +87,7 @@ final class RunningRaft {
     final RaftConnections connections;
     final CommitNotices notices;
     final StalledLeader stall;
+    final VoteGracePeriod patience;
     /** The newest appender for each follower. The appenders are stopped if this member is no longer the leader. */
     final Map<RaftPeerId, FollowerAppender> appenders = new ConcurrentHashMap<>();
 
@@ -96,7 +97,6 @@ final class RunningRaft {
     private final MemberThreads threads;
     private final VoteDirectoryFsync votes;
     private final UnreachableVoters away = new UnreachableVoters(System::nanoTime);
-    private final VoteGracePeriod patience;
     private final RaftServer server;
     private final Acknowledgements acknowledgements;
     private GroupConfiguration lastGroup = GroupConfiguration.configured(List.of());
@@ -374,7 +374,8 @@ final class RunningRaft {
                 division.getInfo().getCurrentTerm(),
                 stateMachine.getLastAppliedTermIndex().getTerm(),
                 member.contact.since(),
-                !member.contact.firstCommit().isDone());
+                !member.contact.firstCommit().isDone(),
+                division.getInfo().isLeader());
     }
 
     /** The first handshakes of a starved member take many seconds, and a new connection would begin them again. */

@@ -23,6 +23,8 @@ import org.slf4j.LoggerFactory;
  * <tr><td>nothing was committed since this member started, or no leader was heard for {@link #SETTLED}<td>at least
  *     {@link FailoverBudget#patientElection}, because even a pre-vote may need more time
  * <tr><td>this process is {@link PauseWatch#isStarved starved}<td>at least {@link FailoverBudget#starvedElection}
+ * <tr><td>this member leads, in a term younger than {@link FailoverBudget#WARM}<td>at least
+ *     {@link FailoverBudget#newLeaderPatience}. A leader has no election timer, and uses the bound only to step down
  * </table>
  *
  * <p>A new term needs a majority's pre-votes, so a member that is cut off does not double its timeout. The lower bound
@@ -45,6 +47,7 @@ public final class ElectionBackoff {
     private long term = -1;
     private int termsWithoutCommit;
     private long stableSinceNanos;
+    private long termSinceNanos;
 
     /**
      * What this member knows about elections.
@@ -52,7 +55,7 @@ public final class ElectionBackoff {
      * @param appliedTerm the term of the last applied entry. Every leader begins its term with an entry
      * @param starting whether nothing was committed since this member started
      */
-    public record Progress(long term, long appliedTerm, Duration sinceLeaderHeard, boolean starting) {}
+    public record Progress(long term, long appliedTerm, Duration sinceLeaderHeard, boolean starting, boolean leads) {}
 
     /**
      * @param setMax receives each new upper bound
@@ -81,6 +84,7 @@ public final class ElectionBackoff {
             // The term that a member finds at its start is not an election that it has seen.
             termsWithoutCommit += term < 0 ? 0 : 1;
             term = now.term();
+            termSinceNanos = nanos;
             stableSinceNanos = nanos;
         } else if (termsWithoutCommit > 0 || now.sinceLeaderHeard().compareTo(backoff) > 0) {
             stableSinceNanos = nanos;
@@ -92,6 +96,9 @@ public final class ElectionBackoff {
         Duration wanted = patient ? longer(backoff, configured.budget().patientElection()) : backoff;
         if (starved.getAsBoolean()) {
             wanted = longer(wanted, configured.budget().starvedElection());
+        }
+        if (now.leads() && nanos - termSinceNanos < FailoverBudget.WARM.toNanos()) {
+            wanted = longer(wanted, configured.budget().newLeaderPatience());
         }
         if (!wanted.equals(inEffect)) {
             inEffect = wanted;

@@ -10,6 +10,8 @@ import org.apache.ratis.protocol.RaftPeerId;
  * one election timeout to commit their first entry. In that time a second candidate would win its pre-vote and end the
  * first candidate's term, a third one would end the second's, and so on.
  *
+ * <p>It applies again while this member stops, because its successor may lead for the first time.
+ *
  * <p>This class refuses only pre-votes, which promise nothing. Real votes follow the normal rules of Raft.
  */
 public final class VoteGracePeriod {
@@ -48,10 +50,15 @@ public final class VoteGracePeriod {
     }
 
     /**
-     * Called when a leader has committed an entry. From then on pre-votes are never refused, so that a lost leader
+     * Called when a leader has committed an entry. From then on pre-votes are not refused, so that a lost leader
      * is replaced as fast as possible.
      */
     public synchronized void end() {
         over = true;
+    }
+
+    /** Called when this member begins to stop. A refusal then delays a rival no more than this member's exit does. */
+    public synchronized void resume() {
+        over = false;
     }
 }

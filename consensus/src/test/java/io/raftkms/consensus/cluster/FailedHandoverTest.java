@@ -110,6 +110,24 @@ class FailedHandoverTest {
                 });
     }
 
+    @Test
+    void leaderThatStopsHandsOverAndIsNotElectedAgain(@TempDir Path directory) {
+        try (RaftCluster own = RaftCluster.running(directory, 3)) {
+            RatisClusterMember stopping = own.leader();
+
+            stopping.prepareToStop();
+            stopping.standForElection(true);
+            stopping.handOverLeadership(LIMIT.multipliedBy(10));
+
+            assertThat(stopping.mayRequestVotes()).isFalse();
+            RaftCluster.patiently()
+                    .untilAsserted(() -> assertThat(
+                                    failedTransfer(own.leader(), stopping).begun())
+                            .isFalse());
+            own.assertNoFaults();
+        }
+    }
+
     private static TransferException failedTransfer(RatisClusterMember leader, RatisClusterMember successor) {
         Throwable failure = catchThrowable(leader.transferLeadership(Optional.of(successor.self()), LIMIT)::join);
         assertThat(failure).hasCauseInstanceOf(TransferException.class);

@@ -2,6 +2,7 @@ package io.raftkms.consensus.ratis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkms.consensus.FailoverBudget;
 import io.raftkms.consensus.MemberSettings.Timeouts;
 import io.raftkms.consensus.ratis.ElectionBackoff.Progress;
 import java.time.Duration;
@@ -22,14 +23,14 @@ class ElectionBackoffTest {
     private void leads(long term, int seconds) {
         for (int second = 0; second < seconds; second++) {
             nanos += Duration.ofSeconds(1).toNanos();
-            backoff.observe(new Progress(term, term, Duration.ZERO, false));
+            backoff.observe(new Progress(term, term, Duration.ZERO, false, false));
         }
     }
 
     private void electionsUpTo(long last) {
         leads(1, 1);
         for (long term = 2; term <= last; term++) {
-            backoff.observe(new Progress(term, 1, Duration.ofSeconds(1), false));
+            backoff.observe(new Progress(term, 1, Duration.ofSeconds(1), false, false));
         }
     }
 
@@ -44,7 +45,7 @@ class ElectionBackoffTest {
     @Test
     void keepsTheTimeoutThroughQuickTransfers() {
         for (long term = 1; term < 20; term++) {
-            backoff.observe(new Progress(term, term - 1, Duration.ZERO, false));
+            backoff.observe(new Progress(term, term - 1, Duration.ZERO, false, false));
         }
 
         assertThat(bounds).isEmpty();
@@ -53,7 +54,7 @@ class ElectionBackoffTest {
     @Test
     void keepsTheTimeoutOfAMemberThatMissedManyTerms() {
         leads(1, 1);
-        backoff.observe(new Progress(50, 1, Duration.ZERO, false));
+        backoff.observe(new Progress(50, 1, Duration.ZERO, false, false));
 
         assertThat(bounds).isEmpty();
     }
@@ -78,7 +79,7 @@ class ElectionBackoffTest {
 
     @Test
     void waitsLongerOnlyUntilTheFirstCommit() {
-        backoff.observe(new Progress(7, 3, Duration.ZERO, true));
+        backoff.observe(new Progress(7, 3, Duration.ZERO, true, false));
         leads(8, 1);
 
         assertThat(bounds).containsExactly(1500L, 300L);
@@ -87,7 +88,7 @@ class ElectionBackoffTest {
     @Test
     void waitsLongerOnlyWhileNoLeaderIsHeardForLong() {
         leads(1, 1);
-        backoff.observe(new Progress(1, 1, Duration.ofHours(1), false));
+        backoff.observe(new Progress(1, 1, Duration.ofHours(1), false, false));
         leads(1, 1);
 
         assertThat(bounds).containsExactly(1500L, 300L);
@@ -110,5 +111,22 @@ class ElectionBackoffTest {
         electionsUpTo(20);
 
         assertThat(bounds).isEmpty();
+    }
+
+    @Test
+    void leaderWaitsLongerForItsMajorityOnlyWhileItIsNew() {
+        backoff.observe(new Progress(2, 1, Duration.ZERO, false, true));
+        nanos += FailoverBudget.WARM.toNanos();
+        backoff.observe(new Progress(2, 2, Duration.ZERO, false, true));
+
+        assertThat(bounds).containsExactly(1000L, 300L);
+    }
+
+    @Test
+    void newLeaderThatStepsDownHasTheConfiguredTimeoutAgain() {
+        backoff.observe(new Progress(2, 2, Duration.ZERO, false, true));
+        backoff.observe(new Progress(2, 2, Duration.ZERO, false, false));
+
+        assertThat(bounds).containsExactly(1000L, 300L);
     }
 }

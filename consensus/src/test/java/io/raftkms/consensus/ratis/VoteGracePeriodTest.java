@@ -56,4 +56,15 @@ class VoteGracePeriodTest {
         patience.voted(A, 2);
         assertThat(patience.allows(B)).isTrue();
     }
+
+    @Test
+    void memberThatStopsGivesItsSuccessorTime() {
+        patience.end();
+        patience.resume();
+        patience.voted(A, 2);
+        assertThat(patience.allows(B)).isFalse();
+
+        now.addAndGet(PATIENCE.toNanos() + 1);
+        assertThat(patience.allows(B)).isTrue();
+    }
 }

@@ -94,10 +94,14 @@ public final class Candidacy {
         }
     }
 
+    synchronized Duration sinceRaftStarted() {
+        return Duration.ofNanos(nanoTime.getAsLong() - raftSinceNanos);
+    }
+
     /** Whether it is time for a member to stand that should not lead. */
     synchronized boolean isLeaderless() {
         // Before Raft runs, nobody could have been elected.
-        Duration runs = Duration.ofNanos(nanoTime.getAsLong() - raftSinceNanos);
+        Duration runs = sinceRaftStarted();
         Duration limit = firstLeader.isDone() ? budget.unfitStands() : budget.unfitStandsAtStart();
         if (against.contains(Handicap.WITNESS) && firstLeader.isDone()) {
             limit = budget.witnessStands();

@@ -182,12 +182,14 @@ public final class LeadershipLoop {
         if (!successors.isUpToDate(busiest)) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
-        return successors.canLead(busiest).thenApply(fits -> {
-            if (!fits) {
-                placement.cannotLead(busiest);
-            }
-            return fits ? Optional.of(busiest) : Optional.empty();
-        });
+        return successors
+                .canLead(busiest, LeadershipPolicy.leastWarmth(candidacy.sinceRaftStarted()))
+                .thenApply(fits -> {
+                    if (!fits) {
+                        placement.cannotLead(busiest);
+                    }
+                    return fits ? Optional.of(busiest) : Optional.empty();
+                });
     }
 
     private void answered(Cause cause, Optional<MemberId> found) {

@@ -44,6 +44,9 @@ import java.util.function.Predicate;
  * another is under way, and for 1 s after a failed one that has delayed signatures, doubled after each such failure
  * up to 64 s.
  *
+ * <p>Rows 3 and 4 prefer a {@link FailoverBudget#WARM warm} successor, as do a stop, a drain, and a transfer without a
+ * target. Row 6 waits for {@link #leastWarmth}. In the other rows votes are being lost, so a cold successor will do.
+ *
  * <p>Row 3 needs two answers because a member that is being drained transfers leadership itself, and this must not come in
  * between. Row 4 is slow because the successor may be no better off. In row 5 only a leader can find out whether it reaches
  * a node, and the nodes themselves may be down. Row 6 saves forwarding to another site; after a precommit, the node asks
@@ -300,6 +303,12 @@ final class LeadershipPolicy {
             }
         }
         return facts.awaited().isPresent() ? new Decision.Ask(Cause.REQUESTS, facts.awaited()) : STAY;
+    }
+
+    /** How long the successor in row 6 must have run: until it is warm, or about as long as this leader has run. */
+    static Duration leastWarmth(Duration own) {
+        Duration similar = own.minus(SETTLED);
+        return similar.compareTo(FailoverBudget.WARM) < 0 ? similar : FailoverBudget.WARM;
     }
 
     /** The column "moves". */

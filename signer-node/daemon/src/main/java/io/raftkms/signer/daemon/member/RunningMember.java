@@ -156,6 +156,7 @@ public final class RunningMember implements AutoCloseable {
     public void close() {
         if (closed.compareAndSet(false, true)) {
             try {
+                parts.cluster().member().prepareToStop();
                 parts.placement().transfer().beforeStop(parts.health().successors());
             } finally {
                 open.close();

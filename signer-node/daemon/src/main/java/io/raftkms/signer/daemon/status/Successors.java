@@ -33,6 +33,8 @@ import java.util.stream.Collectors;
  * <p>Members are preferred that have disk space left, and that are kept from leading neither by an operator nor by their
  * configuration. Only {@link #withMoreKeys} falls back on others. A member can also refuse for reasons that its facts do not
  * show, such as a slow disk. So a member that has failed to take over comes last for the rest of the term.
+ *
+ * <p>A leader that still signs has time to choose, and prefers a member that is {@link FailoverBudget#WARM warm}.
  */
 public final class Successors {
     private static final Duration ANSWER = FailoverBudget.SUCCESSOR_ANSWER;
@@ -70,9 +72,30 @@ public final class Successors {
                         .map(Map.Entry::getKey)));
     }
 
-    /** The first member that answers and signs with at least as many enrolled keys as this one; else empty. */
+    /**
+     * The first warm member that answers and signs with at least as many enrolled keys as this one. If only members that
+     * have just started do, the one that started first; else empty.
+     */
     public CompletableFuture<Optional<MemberId>> withAsManyKeys() {
-        return ask().first(fits(ownCount()));
+        Predicate<MemberFacts> fits = fits(ownCount());
+        Answers answers = ask();
+        return answers.first(fits.and(facts -> warmth(facts).equals(FailoverBudget.WARM)))
+                .thenApply(warm ->
+                        warm.filter(id -> !answers.failed().contains(id)).or(() -> answers.warmest(fits)));
+    }
+
+    /**
+     * How long a member has run Raft, up to {@link FailoverBudget#WARM}; zero while it hears no leader. A member of an older
+     * release that does not say counts as warm.
+     */
+    private static Duration warmth(MemberFacts facts) {
+        if (facts.reach() == null) {
+            return FailoverBudget.WARM;
+        }
+        Long openMs = facts.reach().raftOpenMs();
+        return openMs == null || "".equals(facts.follows())
+                ? Duration.ZERO
+                : Duration.ofMillis(Math.min(openMs, FailoverBudget.WARM.toMillis()));
     }
 
     /** Who should lead in place of a witness: a member with keys; while none is enrolled, any that could lead. */
@@ -161,10 +184,16 @@ public final class Successors {
         return MemberFacts.Key.countUsable(member.ledger(), facts.keys());
     }
 
-    /** Whether this member could lead and signs with at least as many keys as this one; false if it does not answer. */
-    public CompletableFuture<Boolean> canLead(MemberId one) {
+    /**
+     * Whether this member could lead and signs with at least as many keys as this one; false if it does not answer.
+     *
+     * @param leastWarmth how long it must have run
+     */
+    public CompletableFuture<Boolean> canLead(MemberId one, Duration leastWarmth) {
         return PeerCalls.askFacts(member, one, ANSWER)
-                .thenApply(facts -> !one.isWitness() && fits(ownCount()).test(facts))
+                .thenApply(facts -> !one.isWitness()
+                        && fits(ownCount()).test(facts)
+                        && warmth(facts).compareTo(leastWarmth) >= 0)
                 .exceptionally(unreachable -> false);
     }
 
@@ -225,6 +254,15 @@ public final class Successors {
                         .findFirst());
             });
             return found;
+        }
+
+        /** Among the answers so far that fit. Members that have failed to take over still come last. */
+        Optional<MemberId> warmest(Predicate<MemberFacts> fits) {
+            Map<MemberId, MemberFacts> answered = all();
+            return answered.keySet().stream()
+                    .filter(id -> fits.test(answered.get(id)))
+                    .min(Comparator.<MemberId>comparingInt(failed::indexOf)
+                            .thenComparing(id -> warmth(answered.get(id)), Comparator.reverseOrder()));
         }
 
         /** The answers so far. */

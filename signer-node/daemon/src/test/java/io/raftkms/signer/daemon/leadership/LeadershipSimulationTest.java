@@ -19,6 +19,7 @@ import io.raftkms.signer.admin.report.MemberFacts;
 import io.raftkms.signer.admin.report.MemberFactsBuilder;
 import io.raftkms.signer.admin.report.MemberPlace;
 import io.raftkms.signer.admin.report.MemberPlaceBuilder;
+import io.raftkms.signer.admin.report.ReachFacts;
 import io.raftkms.signer.daemon.leadership.LeadershipPolicy.Cause;
 import io.raftkms.signer.daemon.member.MemberKeys;
 import io.raftkms.signer.daemon.status.Successors;
@@ -49,6 +50,7 @@ import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -101,6 +103,7 @@ class LeadershipSimulationTest {
                     .mapToObj(number -> Cause.values()[number])
                     .toList();
             losesNextHandover = random.nextInt(4) == 0;
+            sites.get((int) ((seed + episode) % sites.size())).startedMillis = millis;
             String story =
                     "seed " + seed + ", episode " + episode + ", " + causes + ", lost handover: " + losesNextHandover;
             int failures = (losesNextHandover ? 1 : 0) + (causes.contains(Cause.NOT_CALLED) ? 1 : 0);
@@ -126,6 +129,59 @@ class LeadershipSimulationTest {
             assertThat(longestPauseWithin(50_000)).as("pause after %s", story).isZero();
             assertThat(moves).as("moves after %s", story).isEmpty();
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 600, 2", "600, 0, 1", "5, 20, 2", "20, 5, 1", "0, , 2"})
+    void drainedLeaderPrefersTheWarmerMember(long firstSeconds, Long secondSeconds, int successor) {
+        start(false, true);
+        sites.get(1).startedMillis = millis - firstSeconds * 1000;
+        sites.get(2).startedMillis = secondSeconds == null ? null : millis - secondSeconds * 1000;
+
+        leader.suffer(Cause.UNFIT);
+        pass(2000);
+
+        assertThat(leader).isSameAs(sites.get(successor));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"DRAINED", "DISK_SPEED"})
+    void memberThatHasJustStartedTakesOverIfTheWarmOneCannot(Handicap reason) {
+        start(false, true);
+        sites.get(1).candidacy.setReason(reason, true);
+        sites.get(2).startedMillis = millis;
+
+        leader.suffer(Cause.UNFIT);
+        pass(4000);
+
+        assertThat(leader).isSameAs(sites.get(2));
+    }
+
+    @Test
+    void leadershipFollowsTheRequestsToARestartedMemberOnlyWhenItIsWarm() {
+        start(false, true);
+        sites.get(1).suffer(Cause.REQUESTS);
+        sites.get(1).suffer(Cause.UNFIT);
+        pass(70_000);
+
+        sites.get(1).startedMillis = millis;
+        sites.get(1).candidacy.setReason(Handicap.DRAINED, false);
+        pass(FailoverBudget.WARM.toMillis() - 1000);
+        assertThat(moves).isEmpty();
+
+        pass(12_000);
+        assertThat(leader).isSameAs(sites.get(1));
+    }
+
+    @Test
+    void leadershipFollowsTheRequestsSoonIfAllHaveJustStarted() {
+        start(false, true);
+        sites.forEach(site -> site.startedMillis = millis);
+
+        sites.get(1).suffer(Cause.REQUESTS);
+        pass(20_000);
+
+        assertThat(leader).isSameAs(sites.get(1));
     }
 
     @Test
@@ -398,6 +454,10 @@ class LeadershipSimulationTest {
         boolean refuses;
         boolean cutOff;
         boolean reachesNode = true;
+
+        /** Null for an older release, which does not report its start. */
+        Long startedMillis;
+
         private final Candidacy candidacy;
         private final RequestOrigins origins = new RequestOrigins(LeadershipSimulationTest.this::nanos);
         private final ManualScheduler loopTimer = new ManualScheduler();
@@ -518,7 +578,21 @@ class LeadershipSimulationTest {
                     .neverLeader(isWitness())
                     .build();
             return reports.computeIfAbsent(
-                    new MemberFactsBuilder("1").keys(facts()).place(place).build(), AdminJson::bytes);
+                    new MemberFactsBuilder("1")
+                            .keys(facts())
+                            .place(place)
+                            .reach(reach())
+                            .build(),
+                    AdminJson::bytes);
+        }
+
+        private ReachFacts reach() {
+            if (startedMillis == null) {
+                return null;
+            }
+            // Few different values keep the cache of reports small.
+            long openMs = Math.min((millis - startedMillis) / 1000 * 1000, 2 * FailoverBudget.WARM.toMillis());
+            return new ReachFacts(openMs, openMs, Map.of(), List.of(), List.of());
         }
 
         private List<MemberFacts.Key> facts() {
