@@ -19,6 +19,9 @@ public final class ConfigurationLocation {
     /** File names in a home, in the order in which they are tried. */
     public static final List<String> NAMES = List.of("raftkms.toml", "tmkms.toml");
 
+    /** The home of the member that the package installs. */
+    public static final String PACKAGED_HOME = "/var/lib/raftkms";
+
     private ConfigurationLocation() {}
 
     /**

@@ -5,7 +5,6 @@ import io.raftkms.consensus.message.ShellWord;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
-import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -51,25 +50,11 @@ public final class StartLine {
 
     /** The advice for a member that does not answer on its socket. A member opens the socket only late in its start. */
     public static String ifSilent(Path configuration) {
-        return ProcessHandle.allProcesses()
-                .filter(process -> runsMember(process, configuration))
-                .findFirst()
+        return HomeProcess.ofMember(configuration)
+                .find()
                 .map(process -> "the member is starting or stopping (process " + process.pid()
                         + "), so try again in a few seconds. If this lasts, read its log")
                 .orElseGet(() -> "start the member: " + of(configuration));
-    }
-
-    /** To test the lock of the data directory instead could make that very start fail. */
-    private static boolean runsMember(ProcessHandle process, Path configuration) {
-        Path proc = Path.of("/proc", Long.toString(process.pid()));
-        List<String> words = List.of(text(proc.resolve("cmdline")).split("\0", -1));
-        return words.stream().dropWhile(word -> !word.equals("start")).anyMatch(word -> {
-            try {
-                return Files.isSameFile(proc.resolve("cwd").resolve(word), configuration);
-            } catch (IOException | InvalidPathException noSuchFile) {
-                return false;
-            }
-        });
     }
 
     private static StartLine ofThisHost() {

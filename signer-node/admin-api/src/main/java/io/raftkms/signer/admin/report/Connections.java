@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -77,11 +78,25 @@ public final class Connections {
 
     /** Whether the member has only just opened its ports, and no connection of it is known to fail. */
     boolean isStarting(String name) {
-        return around(name).isEmpty()
-                && named(name)
-                        .flatMap(Connections::reach)
-                        .filter(own -> own.peerOpenMs() < START_MS)
-                        .isPresent();
+        return around(name).isEmpty() && isYoung(name);
+    }
+
+    /** Whether the asked member has only just opened its ports, and no known fault keeps it from a leader. */
+    public boolean awaitsLeader() {
+        long absent = members.stream()
+                .filter(one -> one.facts() == null && !to(one).isEmpty())
+                .count();
+        return isYoung(self)
+                && 2 * absent < members.size()
+                && named(self).filter(own -> to(own).isEmpty()).isPresent();
+    }
+
+    /** The Raft port opens only after the hello, for which a member may have waited for long. */
+    private boolean isYoung(String name) {
+        return named(name)
+                .flatMap(Connections::reach)
+                .filter(own -> Objects.requireNonNullElse(own.raftOpenMs(), own.peerOpenMs()) < START_MS)
+                .isPresent();
     }
 
     /** Whether the member has opened its Raft port; empty if it does not answer, or runs an older release. */

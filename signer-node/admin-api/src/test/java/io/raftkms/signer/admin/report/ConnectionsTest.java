@@ -279,4 +279,11 @@ class ConnectionsTest {
         assertThat(problems().get(0).cause()).containsSubsequence("no leader", "b leads");
         assertThat(problems().get(0).next()).startsWith("open the Raft ports");
     }
+
+    @Test
+    void memberWhoseHelloTookLongIsOnlyWaitedFor() {
+        cluster.cutOff().reach("a", fine(LONG, 500L));
+
+        assertThat(problems()).extracting(ProblemReport::code).containsExactly("member_starting");
+    }
 }

@@ -5,6 +5,7 @@ import io.raftkms.consensus.message.ExitCode;
 import io.raftkms.signer.admin.calls.Poller;
 import io.raftkms.signer.admin.report.ClusterReport;
 import io.raftkms.signer.admin.report.ConfigurationPaths;
+import io.raftkms.signer.admin.report.Connections;
 import io.raftkms.signer.admin.report.Overview;
 import io.raftkms.signer.cli.console.BaseCommand;
 import io.raftkms.signer.cli.console.ExitHelp;
@@ -14,6 +15,7 @@ import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.config.RelayConfiguration;
 import io.raftkms.signer.operator.config.RelayFiles;
 import io.raftkms.signer.operator.connection.MemberConnection;
+import io.raftkms.signer.operator.connection.StartWait;
 import io.raftkms.signer.operator.host.Environment;
 import io.raftkms.signer.operator.relay.RelayStatus;
 import java.time.Duration;
@@ -31,6 +33,7 @@ import picocli.CommandLine.Mixin;
             "The first word is OK, DEGRADED or DOWN. Below it are only the problems, each with what to do. Similar"
                     + " problems are grouped, so that the output fits on one screen. With --json, every problem is"
                     + " listed.",
+            "If the member or relay is still starting, the command says so and waits for it.",
             "On a relay's host, the command shows the relay, the members that it reaches, and its chains. On a host with"
                     + " both a member and a relay, name the relay's relay.toml with -c."
         },
@@ -48,6 +51,9 @@ public final class StatusCommand extends BaseCommand {
     /** Enough for a member that has just started to reach a Raft port, or to be refused there twice. */
     private static final Duration FIRST_PROBES = Duration.ofSeconds(8);
 
+    /** Enough for the hello, the start of Raft, and the replay of the log. */
+    private static final Duration FIRST_LEADER = Duration.ofSeconds(20);
+
     @Mixin
     private ConfigurationOption config;
 
@@ -62,7 +68,7 @@ public final class StatusCommand extends BaseCommand {
     public Integer call() throws MemberFaultException {
         Optional<RelayConfiguration> relay = RelayFiles.meantBy(config.given(), environment);
         if (relay.isPresent()) {
-            RelayStatus status = RelayStatus.of(relay.get());
+            RelayStatus status = status(relay.get());
             result.print(status, out -> RelayStatusText.lines(status).forEach(out::println));
             return status.exitCode().code();
         }
@@ -81,15 +87,44 @@ public final class StatusCommand extends BaseCommand {
         return exit.code();
     }
 
+    private RelayStatus status(RelayConfiguration relay) throws MemberFaultException {
+        StartWait start = StartWait.of(relay, environment.poller(), err());
+        start.awaitSocket();
+        // A relay answers before it has reached the members and its nodes.
+        Poller.Wait wait = environment.poller().start(FIRST_PROBES);
+        RelayStatus status;
+        do {
+            status = RelayStatus.of(relay);
+        } while (status.running()
+                && !status.problems().isEmpty()
+                && start.home().findYoungerThan(FIRST_PROBES).isPresent()
+                && wait.again());
+        return status;
+    }
+
     private ClusterReport report(Configuration configuration) {
         try (MemberConnection connection = new MemberConnection(configuration, environment.poller(), err())) {
-            Poller.Wait wait = environment.poller().start(FIRST_PROBES);
-            ClusterReport report;
-            do {
+            ClusterReport report = connection.status();
+            if (isJoining(report)) {
+                err().println("member " + report.self() + " has just started; waiting up to " + FIRST_LEADER.toSeconds()
+                        + " s for it to join the others");
+                err().flush();
+            }
+            Poller.Wait joining = environment.poller().start(FIRST_LEADER);
+            while (isJoining(report) && joining.again()) {
                 report = connection.status();
-            } while (Overview.awaitsFirstProbes(report) && wait.again());
+            }
+            Poller.Wait probes = environment.poller().start(FIRST_PROBES);
+            while (Overview.awaitsFirstProbes(report) && probes.again()) {
+                report = connection.status();
+            }
             return report;
         }
+    }
+
+    private static boolean isJoining(ClusterReport report) {
+        return (report.leader() == null || report.appliedIndex() < report.commitIndex())
+                && new Connections(report.self(), report.members()).awaitsLeader();
     }
 
     static List<String> lines(ClusterReport report, Overview overview) {

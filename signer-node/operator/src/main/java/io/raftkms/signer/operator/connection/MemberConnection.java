@@ -51,6 +51,9 @@ public final class MemberConnection implements AutoCloseable {
     private final AdminClient client;
     private final BundleNote bundle = new BundleNote();
 
+    /** Only the first call waits for a start, so that a command that watches the member sees it go away. */
+    private volatile boolean called;
+
     /** @param err for what the operator should know while a command waits */
     public MemberConnection(Configuration configuration, Poller poller, PrintWriter err) {
         this.poller = poller;
@@ -144,8 +147,10 @@ public final class MemberConnection implements AutoCloseable {
 
     /** If the member does not run, names the command that starts this one, unless the cluster has removed it. */
     private <T> T answered(Supplier<T> call) {
+        boolean isFirst = !called;
+        called = true;
         try {
-            return call.get();
+            return isFirst ? StartWait.of(configuration, poller, err).call(call) : call.get();
         } catch (CommandException failed) {
             Failure first = failed.failures().get(0);
             if (first.code() != MessageCode.MEMBER_NOT_RUNNING) {

@@ -1,6 +1,7 @@
 package io.raftkms.signer.operator.host;
 
 import io.raftkms.signer.admin.calls.Poller;
+import io.raftkms.signer.config.ConfigurationLocation;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
@@ -26,7 +27,7 @@ public record Environment(
         Optional<Path> packagedHome,
         UnaryOperator<Path> access) {
     /** The home of the member that the packaged service runs. */
-    public static final String PACKAGED_HOME = "/var/lib/raftkms";
+    public static final String PACKAGED_HOME = ConfigurationLocation.PACKAGED_HOME;
 
     public Environment {
         variables = Map.copyOf(variables);

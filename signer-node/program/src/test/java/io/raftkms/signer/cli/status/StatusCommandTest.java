@@ -173,4 +173,25 @@ class StatusCommandTest {
             return CommandRun.line(directory, "status -c " + home.configuration() + options);
         }
     }
+
+    @Test
+    void waitsForAMemberThatHasJustStartedAndPrintsOneDocument() throws IOException {
+        Home home = home();
+        SampleCluster starting =
+                new SampleCluster(1).cutOff().reach("a", new ReachFacts(1000, null, Map.of(), List.of(), List.of()));
+        AtomicInteger asked = new AtomicInteger();
+        AdminAnswers.Computed status = body -> (asked.incrementAndGet() < 3 ? starting : forty).report();
+
+        try (AdminAnswers member = new AdminAnswers(home.data("admin.sock"), Map.of("/api/status", status))) {
+            CommandRun run = CommandRun.line(directory, "status --json -c " + home.configuration());
+
+            assertThat(run.exitCode()).isZero();
+            assertThat(run.err()).hasLineCount(1);
+            assertThat(new ObjectMapper()
+                            .readerFor(JsonNode.class)
+                            .readValues(run.out())
+                            .readAll())
+                    .hasSize(1);
+        }
+    }
 }
