@@ -9,8 +9,20 @@ import java.util.List;
  * @param members a member that did not report has no answers, and null as its start
  */
 public record AnswersReport(List<Member> members) {
-    /** @param start differs after every restart of the member; null if it did not report */
-    public record Member(String name, String start, List<Answer> answers) {
+    /**
+     * @param start differs after every restart of the member; null if it did not report
+     * @param terms the latest terms in which the member has heard a leader; empty from an older release
+     */
+    public record Member(String name, String start, List<Answer> answers, List<Term> terms) {
+
+        public Member {
+            terms = terms == null ? List.of() : terms;
+        }
+
+        public Member(String name, String start, List<Answer> answers) {
+            this(name, start, answers, List.of());
+        }
+
         /** The same answers, each older by this much. */
         public Member aged(long micros) {
             return new Member(
@@ -19,6 +31,9 @@ public record AnswersReport(List<Member> members) {
                     answers.stream()
                             .map(one ->
                                     new Answer(one.number(), one.ageMicros() + micros, one.tookMicros(), one.signed()))
+                            .toList(),
+                    terms.stream()
+                            .map(one -> new Term(one.term(), one.ageMicros() + micros))
                             .toList());
         }
     }
@@ -32,4 +47,7 @@ public record AnswersReport(List<Member> members) {
      * @param signed false if the request got no answer
      */
     public record Answer(long number, long ageMicros, long tookMicros, boolean signed) {}
+
+    /** @param ageMicros how long ago the member first heard the leader of this term */
+    public record Term(long term, long ageMicros) {}
 }

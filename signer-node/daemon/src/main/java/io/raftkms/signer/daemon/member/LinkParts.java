@@ -50,6 +50,7 @@ record LinkParts(
         ClusterLeaderWatch leaderWatch =
                 new ClusterLeaderWatch(member, leaderless, signing.shown()::links, System::nanoTime, cluster.ticks());
         RecentAnswers recent = new RecentAnswers(System::nanoTime);
+        member.onLeadership(recent::observe);
         List<LinkEvents> events = new ArrayList<>(List.of(
                 new DecisionLog(),
                 startup.metrics(),

@@ -1,5 +1,6 @@
 package io.raftkms.signer.daemon.metrics;
 
+import io.raftkms.consensus.Leadership;
 import io.raftkms.protocol.privval.PrivvalRequest;
 import io.raftkms.signer.admin.api.AnswerHistory;
 import io.raftkms.signer.signing.leader.ClusterSignatureService.HoldLimits;
@@ -9,15 +10,28 @@ import io.raftkms.signer.signing.link.RequestOutcome;
 import io.raftkms.signer.signing.reason.Reason;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 
-/** Records when this member's links answered votes and proposals; a drill measures gaps with it. */
+/**
+ * Records when this member's links answered votes and proposals, and when it heard a new leader. A drill measures with it.
+ * A drill that has killed the only member on its host can ask only after that member's restart, so the answers around the
+ * last change of the leader are kept beside the latest ones.
+ */
 public final class RecentAnswers implements LinkEvents {
     /** Enough for some ten seconds of the fastest load, and for hours of an ordinary chain. */
     static final int KEPT = 512;
+
+    /** How many answers are kept on each side of the last change of the leader. */
+    static final int AROUND_CHANGE = 64;
+
+    private static final int TERMS = 8;
 
     /** A relay's hold, less a margin for the request's travel time, which this member cannot measure. */
     private static final Duration RELAY_STILL_WAITS = HoldLimits.HOLD.minusMillis(500);
@@ -25,7 +39,10 @@ public final class RecentAnswers implements LinkEvents {
     private final LongSupplier nanoTime;
     private final AnswerHistory history;
     private final Deque<Answer> answers = new ArrayDeque<>();
+    private final List<Answer> aroundChange = new ArrayList<>();
+    private final TreeMap<Long, Long> termNanos = new TreeMap<>();
     private long count;
+    private long countAtChange;
 
     /**
      * One answer to a request, or the end of a request without one.
@@ -69,8 +86,27 @@ public final class RecentAnswers implements LinkEvents {
         count++;
         answers.addLast(new Answer(count, nanoTime.getAsLong(), took, signed));
         if (answers.size() > KEPT) {
-            answers.removeFirst();
+            Answer oldest = answers.removeFirst();
+            if (!termNanos.isEmpty() && Math.abs(oldest.number() - countAtChange) <= AROUND_CHANGE) {
+                aroundChange.add(oldest);
+            }
         }
+    }
+
+    /** Notes the first sign of each term's leader. */
+    public synchronized void observe(Leadership now) {
+        if (now.leader().isPresent() && termNanos.putIfAbsent(now.term(), nanoTime.getAsLong()) == null) {
+            countAtChange = count;
+            aroundChange.clear();
+            if (termNanos.size() > TERMS) {
+                termNanos.pollFirstEntry();
+            }
+        }
+    }
+
+    /** By term, when its leader was first heard, on the monotonic clock. */
+    public synchronized Map<Long, Long> terms() {
+        return new TreeMap<>(termNanos);
     }
 
     /** The same answers and the refused ones: counts, and times of the last minutes. */
@@ -79,6 +115,6 @@ public final class RecentAnswers implements LinkEvents {
     }
 
     public synchronized List<Answer> latest() {
-        return List.copyOf(answers);
+        return Stream.concat(aroundChange.stream(), answers.stream()).toList();
     }
 }

@@ -92,6 +92,10 @@ public final class AnswersView {
                                 TimeUnit.NANOSECONDS.toMicros(now - one.endNanos()),
                                 one.took().toNanos() / 1000,
                                 one.signed()))
+                        .toList(),
+                recent.terms().entrySet().stream()
+                        .map(one -> new AnswersReport.Term(
+                                one.getKey(), TimeUnit.NANOSECONDS.toMicros(now - one.getValue())))
                         .toList());
     }
 

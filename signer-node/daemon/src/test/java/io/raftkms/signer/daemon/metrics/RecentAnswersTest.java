@@ -2,14 +2,18 @@ package io.raftkms.signer.daemon.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkms.consensus.Leadership;
+import io.raftkms.consensus.RaftRole;
 import io.raftkms.protocol.privval.PrivvalRequest;
 import io.raftkms.protocol.signbytes.BlockId;
 import io.raftkms.protocol.signbytes.SignBytes.Proposal;
+import io.raftkms.signer.FakeMember;
 import io.raftkms.signer.signing.link.LinkSettings.LinkId;
 import io.raftkms.signer.signing.link.LinkSettings.RelayCopy;
 import io.raftkms.signer.signing.link.RequestOutcome;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
@@ -57,6 +61,22 @@ class RecentAnswersTest {
 
         assertThat(recent.latest()).hasSize(RecentAnswers.KEPT);
         assertThat(recent.latest().get(0).number()).isEqualTo(4);
+    }
+
+    @Test
+    void keepsTheChangeOfTheLeaderAndTheAnswersAroundIt() {
+        for (int i = 1; i <= 2000; i++) {
+            now.set(i);
+            answered(PROPOSAL, RequestOutcome.SIGNED);
+            recent.observe(new Leadership(
+                    RaftRole.FOLLOWER, i < 700 ? Optional.empty() : Optional.of(FakeMember.B), 5, false));
+        }
+
+        assertThat(recent.terms()).isEqualTo(Map.of(5L, 700L));
+        assertThat(recent.latest())
+                .extracting(RecentAnswers.Answer::number)
+                .hasSize(RecentAnswers.KEPT + 2 * RecentAnswers.AROUND_CHANGE + 1)
+                .contains(699L, 701L, 2000L);
     }
 
     private void answered(PrivvalRequest request, RequestOutcome outcome) {

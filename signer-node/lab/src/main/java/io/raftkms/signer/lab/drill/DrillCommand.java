@@ -21,6 +21,7 @@ import io.raftkms.signer.lab.drill.DrillCommand.DrillSiteCommand;
 import io.raftkms.signer.lab.drill.FailoverDrill.FailoverKind;
 import io.raftkms.signer.lab.drill.SiteDrill.Outage;
 import io.raftkms.signer.lab.drill.SiteDrill.SiteReport;
+import io.raftkms.signer.operator.connection.StartWait;
 import io.raftkms.signer.operator.host.Environment;
 import io.raftkms.signer.operator.host.TerminalQuestion;
 import io.raftkms.signer.operator.text.Table;
@@ -149,6 +150,10 @@ public final class DrillCommand extends CommandGroup {
             return new SimulatedValidator(settings, Observer.none(), environment.random(), environment.clock());
         }
 
+        final LocalMembers localMembers(Configuration configuration) {
+            return StartWait.of(configuration, environment.poller(), err()).call(() -> new LocalMembers(configuration));
+        }
+
         final FailoverDrill drill(LocalMembers members, FailoverKind kind) {
             return new FailoverDrill(
                     members,
@@ -227,10 +232,12 @@ public final class DrillCommand extends CommandGroup {
                         + " running and ready. The drill stops if the cluster does not recover from a failover.",
                 "The drill cannot kill a leader on another host. Instead, it prints a command, and"
                         + " waits until you run that command on the leader's host.",
-                "In the table, GAP MS is the longest time between two signatures during a round, and USUAL MS the"
+                "In the table, PAUSE MS is the longest time that a node waited for a signature."
+                        + " GAP MS is the longest time between two signatures during a round, and USUAL MS the"
                         + " longest in the minute before it. ANSWER MS is the longest time from a request to its"
                         + " signature. READY MS is the time until all members were ready and the new leader had signed."
-                        + " A request that a killed member was handling shows only in GAP MS."
+                        + " If a killed member had the node's connection, PAUSE MS is estimated from the gap.",
+                "For each chain with RPC, the drill also counts the missed blocks."
             },
             exitCodeList = {
                 ExitHelp.OK + "the cluster recovered from every round, and no vote was late",
@@ -271,7 +278,7 @@ public final class DrillCommand extends CommandGroup {
             Path file = prepare(now);
             Configuration configuration = config.configuration();
             SimulatedValidator node = node();
-            try (LocalMembers members = new LocalMembers(configuration);
+            try (LocalMembers members = localMembers(configuration);
                     DrillLoad load = node == null ? null : new DrillLoad(node, chainId, environment.clock())) {
                 FailoverDrill drill = drill(members, kind);
                 ClusterReport before = drill.requireReady();
@@ -315,7 +322,9 @@ public final class DrillCommand extends CommandGroup {
                 "Run this command on a member in one of the sites that stay connected. That member"
                         + " must hold the key. The drill shows its plan and asks for confirmation. Every member"
                         + " must be running and ready. The members that stay connected must form a majority."
-                        + " They must also hold the key or enough key shares."
+                        + " They must also hold the key or enough key shares.",
+                "In the table, PAUSE MS is the longest time that a node waited for a signature. For each chain with RPC,"
+                        + " the drill also counts the missed blocks."
             },
             exitCodeList = {
                 ExitHelp.OK + "votes were signed while the site was disconnected, and none was late",
@@ -353,7 +362,7 @@ public final class DrillCommand extends CommandGroup {
             Path file = prepare(now);
             Configuration configuration = config.configuration();
             SimulatedValidator node = node();
-            try (LocalMembers members = new LocalMembers(configuration);
+            try (LocalMembers members = localMembers(configuration);
                     DrillLoad load = node == null ? null : new DrillLoad(node, chainId, environment.clock())) {
                 ClusterReport before = members.status()
                         .orElseThrow(() ->
@@ -372,6 +381,7 @@ public final class DrillCommand extends CommandGroup {
                         "Afterward, the drill waits up to " + recoverSeconds
                                 + " s for all members to be ready. The report is written to " + file + ".");
                 begin(load, members, checks);
+                DrillBlocks blocks = DrillBlocks.begin(members, load);
                 Outage outage = drill.run(
                         Duration.ofSeconds(seconds), Duration.ofSeconds(recoverSeconds), Duration.ofMillis(lateMillis));
                 DrillReport.Load seen = load == null ? null : load.stop();
@@ -386,6 +396,7 @@ public final class DrillCommand extends CommandGroup {
                         seconds,
                         lateMillis,
                         outage,
+                        blocks.count(environment.poller(), this::say),
                         seen,
                         loadWasLate && verdict.equals(DrillReport.HELD) ? DrillReport.LATE : verdict,
                         switch (verdict) {
@@ -428,6 +439,10 @@ public final class DrillCommand extends CommandGroup {
             this.chainId = chainId;
             this.driver =
                     new ChainDriver(node, ChainDriver.Pace.perSecond(SIGNATURES_PER_SECOND), ByteString.EMPTY, clock);
+        }
+
+        String chainId() {
+            return chainId;
         }
 
         /** Asks for signatures from this height on, until stopped. */
@@ -487,6 +502,7 @@ public final class DrillCommand extends CommandGroup {
             int roundsAsked,
             long lateMs,
             List<Round> rounds,
+            List<DrillBlocks.Count> blocks,
             Load load,
             String verdict,
             String toDo) {
@@ -500,7 +516,8 @@ public final class DrillCommand extends CommandGroup {
          * @param from the leader before the round
          * @param to the leader after the round, null if none was seen
          * @param byHand whether a person took leadership away, because the leader was on another host
-         * @param leaderAfterMs time until a new leader was seen, as precise as the drill's polling; null if none was seen
+         * @param leaderAfterMs time until another member heard a new leader; null if that was not seen
+         * @param pauseMs longest time that a node waited for a signature; null if that was not seen
          * @param gapMs longest time without a signature during the round
          * @param usualPauseMs longest time without a signature in the minute before; {@code gapMs} includes such pauses of
          *     the chain
@@ -515,6 +532,7 @@ public final class DrillCommand extends CommandGroup {
                 String to,
                 boolean byHand,
                 Long leaderAfterMs,
+                Long pauseMs,
                 long gapMs,
                 long usualPauseMs,
                 long longestAnswerMs,
@@ -541,10 +559,11 @@ public final class DrillCommand extends CommandGroup {
 
         void print(PrintWriter out) {
             Table table = new Table(
-                    "%5s  %-20s %9s %7s %8s %10s %5s %10s %10s",
+                    "%5s  %-20s %9s %8s %7s %8s %10s %5s %10s %10s",
                     "ROUND",
                     "LEADER",
                     "LEADER MS",
+                    "PAUSE MS",
                     "GAP MS",
                     "USUAL MS",
                     "ANSWER MS",
@@ -556,6 +575,7 @@ public final class DrillCommand extends CommandGroup {
                         round.round(),
                         round.from() + " -> " + (round.to() == null ? "?" : round.to()),
                         round.leaderAfterMs(),
+                        round.pauseMs(),
                         round.gapMs(),
                         round.usualPauseMs(),
                         round.longestAnswerMs(),
@@ -564,6 +584,7 @@ public final class DrillCommand extends CommandGroup {
                         round.recoveredMs());
             }
             table.print(out);
+            blocks.forEach(count -> out.println(count.line()));
             if (load != null) {
                 out.println(load.line());
             }

@@ -4,7 +4,6 @@ import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.message.Remedy;
 import io.raftkms.signer.admin.api.AdminRequest;
-import io.raftkms.signer.admin.api.AnswersReport;
 import io.raftkms.signer.admin.api.ProcessReport;
 import io.raftkms.signer.admin.api.TransferRequest;
 import io.raftkms.signer.admin.calls.AdminClient;
@@ -21,11 +20,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
@@ -51,6 +47,9 @@ final class FailoverDrill {
     private final Poller poller;
     private final PrintWriter err;
     private final AnswerLog log = new AnswerLog();
+
+    /** The usual gap before the first round. That of a later round includes the failovers before it. */
+    private Duration undisturbed = Duration.ZERO;
 
     /**
      * @param recover how long a round may take until every member is ready and a vote was signed
@@ -144,6 +143,7 @@ final class FailoverDrill {
      */
     DrillReport run(ClusterReport before, int rounds, Instant now, DrillLoad load) throws InterruptedException {
         long lateMillis = settings.late().toMillis();
+        DrillBlocks blocks = DrillBlocks.begin(members, load);
         List<DrillReport.Round> done = new ArrayList<>();
         String toDo = null;
         for (int number = 1; number <= rounds && toDo == null; number++) {
@@ -170,6 +170,7 @@ final class FailoverDrill {
                 rounds,
                 lateMillis,
                 done,
+                blocks.count(poller, this::say),
                 seen,
                 toDo != null ? DrillReport.NOT_RECOVERED : good ? DrillReport.HELD : DrillReport.LATE,
                 toDo);
@@ -180,6 +181,9 @@ final class FailoverDrill {
         check();
         long now = now();
         Duration usual = log.longestGap(now - USUAL.toNanos(), now);
+        if (number == 1) {
+            undisturbed = usual;
+        }
         say("round " + number + ": " + settings.kind() + " of " + before.leader());
         long began = now();
         boolean byHand = !trigger(before);
@@ -261,22 +265,23 @@ final class FailoverDrill {
     }
 
     private DrillReport.Round watch(int number, ClusterReport before, long began, Duration usual, boolean byHand) {
-        Long leaderAfter = null;
+        boolean watched = true;
         Long recovered = null;
         String leader = null;
         long ledSince = began;
         Poller.Wait wait = new Poller.Wait(poller, began, settings.recover(), CHECK_INTERVAL);
         while (recovered == null && !wait.isOver()) {
             check();
+            Optional<ClusterReport> status = members.status();
+            watched &= leader != null || status.isPresent();
             Optional<ClusterReport> report =
-                    members.status().filter(seen -> seen.leader() != null && seen.term() != before.term());
-            if (leaderAfter == null && report.isPresent()) {
+                    status.filter(seen -> seen.leader() != null && seen.term() != before.term());
+            if (leader == null && report.isPresent()) {
                 leader = report.get().leader();
                 ledSince = now();
-                leaderAfter = wait.elapsed().toMillis();
-                say(leader + " became the leader after " + leaderAfter + " ms");
+                say(leader + " is the leader; waiting for all members to be ready");
             }
-            if (leaderAfter != null
+            if (leader != null
                     && log.signedSince(ledSince) > 0
                     && members.notReady().isEmpty()) {
                 recovered = wait.elapsed().toMillis();
@@ -286,6 +291,12 @@ final class FailoverDrill {
             }
         }
         awaitSigned(ledSince, SETTLED, SETTLING);
+        // While no member on this host runs, only the other members see the election.
+        Optional<Long> polled = watched && leader != null ? Optional.of(ledSince) : Optional.empty();
+        Long leaderAfter = log.leaderAfter(before.leader(), before.term())
+                .or(() -> polled)
+                .map(nanos -> Math.max(0, TimeUnit.NANOSECONDS.toMillis(nanos - began)))
+                .orElse(null);
         return result(number, before.leader(), leader, byHand, leaderAfter, recovered, usual, began);
     }
 
@@ -305,6 +316,7 @@ final class FailoverDrill {
                 to,
                 byHand,
                 leaderAfter,
+                log.pauseMs(began, undisturbed),
                 log.longestGap(began, now()).toMillis(),
                 usual.toMillis(),
                 since.stream()
@@ -393,69 +405,6 @@ final class FailoverDrill {
         @Override
         public String toString() {
             return word;
-        }
-    }
-
-    /**
-     * The answers of all members in order of time, collected from their reports and converted to the clock of this process.
-     */
-    static final class AnswerLog {
-        private final Set<String> known = new HashSet<>();
-        private final List<Seen> seen = new ArrayList<>();
-
-        /**
-         * One answer.
-         *
-         * @param endNanos when the answer was given, on this process' {@link System#nanoTime()}
-         */
-        record Seen(long endNanos, Duration took, boolean signed) {}
-
-        /**
-         * Adds the answers of a report that are not known yet.
-         *
-         * @param arrivedNanos when the report arrived
-         */
-        void add(AnswersReport report, long arrivedNanos) {
-            for (AnswersReport.Member member : report.members()) {
-                for (AnswersReport.Answer answer : member.answers()) {
-                    if (known.add(member.start() + "/" + answer.number())) {
-                        seen.add(new Seen(
-                                arrivedNanos - TimeUnit.MICROSECONDS.toNanos(answer.ageMicros()),
-                                Duration.ofNanos(TimeUnit.MICROSECONDS.toNanos(answer.tookMicros())),
-                                answer.signed()));
-                    }
-                }
-            }
-            seen.sort(Comparator.comparingLong(Seen::endNanos));
-        }
-
-        /** How many votes and proposals were signed after this instant. */
-        long signedSince(long nanos) {
-            return seen.stream()
-                    .filter(one -> one.signed() && one.endNanos() - nanos > 0)
-                    .count();
-        }
-
-        /** The longest time between two consecutive signatures, the later of which was given between the two instants. */
-        Duration longestGap(long fromNanos, long toNanos) {
-            long longest = 0;
-            Seen before = null;
-            for (Seen one : seen) {
-                if (!one.signed()) {
-                    continue;
-                }
-                boolean within = one.endNanos() - fromNanos > 0 && one.endNanos() - toNanos <= 0;
-                if (before != null && within) {
-                    longest = Math.max(longest, one.endNanos() - before.endNanos());
-                }
-                before = one;
-            }
-            return Duration.ofNanos(longest);
-        }
-
-        /** The answers that were given after this instant. */
-        List<Seen> since(long nanos) {
-            return seen.stream().filter(one -> one.endNanos() - nanos > 0).toList();
         }
     }
 }

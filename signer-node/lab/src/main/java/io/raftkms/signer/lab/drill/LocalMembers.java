@@ -4,6 +4,8 @@ import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.signer.admin.api.AnswersReport;
 import io.raftkms.signer.admin.api.LedgerReport;
+import io.raftkms.signer.admin.api.MissedReport;
+import io.raftkms.signer.admin.api.MissedRequest;
 import io.raftkms.signer.admin.calls.AdminClient;
 import io.raftkms.signer.admin.calls.AdminRoute;
 import io.raftkms.signer.admin.report.ClusterReport;
@@ -89,6 +91,18 @@ final class LocalMembers implements AutoCloseable {
 
     Optional<LedgerReport> ledger() {
         return first(AdminRoute.STATE);
+    }
+
+    /** Empty if no member here answers, or keeps a record of blocks. */
+    Optional<MissedReport> missed(String chainId) {
+        for (AdminClient client : clients.values()) {
+            try {
+                return Optional.of(client.call(AdminRoute.MISSED, new MissedRequest(chainId, null)));
+            } catch (CommandException unknown) {
+                // The next member may know. The drill has taken place, so its report must not be lost.
+            }
+        }
+        return Optional.empty();
     }
 
     /** The report of the first member that answers. */

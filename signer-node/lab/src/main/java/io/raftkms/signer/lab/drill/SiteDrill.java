@@ -10,7 +10,6 @@ import io.raftkms.signer.admin.calls.Poller;
 import io.raftkms.signer.admin.report.ClusterReport;
 import io.raftkms.signer.admin.report.SiteLoss;
 import io.raftkms.signer.lab.drill.DrillCommand.DrillReport;
-import io.raftkms.signer.lab.drill.FailoverDrill.AnswerLog;
 import io.raftkms.signer.operator.text.Table;
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -64,6 +63,7 @@ final class SiteDrill {
             long seconds,
             long lateMs,
             Outage outage,
+            List<DrillBlocks.Count> blocks,
             DrillReport.Load load,
             String verdict,
             String toDo) {
@@ -71,10 +71,11 @@ final class SiteDrill {
 
         void print(PrintWriter out) {
             Table table = new Table(
-                    "%-12s %-20s %9s %7s %8s %10s %6s %5s %10s %10s",
+                    "%-12s %-20s %9s %8s %7s %8s %10s %6s %5s %10s %10s",
                     "SITE",
                     "LEADER",
                     "LEADER MS",
+                    "PAUSE MS",
                     "GAP MS",
                     "USUAL MS",
                     "ANSWER MS",
@@ -86,6 +87,7 @@ final class SiteDrill {
                     site,
                     outage.from() + " -> " + (outage.to() == null ? "?" : outage.to()),
                     outage.leaderAfterMs(),
+                    outage.pauseMs(),
                     outage.gapMs(),
                     outage.usualPauseMs(),
                     outage.longestAnswerMs(),
@@ -94,6 +96,7 @@ final class SiteDrill {
                     outage.unanswered(),
                     outage.recoveredMs());
             table.print(out);
+            blocks.forEach(count -> out.println(count.line()));
             if (load != null) {
                 out.println(load.line());
             }
@@ -119,6 +122,7 @@ final class SiteDrill {
      * @param from the leader before
      * @param to the leader without the site; null if there was none
      * @param leaderAfterMs time until a member outside the site led; null if the leader was outside, or none was seen
+     * @param pauseMs longest time that a node waited for a signature; null if that was not seen
      * @param gapMs longest time without a signature
      * @param usualPauseMs the same in the minute before
      * @param longestAnswerMs longest time from a complete request to its signature
@@ -132,6 +136,7 @@ final class SiteDrill {
             String from,
             String to,
             Long leaderAfterMs,
+            Long pauseMs,
             long gapMs,
             long usualPauseMs,
             long longestAnswerMs,
@@ -251,6 +256,7 @@ final class SiteDrill {
                 from,
                 to,
                 leaderAfter,
+                log.pauseMs(asking, usual),
                 log.longestGap(asking, now()).toMillis(),
                 usual.toMillis(),
                 signed.stream().mapToLong(Duration::toMillis).max().orElse(0),

@@ -3,7 +3,6 @@ package io.raftkms.signer.lab.drill;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkms.signer.admin.api.AnswersReport;
-import io.raftkms.signer.lab.drill.FailoverDrill.AnswerLog;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -44,6 +43,40 @@ class AnswerLogTest {
                 .filteredOn(one -> !one.signed())
                 .singleElement()
                 .satisfies(one -> assertThat(one.took()).isEqualTo(Duration.ofMillis(1500)));
+    }
+
+    @Test
+    void electionIsTimedByTheSurvivorsHoweverLateTheyAreAsked() {
+        log.add(new AnswersReport(List.of(heard("a", 8, 100), heard("b", 7, 90_000))), at(16_000));
+        assertThat(log.leaderAfter("a", 7)).isEmpty();
+
+        log.add(new AnswersReport(List.of(heard("b", 8, 15_700))), at(16_900));
+        log.add(new AnswersReport(List.of(heard("b", 8, 16_700))), at(17_000));
+        assertThat(log.leaderAfter("a", 7)).contains(at(300));
+    }
+
+    @Test
+    void pauseIsTheSlowestAnswerOrTheUnusualPartOfAGap() {
+        AnswersReport.Answer held = new AnswersReport.Answer(1, 0, 400_000, true);
+        log.add(new AnswersReport(List.of(member("a", signed(1, 6000)), member("b", held))), at(6_000));
+
+        assertThat(log.pauseMs(at(100), Duration.ofSeconds(6))).isEqualTo(400);
+        assertThat(log.pauseMs(at(100), Duration.ofSeconds(1))).isEqualTo(5000);
+        assertThat(log.pauseMs(at(6_000), Duration.ofSeconds(1))).isNull();
+    }
+
+    @Test
+    void answersThatNobodyCollectedAreNoGap() {
+        log.add(
+                new AnswersReport(List.of(member("b", signed(1, 30_000), signed(700, 50), signed(701, 0)))),
+                at(30_000));
+
+        assertThat(log.longestGap(at(100), at(30_000))).isEqualTo(Duration.ofMillis(50));
+        assertThat(log.pauseMs(at(100), Duration.ofMillis(50))).isNull();
+    }
+
+    private static AnswersReport.Member heard(String name, long term, long ageMillis) {
+        return new AnswersReport.Member(name, name, List.of(), List.of(new AnswersReport.Term(term, ageMillis * 1000)));
     }
 
     private static AnswersReport.Member member(String start, AnswersReport.Answer... answers) {

@@ -86,6 +86,7 @@ class FailoverDrillTest {
         assertThat(report.path("rounds")).hasSize(rounds).allSatisfy(round -> {
             assertThat(round.path("recovered_ms").isNumber()).isTrue();
             assertThat(round.path("leader_after_ms").isNumber()).isTrue();
+            assertThat(round.path("pause_ms").isNumber()).isTrue();
             assertThat(round.path("by_hand").asBoolean()).isFalse();
             assertThat(round.path("gap_ms").asLong()).isPositive();
             if (kind.equals("transfer")) {
