@@ -5,22 +5,14 @@ import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.signer.admin.api.AdminJson;
 import io.raftkms.signer.admin.api.FailureReport;
-import io.vertx.core.Context;
-import io.vertx.core.Future;
-import io.vertx.core.Promise;
-import io.vertx.core.Vertx;
-import io.vertx.core.buffer.Buffer;
-import io.vertx.core.http.HttpClient;
-import io.vertx.core.http.HttpClientRequest;
-import io.vertx.core.http.HttpClientResponse;
-import io.vertx.core.http.HttpMethod;
-import io.vertx.core.http.RequestOptions;
-import io.vertx.core.net.SocketAddress;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeoutException;
 
 /** A command's side of a member's admin socket. */
@@ -31,13 +23,10 @@ public final class AdminClient implements AutoCloseable {
     private static final Duration ANSWER = Duration.ofSeconds(15);
 
     private final Path socket;
-    private final Vertx vertx;
-    private final HttpClient client;
+    private final Set<AdminExchange> running = ConcurrentHashMap.newKeySet();
 
     public AdminClient(Path socket) {
         this.socket = socket;
-        this.vertx = AdminTransport.vertx();
-        this.client = vertx.createHttpClient();
     }
 
     /** @throws CommandException if the member is not running, or answered with an expected failure */
@@ -57,7 +46,7 @@ public final class AdminClient implements AutoCloseable {
 
     /** Asks for any path, whether the table has it or not. Commands use {@link #get(AdminRoute)}. */
     public <T> T get(String path, Class<T> type) {
-        return call(HttpMethod.GET, path, Buffer.buffer(), type, ANSWER);
+        return call("GET", path, new byte[0], type, ANSWER);
     }
 
     public <T> T post(String path, Object body, Class<T> type) {
@@ -66,24 +55,11 @@ public final class AdminClient implements AutoCloseable {
 
     /** As {@link #post(String, Object, Class)}, for commands that may take longer. */
     public <T> T post(String path, Object body, Class<T> type, Duration limit) {
-        return call(HttpMethod.POST, path, Buffer.buffer(AdminJson.bytes(body)), type, limit);
+        return call("POST", path, AdminJson.bytes(body), type, limit);
     }
 
-    private <T> T call(HttpMethod method, String path, Buffer body, Class<T> type, Duration limit) {
-        requireListener();
-        RequestOptions options = new RequestOptions()
-                .setServer(SocketAddress.domainSocketAddress(socket.toString()))
-                .setHost("localhost")
-                .setMethod(method)
-                .setURI(path);
-        AdminExchange exchange = new AdminExchange(vertx);
-        AdminExchange.Reply reply;
-        try {
-            reply = await(exchange.start(client, options, body), limit);
-        } catch (CommandException failed) {
-            exchange.giveUp();
-            throw failed;
-        }
+    private <T> T call(String method, String path, byte[] body, Class<T> type, Duration limit) {
+        AdminExchange.Reply reply = exchange(method, path, body, limit);
         if (reply.status() == OK) {
             return read(path, reply, type);
         }
@@ -95,33 +71,40 @@ public final class AdminClient implements AutoCloseable {
         }
         throw new CommandException(
                 MessageCode.UNEXPECTED,
-                "the member answered " + path + " with " + reply.status() + ": " + reply.body());
+                "the member answered " + path + " with " + reply.status() + ": "
+                        + new String(reply.body(), StandardCharsets.UTF_8));
     }
 
     private static <T> T read(String path, AdminExchange.Reply reply, Class<T> type) {
         try {
-            return AdminJson.read(reply.body().getBytes(), type);
+            return AdminJson.read(reply.body(), type);
         } catch (IllegalArgumentException e) {
             throw new CommandException(
                     MessageCode.UNEXPECTED, "cannot read the member's answer to " + path + ": " + e.getMessage(), e);
         }
     }
 
-    private void requireListener() {
+    private SocketChannel connect() {
         try {
-            AdminTransport.requireListener(socket);
+            return AdminTransport.connect(socket);
         } catch (IOException e) {
             throw new CommandException(
                     MessageCode.MEMBER_NOT_RUNNING, "no process is listening on " + socket + ": " + e.getMessage(), e);
         }
     }
 
-    private static <T> T await(Future<T> future, Duration limit) {
-        try {
-            return future.toCompletionStage().toCompletableFuture().get(limit.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (ExecutionException e) {
+    private AdminExchange.Reply exchange(String method, String path, byte[] body, Duration limit) {
+        try (SocketChannel channel = connect();
+                AdminExchange exchange = new AdminExchange(channel, limit)) {
+            running.add(exchange);
+            try {
+                return exchange.run(method, path, body);
+            } finally {
+                running.remove(exchange);
+            }
+        } catch (IOException e) {
             throw new CommandException(
-                    MessageCode.OUTCOME_UNKNOWN, "the member closed the connection: " + PlainCause.of(e.getCause()), e);
+                    MessageCode.OUTCOME_UNKNOWN, "the member closed the connection: " + PlainCause.of(e), e);
         } catch (TimeoutException e) {
             throw new CommandException(MessageCode.OUTCOME_UNKNOWN, "no answer within " + limit.toSeconds() + " s", e);
         } catch (InterruptedException e) {
@@ -130,71 +113,15 @@ public final class AdminClient implements AutoCloseable {
         }
     }
 
+    /** Ends the calls that still wait on other threads. */
     @Override
     public void close() {
-        vertx.close();
-    }
-
-    /**
-     * Sends one request to a member and reads its whole answer. All of it runs on the event loop, from the first step on:
-     * on another thread the body could arrive before its handler is registered.
-     */
-    static final class AdminExchange {
-        /** A ledger with a hundred keys has about one MiB. */
-        static final int MAX_ANSWER = 64 * 1024 * 1024;
-
-        private final Context context;
-        private final Promise<Reply> reply = Promise.promise();
-        private HttpClientRequest request;
-        private boolean givenUp;
-
-        AdminExchange(Vertx vertx) {
-            this.context = vertx.getOrCreateContext();
-        }
-
-        /** A complete answer. */
-        record Reply(int status, Buffer body) {}
-
-        Future<Reply> start(HttpClient client, RequestOptions options, Buffer body) {
-            context.runOnContext(ignored -> client.request(options)
-                    .compose(made -> send(made, body))
-                    .compose(this::read)
-                    .onComplete(reply));
-            return reply.future();
-        }
-
-        /** The caller has stopped waiting: drops what was not sent yet, and does not reuse the connection. */
-        void giveUp() {
-            context.runOnContext(ignored -> {
-                givenUp = true;
-                if (request != null) {
-                    request.reset();
-                }
-            });
-        }
-
-        private Future<HttpClientResponse> send(HttpClientRequest made, Buffer body) {
-            request = made;
-            if (givenUp) {
-                made.reset();
-                return Future.failedFuture(new IOException("the request was canceled before it was sent"));
+        try {
+            for (AdminExchange exchange : running) {
+                exchange.close();
             }
-            return made.send(body);
-        }
-
-        private Future<Reply> read(HttpClientResponse response) {
-            Promise<Reply> whole = Promise.promise();
-            Buffer body = Buffer.buffer();
-            response.exceptionHandler(whole::tryFail);
-            response.endHandler(ignored -> whole.tryComplete(new Reply(response.statusCode(), body)));
-            response.handler(piece -> {
-                if (body.length() + piece.length() <= MAX_ANSWER) {
-                    body.appendBuffer(piece);
-                } else if (whole.tryFail(new IOException("the response is larger than " + MAX_ANSWER + " bytes"))) {
-                    request.reset();
-                }
-            });
-            return whole.future();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 }

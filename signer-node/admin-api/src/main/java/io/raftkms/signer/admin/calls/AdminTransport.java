@@ -23,9 +23,19 @@ public final class AdminTransport {
      * @throws IOException if no process listens
      */
     public static void requireListener(Path socket) throws IOException {
-        try (SocketChannel channel = SocketChannel.open(StandardProtocolFamily.UNIX)) {
+        connect(socket).close();
+    }
+
+    /** Returns a non-blocking channel. A Unix socket connects or fails at once. */
+    static SocketChannel connect(Path socket) throws IOException {
+        SocketChannel channel = SocketChannel.open(StandardProtocolFamily.UNIX);
+        try {
             channel.configureBlocking(false);
             channel.connect(UnixDomainSocketAddress.of(socket));
+            return channel;
+        } catch (IOException e) {
+            channel.close();
+            throw e;
         }
     }
 

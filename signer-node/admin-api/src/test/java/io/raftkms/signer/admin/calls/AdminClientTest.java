@@ -6,13 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.signer.admin.api.TransferReport;
-import io.raftkms.signer.admin.calls.AdminClient.AdminExchange;
 import io.raftkms.signer.admin.report.ClusterReport;
-import io.vertx.core.Future;
-import io.vertx.core.Vertx;
-import io.vertx.core.buffer.Buffer;
-import io.vertx.core.http.RequestOptions;
-import io.vertx.core.net.SocketAddress;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.StandardProtocolFamily;
@@ -23,9 +17,9 @@ import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -83,23 +77,46 @@ class AdminClientTest {
         CompletableFuture<Void> asked = new CompletableFuture<>();
         CompletableFuture<Void> dropped = CompletableFuture.runAsync(
                 () -> answer("HTTP/1.1 200 OK\r\nContent-Length: 100\r\n\r\n{", () -> asked.complete(null)));
-        Vertx vertx = AdminTransport.vertx();
-        try {
-            AdminExchange exchange = new AdminExchange(vertx);
-            Future<AdminExchange.Reply> reply = exchange.start(
-                    vertx.createHttpClient(),
-                    new RequestOptions()
-                            .setServer(SocketAddress.domainSocketAddress(socket.toString()))
-                            .setURI("/api/status"),
-                    Buffer.buffer());
+        CompletableFuture<?> reply;
+        try (AdminClient client = new AdminClient(socket)) {
+            reply = CompletableFuture.supplyAsync(
+                    () -> client.post("/v1/transfer", Map.of(), TransferReport.class, Duration.ofHours(1)),
+                    call -> new Thread(call).start());
             assertThat(asked).succeedsWithin(PATIENCE);
+        }
 
-            exchange.giveUp();
+        assertThat(dropped).succeedsWithin(PATIENCE);
+        assertThatThrownBy(reply::join).cause().satisfies(failed -> assertCode(failed, MessageCode.OUTCOME_UNKNOWN));
+    }
 
-            assertThat(dropped).succeedsWithin(PATIENCE);
-            assertThat(reply.toCompletionStage().toCompletableFuture()).failsWithin(PATIENCE);
-        } finally {
-            vertx.close().toCompletionStage().toCompletableFuture().get(10, TimeUnit.SECONDS);
+    @Test
+    void readsAnAnswerThatIsLargerThanTheBuffers() {
+        String text = "0123456789".repeat(100_000);
+        CompletableFuture<Void> served = CompletableFuture.runAsync(() ->
+                answer("HTTP/1.1 200 OK\r\na: b\r\ncontent-length: 1000002\r\nc: d\r\n\r\n\"" + text + '"', () -> {}));
+
+        try (AdminClient client = new AdminClient(socket)) {
+            // The answer begins before the request has been read.
+            assertThat(client.post("/v1/echo", text, String.class)).isEqualTo(text);
+        }
+        assertThat(served).succeedsWithin(PATIENCE);
+    }
+
+    @Test
+    void answerWithoutAUsableHeaderLeavesTheOutcomeUnknown() {
+        for (String head : List.of(
+                "garbage\r\n\r\n",
+                "x".repeat(10_000),
+                "HTTP/1.1 200 OK\r\n\r\n",
+                "HTTP/1.1 200 OK\r\nContent-Length: 99999999999\r\n\r\n")) {
+            CompletableFuture<Void> served = CompletableFuture.runAsync(() -> answer(head, () -> {}));
+
+            try (AdminClient client = new AdminClient(socket)) {
+                assertThatThrownBy(() -> client.get("/api/status", ClusterReport.class))
+                        .satisfies(failed -> assertCode(failed, MessageCode.OUTCOME_UNKNOWN))
+                        .hasCauseInstanceOf(IOException.class);
+            }
+            assertThat(served).succeedsWithin(PATIENCE);
         }
     }
 
@@ -111,21 +128,14 @@ class AdminClientTest {
         }
     }
 
-    /** Answers the first connection that sends a request; returns when the client has closed it. */
+    /** Answers the first connection; returns when the client has closed it. */
     private void answer(String text, Runnable answered) {
         ByteBuffer request = ByteBuffer.allocate(64 * 1024);
-        try {
-            while (true) {
-                try (SocketChannel channel = listener.accept()) {
-                    if (channel.read(request) < 0) {
-                        continue; // this client only checked that the socket has a listener
-                    }
-                    channel.write(ByteBuffer.wrap(text.getBytes(StandardCharsets.US_ASCII)));
-                    answered.run();
-                    awaitClosed(channel);
-                    return;
-                }
-            }
+        try (SocketChannel channel = listener.accept()) {
+            channel.read(request);
+            channel.write(ByteBuffer.wrap(text.getBytes(StandardCharsets.US_ASCII)));
+            answered.run();
+            awaitClosed(channel);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
