@@ -4,10 +4,10 @@ import com.google.protobuf.ByteString;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.KeyType;
 import io.raftkms.protocol.Secp256k1;
+import io.raftkms.protocol.Sha256;
 import java.util.HexFormat;
 import org.bouncycastle.crypto.Digest;
 import org.bouncycastle.crypto.digests.RIPEMD160Digest;
-import org.bouncycastle.crypto.digests.SHA256Digest;
 
 /**
  * A validator's address. By default, this is the first 20 bytes of the SHA-256 of the public key. For secp256k1, it is
@@ -29,7 +29,7 @@ public record ConsensusAddress(ByteString bytes) {
     }
 
     public static ConsensusAddress of(ConsensusPublicKey key) {
-        byte[] hash = hash(new SHA256Digest(), key.bytes().toByteArray());
+        byte[] hash = Sha256.of(key.bytes().toByteArray());
         return switch (key.type()) {
             case ED25519, BLS12_381, ML_DSA_65 -> new ConsensusAddress(ByteString.copyFrom(hash, 0, BYTES));
             case SECP256K1 -> new ConsensusAddress(ByteString.copyFrom(hash(new RIPEMD160Digest(), hash)));

@@ -160,9 +160,11 @@ public final class LogSetup {
 
         @Override
         public ExecutionStatus configure(LoggerContext context) {
-            return SilentLog.class.getResource(OF_TESTS) == null
-                    ? ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY
-                    : ExecutionStatus.INVOKE_NEXT_IF_ANY;
+            if (SilentLog.class.getResource(OF_TESTS) != null) {
+                return ExecutionStatus.INVOKE_NEXT_IF_ANY;
+            }
+            context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME).setLevel(Level.OFF);
+            return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
         }
     }
 }

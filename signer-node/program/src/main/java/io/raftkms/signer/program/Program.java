@@ -31,39 +31,50 @@ import picocli.CommandLine;
 
 /** The commands of raftkms. */
 public final class Program {
-    /** {@link CommandIndex} arranges them for the help text. */
-    private static final List<Class<?>> COMMANDS = List.of(
-            DemoCommand.class,
-            InitCommand.class,
-            JoinCommand.class,
-            KeyCommand.class,
-            SoftsignCommand.class,
-            YubiHsmCommand.class,
-            LedgerDeviceCommand.class,
-            DoctorCommand.class,
-            StartCommand.class,
-            ReloadCommand.class,
-            RelayCommand.class,
-            StatusCommand.class,
-            TopCommand.class,
-            ChainCommand.class,
-            StateCommand.class,
-            PauseCommand.class,
-            ResumeCommand.class,
-            ClusterCommand.class,
-            ConfigCommand.class,
-            AuditCommand.class,
-            LogCommand.class,
-            BenchCommand.class,
-            ConformanceCommand.class,
-            DrillCommand.class,
-            VersionCommand.class);
-
     private Program() {}
+
+    /** {@link CommandIndex} arranges them for the help text. */
+    private static List<Class<?>> commands() {
+        return List.of(
+                DemoCommand.class,
+                InitCommand.class,
+                JoinCommand.class,
+                KeyCommand.class,
+                SoftsignCommand.class,
+                YubiHsmCommand.class,
+                LedgerDeviceCommand.class,
+                DoctorCommand.class,
+                StartCommand.class,
+                ReloadCommand.class,
+                RelayCommand.class,
+                StatusCommand.class,
+                TopCommand.class,
+                ChainCommand.class,
+                StateCommand.class,
+                PauseCommand.class,
+                ResumeCommand.class,
+                ClusterCommand.class,
+                ConfigCommand.class,
+                AuditCommand.class,
+                LogCommand.class,
+                BenchCommand.class,
+                ConformanceCommand.class,
+                DrillCommand.class,
+                VersionCommand.class);
+    }
+
+    /** Whether these arguments only ask for the version or the list of commands. */
+    static boolean onlyDescribesItself(String... arguments) {
+        return arguments.length == 1
+                && List.of("-h", "--help", "--version", "version").contains(arguments[0]);
+    }
 
     /** The command line, ready to {@code execute} these arguments. */
     public static CommandLine commandLine(Environment environment, String... arguments) {
-        CommandLine commandLine = new CommandTree(COMMANDS).commandLine(environment, arguments);
+        // The root's help takes its list from the index, and needs just one command for the word COMMAND in its
+        // synopsis.
+        List<Class<?>> commands = onlyDescribesItself(arguments) ? List.of(VersionCommand.class) : commands();
+        CommandLine commandLine = new CommandTree(commands).commandLine(environment, arguments);
         CommandIndex.addTo(commandLine);
         return commandLine;
     }

@@ -26,8 +26,8 @@ import java.util.stream.Stream;
 
 /**
  * A training run for the JVM, not for operators: makes the home of a single member, starts the member and a relay, lets
- * them sign for a simulated validator node, and stops them. If the JVM runs with {@code -XX:ArchiveClassesAtExit}, it leaves
- * an archive of all classes that a member, a relay and the commands load. With this archive they start in half the time.
+ * them sign for a simulated validator node, and stops them. The JVM thus loads the classes that a member, a
+ * relay and the commands need, and the launcher puts these classes into an archive.
  */
 public final class TrainingRun {
     private static final String CHAIN = "cosmoshub-4";
@@ -45,18 +45,20 @@ public final class TrainingRun {
     }
 
     /**
-     * Does the training run and ends the process, since the archive is written when the process ends.
+     * Does the training run and ends the process.
      *
      * @param arguments a directory for the home, which must not exist yet; the caller removes it
      */
     public static void main(String[] arguments) throws IOException, InterruptedException {
-        LogSetup.silence();
         new TrainingRun(Path.of(arguments[0]).toAbsolutePath()).run();
         // StartCommand's hook stops the member.
         System.exit(0);
     }
 
     private void run() throws IOException, InterruptedException {
+        ProcessCommandLine.run("version");
+        ProcessCommandLine.run("--help");
+        ProcessCommandLine.run("relay", "--help");
         command("init", home.toString());
         command(
                 "softsign",
@@ -82,8 +84,9 @@ public final class TrainingRun {
             new OneNodeLoad(validator, first, new BenchReport.Asked(CHAIN, 1, HEIGHTS, 0, 0), environment.clock())
                     .run(height -> {});
             // With the steps that a command takes under sudo. The verdict does not matter.
-            String[] status = {"status", "-c", configuration.toString()};
-            ProcessCommandLine.of(status).execute(status);
+            ProcessCommandLine.run("status", "-c", configuration.toString());
+            ProcessCommandLine.run("status", "--json", "-c", configuration.toString());
+            ProcessCommandLine.run("status", "-c", home.resolve("relay").toString());
         }
     }
 

@@ -51,6 +51,11 @@ public final class AdminJson {
         return read(MAPPER.reader(), bytes, type);
     }
 
+    /** Does the slow part of the first {@link #read} of this type in advance. */
+    public static void prepareToRead(Class<?> type) {
+        MAPPER.readerFor(type);
+    }
+
     /** Like {@link #read}, for a file that a person supplies. Also refuses more values than the heap can hold. */
     public static <T> T readSaved(byte[] bytes, Class<T> type) {
         return read(SAVED, bytes, type);

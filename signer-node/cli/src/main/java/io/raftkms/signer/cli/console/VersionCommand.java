@@ -34,7 +34,8 @@ public final class VersionCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        List<BuildPart> parts = BuildPart.ofThisProgram();
+        // A JVM would search all jars in vain.
+        List<BuildPart> parts = OwnProgram.isNative() ? BuildPart.ofThisProgram() : List.of();
         Optional<BuildPart> builder = parts.stream().findFirst();
         List<BuildPart> libraries = parts.stream().skip(1).toList();
         result.print(new Version(number(), Runtime.version().toString(), builder.orElse(null), libraries), out -> {
