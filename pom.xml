@@ -599,6 +599,10 @@
         <configuration>
           <parameters>true</parameters>
           <showWarnings>true</showWarnings>
+          <compilerArgs>
+            <!-- Otherwise a starting JVM generates classes for each new form of string concatenation. -->
+            <arg>-XDstringConcat=inline</arg>
+          </compilerArgs>
         </configuration>
       </plugin>
       <plugin>
