@@ -46,7 +46,7 @@ import picocli.CommandLine.Option;
             ExitHelp.NO_LEADER + "the outcome is unknown"
         })
 public final class RelayUpdateCommand extends BaseCommand {
-    private static final Duration READY = Duration.ofSeconds(70);
+    private static final Duration READY = Duration.ofMinutes(4);
     private static final Duration HANDOVER = Duration.ofSeconds(30);
 
     @Option(

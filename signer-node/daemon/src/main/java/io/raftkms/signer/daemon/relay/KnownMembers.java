@@ -82,6 +82,8 @@ public final class KnownMembers implements RelayTargets, AutoCloseable {
     static final Duration SETTLE = Duration.ofSeconds(5);
 
     private static final Duration ANSWER = Duration.ofSeconds(1);
+    /** The first questions of a process also wait until it has loaded gRPC and TLS. */
+    private static final Duration FIRST_ANSWER = Duration.ofSeconds(5);
     /** As for the links of members: half the round trip, and at least this much less. */
     private static final Duration NEARER_BY = Duration.ofMillis(5);
     /**
@@ -251,7 +253,7 @@ public final class KnownMembers implements RelayTargets, AutoCloseable {
         byte[] own = AdminJson.bytes(report.get());
         long askedNanos = nanoTime.getAsLong();
         contact.channel
-                .status(own, ANSWER)
+                .status(own, firstOutcome.isDone() ? ANSWER : FIRST_ANSWER)
                 .thenApply(reply -> Map.entry(reply.member(), ToRelay.read(reply.bytes())))
                 .whenComplete((answer, failure) -> DaemonThreads.runHere(
                         () -> answered(contact, answer, failure, nanoTime.getAsLong() - askedNanos)));

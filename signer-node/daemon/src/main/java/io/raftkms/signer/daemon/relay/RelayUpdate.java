@@ -39,8 +39,8 @@ import org.slf4j.LoggerFactory;
 final class RelayUpdate implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RelayUpdate.class);
 
-    /** The command waits for the reply, and the admin socket closes a connection that is idle for a minute. */
-    private static final Duration LIMIT = Duration.ofSeconds(55);
+    /** For a busy host. A process that is warm but cannot connect gives up much earlier by itself. */
+    private static final Duration LIMIT = Duration.ofMinutes(3);
 
     private static final Duration CHECK = Duration.ofMillis(100);
     private static final long DIAGNOSIS_SECONDS = 5;
@@ -162,8 +162,7 @@ final class RelayUpdate implements AutoCloseable {
         }
         Optional<String> obstacle = file.read(UpdateFile.OBSTACLE);
         if (started.isAlive()) {
-            throw new IOException("the new process was not ready after " + LIMIT.toSeconds() + " s: "
-                    + obstacle.orElse("it was still starting"));
+            throw new IOException("the new process was not ready after " + LIMIT.toSeconds() + " s");
         }
         throw new IOException("the new process exited with code " + started.exitValue() + ": "
                 + (obstacle.isPresent() ? obstacle.get() : whyNotLaunched(program)));

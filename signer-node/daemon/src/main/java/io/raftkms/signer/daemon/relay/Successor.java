@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
 @NullMarked
 public final class Successor {
     private static final Logger LOG = LoggerFactory.getLogger(Successor.class);
-    private static final Duration CHECK = Duration.ofMillis(250);
+    private static final Duration CONNECT = Duration.ofSeconds(30);
     private static final Set<String> CONNECTED = Set.of(LinkState.PARKED.text(), LinkState.ADMITTED.text());
 
     private final UpdateFile file;
@@ -52,20 +52,21 @@ public final class Successor {
                 file.read(UpdateFile.PORT).orElseThrow(() -> new IOException("the update was abandoned")));
     }
 
-    /** Tells the old process why this process is not ready, or why it exits. */
+    /** Tells the old process why this process exits. */
     public void report(String obstacle) throws IOException {
         file.write(UpdateFile.OBSTACLE, obstacle);
     }
 
     /**
-     * Blocks until the old process has exited, and this process has its ports. If that takes too long, the old process kills
-     * this one.
+     * Blocks until the old process has exited, and this process has its ports.
+     *
+     * @throws CommandException if this process does not become ready
      */
     public void takeOver(RelayProcess relay, Path socket) throws IOException {
+        Poller.Wait wait = Poller.SYSTEM.start(CONNECT);
         try (AdminClient old = new AdminClient(socket)) {
             for (Optional<String> why = whyNotReady(old, relay); why.isPresent(); why = whyNotReady(old, relay)) {
-                report(why.get());
-                Poller.SYSTEM.pause(CHECK);
+                if (!wait.again()) { throw new CommandException(MessageCode.RELAY_UPDATE_FAILED, why.get()); }
             }
         }
         file.write(UpdateFile.READY, ProcessHandle.current().pid());

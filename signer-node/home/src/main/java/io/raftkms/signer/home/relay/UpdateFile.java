@@ -22,7 +22,7 @@ public final class UpdateFile implements AutoCloseable {
 
     /** The HTTP port of the old process. */
     public static final String PORT = "port";
-    /** Why the new process is not ready. */
+    /** Why the new process has failed. */
     public static final String OBSTACLE = "obstacle";
     /** The id of the new process, once it is ready. */
     public static final String READY = "ready";
