@@ -197,9 +197,7 @@ final class NodeLinks implements AutoCloseable {
     /** Updates the relays, and restarts those of a release that cannot do that. */
     void updateAll() throws Exception {
         for (String name : List.copyOf(processes.keySet())) {
-            Patience.within(
-                    Patience.LONG,
-                    () -> shell.run("reload" + configurationOf(name)).ok());
+
             Reply reply = shell.run("relay update" + configurationOf(name));
             if (reply.text().contains(MessageCode.RELAY_NEEDS_RESTART.toString())) {
                 restart(name);

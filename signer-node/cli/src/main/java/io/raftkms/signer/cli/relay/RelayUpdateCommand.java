@@ -15,6 +15,7 @@ import io.raftkms.signer.config.RelayConfiguration;
 import io.raftkms.signer.home.OwnProgram;
 import io.raftkms.signer.home.relay.UpdateFile;
 import io.raftkms.signer.operator.config.RelayFiles;
+import io.raftkms.signer.operator.connection.StartWait;
 import io.raftkms.signer.operator.host.Environment;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -84,7 +85,7 @@ public final class RelayUpdateCommand extends BaseCommand {
 
     private RelayUpdateReport ask(AdminClient client, RelayConfiguration relay) {
         try {
-            client.get(RelayRoute.STATE);
+            StartWait.of(relay, environment.poller(), err()).call(() -> client.get(RelayRoute.STATE));
             err().println("Starting a new process beside the running relay.");
             return client.call(RelayRoute.UPDATE, new RelayUpdateRequest(OwnProgram.launcher()), READY);
         } catch (CommandException failed) {

@@ -42,6 +42,7 @@ public final class AdminServer implements AutoCloseable {
     private static final int IDLE_SECONDS = 60;
     /** Longer than the slowest command, which is a relay's update. */
     private static final int SOCKET_IDLE_SECONDS = 300;
+
     private static final int MAX_LINE = 2048;
 
     private final Vertx vertx;
@@ -188,8 +189,9 @@ public final class AdminServer implements AutoCloseable {
     }
 
     private HttpServer listen(Router router, SocketAddress address) throws IOException {
-        HttpServerOptions options =
-                new HttpServerOptions().setMaxInitialLineLength(MAX_LINE).setIdleTimeout(address.isDomainSocket() ? SOCKET_IDLE_SECONDS : IDLE_SECONDS);
+        HttpServerOptions options = new HttpServerOptions()
+                .setMaxInitialLineLength(MAX_LINE)
+                .setIdleTimeout(address.isDomainSocket() ? SOCKET_IDLE_SECONDS : IDLE_SECONDS);
         HttpServer server = vertx.createHttpServer(options).requestHandler(router);
         await(server.listen(address), START_SECONDS);
         servers.add(server);

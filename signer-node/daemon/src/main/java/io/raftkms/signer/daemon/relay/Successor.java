@@ -66,7 +66,9 @@ public final class Successor {
         Poller.Wait wait = Poller.SYSTEM.start(CONNECT);
         try (AdminClient old = new AdminClient(socket)) {
             for (Optional<String> why = whyNotReady(old, relay); why.isPresent(); why = whyNotReady(old, relay)) {
-                if (!wait.again()) { throw new CommandException(MessageCode.RELAY_UPDATE_FAILED, why.get()); }
+                if (!wait.again()) {
+                    throw new CommandException(MessageCode.RELAY_UPDATE_FAILED, why.get());
+                }
             }
         }
         file.write(UpdateFile.READY, ProcessHandle.current().pid());

@@ -17,6 +17,7 @@ import io.raftkms.signer.home.authority.AuthorityFile;
 import io.raftkms.signer.home.relay.RelayStart;
 import io.raftkms.signer.operator.config.RelayFiles;
 import io.raftkms.signer.operator.connection.MemberConnection;
+import io.raftkms.signer.operator.connection.StartWait;
 import io.raftkms.signer.operator.homes.CertificateRenewal;
 import io.raftkms.signer.operator.homes.RelayRenewal;
 import io.raftkms.signer.operator.homes.UnusableMaterialException;
@@ -240,7 +241,8 @@ public abstract sealed class TlsHome {
         @Override
         public ReloadReport askToReload() {
             try (AdminClient client = new AdminClient(configuration.socket())) {
-                return client.call(AdminRoute.RELOAD, new AdminRequest(), RELOAD);
+                return StartWait.of(configuration, environment.poller(), err)
+                        .call(() -> client.call(AdminRoute.RELOAD, new AdminRequest(), RELOAD));
             } catch (CommandException failed) {
                 if (failed.failures().get(0).code() != MessageCode.MEMBER_NOT_RUNNING) {
                     throw failed;

@@ -15,9 +15,11 @@ import io.raftkms.signer.admin.calls.RelayRoute;
 import io.raftkms.signer.config.ConfigurationReading;
 import io.raftkms.signer.config.RelayConfiguration;
 import io.raftkms.signer.config.ValidatorSettings;
+import io.raftkms.signer.home.HomeProcess;
 import io.raftkms.signer.home.StartLine;
 import io.raftkms.signer.home.relay.SavedChains;
 import io.raftkms.signer.operator.config.RelayFiles;
+import io.raftkms.signer.operator.connection.StartWait;
 import io.raftkms.signer.operator.relay.RelayHandshakes;
 import io.raftkms.signer.operator.relay.RelayTroubles;
 import io.raftkms.signer.operator.text.Text;
@@ -96,6 +98,9 @@ final class RelayChecks {
 
     /** The command may come before the first start, when nothing depends on the relay yet. */
     private Finding stopped(Failure silent) {
+        if (HomeProcess.ofRelay(relay.file()).findYoungerThan(StartWait.LIMIT).isPresent()) {
+            return Finding.warn("relay", "starting, and does not answer yet", "run this command again in a moment");
+        }
         String text = "not running, so no node can sign through it: " + silent.detail();
         String start = "start the relay: " + StartLine.ofRelay(relay.file());
         return SavedChains.of(relay).exists() ? Finding.fail("relay", text, start) : Finding.warn("relay", text, start);
