@@ -375,7 +375,7 @@ final class RunningRaft {
                 stateMachine.getLastAppliedTermIndex().getTerm(),
                 member.contact.since(),
                 !member.contact.firstCommit().isDone(),
-                division.getInfo().isLeader());
+                division.getInfo().isLeader() && !connections.areAllOpen());
     }
 
     /** The first handshakes of a starved member take many seconds, and a new connection would begin them again. */

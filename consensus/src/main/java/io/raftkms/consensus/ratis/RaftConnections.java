@@ -179,6 +179,11 @@ public final class RaftConnections {
                 .anyMatch(channel -> channel.getState(false) == ConnectivityState.READY);
     }
 
+    /** Whether every other member {@link #isOpen has an open connection}. */
+    public boolean areAllOpen() {
+        return others().stream().allMatch(member -> isOpen(member.getId()));
+    }
+
     /** Grows with the election timeout, so that overloaded members do not also have to repeat their handshakes. */
     private Duration answerLimit() {
         return FailoverBudget.probeAnswer(ElectionTimeoutMax.get(division.properties()));
