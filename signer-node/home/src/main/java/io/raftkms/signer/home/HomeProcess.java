@@ -76,6 +76,13 @@ public record HomeProcess(String command, Path configuration) {
             return false;
         }
         try {
+            Path named = Path.of(given(arguments).orElse("")).normalize();
+            if (!named.isAbsolute() && !Files.isDirectory(proc.resolve("cwd"))) {
+                // A process that has disabled core dumps hides its directory and environment, also from its own user.
+                return named.toString().isEmpty()
+                        || configuration.endsWith(named)
+                        || configuration.endsWith(named.resolve(RelayConfiguration.FILE_NAME));
+            }
             Optional<Path> file = fileOf(proc, given(arguments));
             return file.isPresent() && Files.isSameFile(file.get(), configuration);
         } catch (IOException | InvalidPathException noSuchFile) {

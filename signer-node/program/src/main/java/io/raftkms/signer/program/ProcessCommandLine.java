@@ -17,9 +17,11 @@ import java.io.FileOutputStream;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import org.jspecify.annotations.NullMarked;
 import picocli.CommandLine;
 
 /** The command line of this process. Unlike a command inside another command or a test, it may change its user. */
+@NullMarked
 public final class ProcessCommandLine {
     private ProcessCommandLine() {}
 

@@ -35,6 +35,7 @@ final class Readers {
             entry("signer.cli.sudo.FileServer", "passes files on, whatever is in them"),
             entry("signer.config.ConfigurationListing", "text of a configuration that was read before"),
             entry("consensus.storage.StartChecks", "its files are read by decoders"),
+            entry("signer.home.HomeProcess", "/proc, from the kernel"),
             entry("signer.home.OwnProgram", "/proc, from the kernel"),
             entry("signer.daemon.relay.RelayAdmin", "the name of its host, from the kernel"),
             entry("signer.signing.keys.ProcessGroups", "/proc, from the kernel"),

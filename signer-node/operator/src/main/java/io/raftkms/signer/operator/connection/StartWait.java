@@ -50,8 +50,7 @@ public record StartWait(HomeProcess home, Path socket, Poller poller, PrintWrite
             } catch (CommandException failed) {
                 MessageCode code = failed.failures().get(0).code();
                 boolean waiting = starting.isPresent();
-                boolean tooEarly =
-                        code == MessageCode.MEMBER_NOT_RUNNING || (waiting && code == MessageCode.RELOAD_NOT_NOW);
+                boolean tooEarly = code == MessageCode.MEMBER_NOT_RUNNING || code == MessageCode.RELOAD_NOT_NOW;
                 if (!tooEarly || isForbidden()) {
                     throw failed;
                 }

@@ -98,11 +98,15 @@ final class RelayChecks {
 
     /** The command may come before the first start, when nothing depends on the relay yet. */
     private Finding stopped(Failure silent) {
-        if (HomeProcess.ofRelay(relay.file()).findYoungerThan(StartWait.LIMIT).isPresent()) {
-            return Finding.warn("relay", "starting, and does not answer yet", "run this command again in a moment");
-        }
-        String text = "not running, so no node can sign through it: " + silent.detail();
-        String start = "start the relay: " + StartLine.ofRelay(relay.file());
+        boolean starting = HomeProcess.ofRelay(relay.file())
+                .findYoungerThan(StartWait.LIMIT)
+                .isPresent();
+        String text = starting
+                ? "starting, and does not answer yet"
+                : "not running, so no node can sign through it: " + silent.detail();
+        String start = starting
+                ? "run this command again in a moment. If nothing changes, read the relay's log"
+                : "start the relay: " + StartLine.ofRelay(relay.file());
         return SavedChains.of(relay).exists() ? Finding.fail("relay", text, start) : Finding.warn("relay", text, start);
     }
 
