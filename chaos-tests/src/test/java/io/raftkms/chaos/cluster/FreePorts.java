@@ -90,10 +90,7 @@ public final class FreePorts {
             withoutWarmUp(configuration);
         }
 
-        /**
-         * Turns the warm-up off. All members share this machine, and the warm-up of each new leader took both processors
-         * for 8 s.
-         */
+        /** Turns the warm-up off, because all members share this machine. */
         static void withoutWarmUp(Path configuration) throws IOException {
             replace(configuration, "[cluster]\n", "[cluster]\nwarm_up = false\n");
         }

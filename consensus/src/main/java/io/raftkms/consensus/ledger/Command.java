@@ -50,7 +50,7 @@ public sealed interface Command {
         return enrolment instanceof Enrolment.Floor floor && floor.signBytes().isEmpty();
     }
 
-    /** Changes nothing. Used for warm-up, and to prove that a majority accepts writes. */
+    /** Changes nothing. Used to prove that a majority accepts writes. */
     record Noop() implements Command {}
 
     /**

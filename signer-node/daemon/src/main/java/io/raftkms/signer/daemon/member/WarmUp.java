@@ -1,12 +1,7 @@
 package io.raftkms.signer.daemon.member;
 
-import io.raftkms.consensus.Leadership;
-import io.raftkms.consensus.RaftRole;
 import io.raftkms.consensus.cluster.ClusterMember;
-import io.raftkms.consensus.cluster.Submission;
-import io.raftkms.consensus.ledger.Command;
 import io.raftkms.signer.signing.leader.Rehearsal;
-import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -15,24 +10,23 @@ import org.slf4j.LoggerFactory;
  * Runs the code for a signature in advance until the JVM has compiled it. A signer with a few votes per second would
  * otherwise stay cold for hours, and cold code is ten times slower. The warm-up makes signatures with a throw-away key.
  * It does so only after a leader has committed something, and while a leader is known; at other times the cluster needs
- * the processor for an election. The first time that this member leads, the warm-up also sends NOOP entries through the
- * log. It does one thing at a time, and only a limited number. Readiness does not wait for it, and real requests run in
- * between.
+ * the processor for an election. It makes one signature at a time, and only a limited number. Readiness does not wait for
+ * it, and real requests run in between. It writes nothing to the log: only a leader could do that, and the entries would
+ * delay the votes that have waited for its election.
  */
 final class WarmUp implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(WarmUp.class);
 
-    /** The number of log entries and signatures; the JVM's first compiler takes a method after 200 calls. */
-    record Amount(int entries, int signatures) {
-        static final Amount STANDARD = new Amount(300, 300);
-        static final Amount NONE = new Amount(0, 0);
+    /** The number of signatures; the JVM's first compiler takes a method after 200 calls. */
+    record Amount(int signatures) {
+        static final Amount STANDARD = new Amount(300);
+        static final Amount NONE = new Amount(0);
     }
 
     private final ClusterMember member;
     private final Rehearsal rehearsal;
     private final Amount amount;
     private final AtomicBoolean signing = new AtomicBoolean();
-    private final AtomicBoolean writing = new AtomicBoolean();
     private volatile int signaturesLeft;
     private volatile boolean closed;
 
@@ -42,17 +36,10 @@ final class WarmUp implements AutoCloseable {
         this.rehearsal = rehearsal;
         this.amount = amount;
         this.signaturesLeft = amount.signatures();
-        member.onLeadership(this::onLeadership);
-        // This member may lead already, and the listener only hears of changes.
-        onLeadership(member.leadership());
-        member.firstLeaderCommit().thenRunAsync(this::signWhileLed);
-    }
-
-    private void onLeadership(Leadership leadership) {
+        member.onLeadership(changed -> signWhileLed());
+        // There may be a leader already, and the listener only hears of changes.
         signWhileLed();
-        if (leadership.role() == RaftRole.LEADER && leadership.ready() && writing.compareAndSet(false, true)) {
-            write(amount.entries(), System.nanoTime());
-        }
+        member.firstLeaderCommit().thenRunAsync(this::signWhileLed);
     }
 
     /** Continues where the signatures stopped; does nothing if they are being made already. */
@@ -93,24 +80,6 @@ final class WarmUp implements AutoCloseable {
                 rehearsal.close();
             }
         });
-    }
-
-    private void write(int left, long began) {
-        if (left == 0) {
-            LOG.debug("warmed up: {} entries in {} ms", amount.entries(), millisSince(began));
-            return;
-        }
-        member.submit(new Command.Noop()).thenAcceptAsync(outcome -> {
-            if (outcome instanceof Submission.Applied && !closed) {
-                write(left - 1, began);
-            } else {
-                LOG.debug("warm-up ended early with {} entries left", left);
-            }
-        });
-    }
-
-    private static long millisSince(long began) {
-        return Duration.ofNanos(System.nanoTime() - began).toMillis();
     }
 
     /** Ends the rest of the warm-up. */

@@ -2,20 +2,18 @@ package io.raftkms.signer.daemon.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkms.consensus.ledger.Command;
 import io.raftkms.signer.FakeMember;
 import io.raftkms.signer.signing.leader.Rehearsal;
 import java.security.SecureRandom;
 import java.time.Duration;
-import java.util.List;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
 class WarmUpTest {
     private static final Duration PATIENCE = Duration.ofSeconds(10);
-    private static final WarmUp.Amount FEW = new WarmUp.Amount(3, 5);
+    private static final WarmUp.Amount FEW = new WarmUp.Amount(5);
     /** A warm-up that is complete at once. */
-    private static final WarmUp.Amount NO_SIGNATURES = new WarmUp.Amount(0, 0);
+    private static final WarmUp.Amount NO_SIGNATURES = new WarmUp.Amount(0);
 
     private final FakeMember member = new FakeMember();
     private final Rehearsal rehearsal = new Rehearsal(new SecureRandom());
@@ -35,19 +33,14 @@ class WarmUpTest {
     }
 
     @Test
-    void leaderWritesItsEntriesOnceAndNothingElse() {
+    void newLeaderLeavesTheLogToRealRequests() {
         member.commitAtOnce();
         member.firstLeaderAtWork.complete(null);
         try (WarmUp warmUp = new WarmUp(member, rehearsal, FEW)) {
             member.lead(1);
-            Awaitility.await().atMost(PATIENCE).until(() -> member.submitted.size() == FEW.entries() && !signs());
+            Awaitility.await().atMost(PATIENCE).until(() -> !signs());
 
-            member.follow(FakeMember.B, 2);
-            member.lead(3);
-
-            assertThat(member.submitted)
-                    .extracting(FakeMember.Submitted::command)
-                    .isEqualTo(List.of(new Command.Noop(), new Command.Noop(), new Command.Noop()));
+            assertThat(member.submitted).isEmpty();
             assertThat(member.ledger().keys()).isEmpty();
         }
     }
@@ -72,7 +65,7 @@ class WarmUpTest {
     void restsWhileThereIsNoLeader() {
         member.firstLeaderAtWork.complete(null);
         member.follow(FakeMember.B, 1);
-        try (WarmUp warmUp = new WarmUp(member, rehearsal, new WarmUp.Amount(0, Integer.MAX_VALUE))) {
+        try (WarmUp warmUp = new WarmUp(member, rehearsal, new WarmUp.Amount(Integer.MAX_VALUE))) {
             assertThat(warmUp.isSigning()).isTrue();
 
             member.loseLeader(2);
@@ -86,7 +79,7 @@ class WarmUpTest {
     @Test
     void stopEndsIt() {
         member.firstLeaderAtWork.complete(null);
-        WarmUp warmUp = new WarmUp(member, rehearsal, new WarmUp.Amount(0, Integer.MAX_VALUE));
+        WarmUp warmUp = new WarmUp(member, rehearsal, new WarmUp.Amount(Integer.MAX_VALUE));
         member.follow(FakeMember.B, 1);
 
         warmUp.close();
