@@ -115,8 +115,9 @@ public record FailoverBudget(Timeouts timeouts) {
     }
 
     /**
-     * How long a leader stays without answers from a majority, until it has led for {@link #WARM}. While the last leader
-     * restarts, the majority may depend on one cold follower. The followers' timeouts do not change.
+     * How long a leader stays without answers from a majority, until it has led for {@link #WARM}. Its first append
+     * runs cold code, and while the last leader restarts, the majority may depend on one cold follower. The followers'
+     * timeouts do not change.
      */
     public Duration newLeaderPatience() {
         return appendAnswer(timeouts.max());

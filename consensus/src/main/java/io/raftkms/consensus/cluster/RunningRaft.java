@@ -375,7 +375,14 @@ final class RunningRaft {
                 stateMachine.getLastAppliedTermIndex().getTerm(),
                 member.contact.since(),
                 !member.contact.firstCommit().isDone(),
-                division.getInfo().isLeader() && !connections.areAllOpen());
+                electionRole());
+    }
+
+    private ElectionBackoff.Role electionRole() {
+        if (!division.getInfo().isLeader()) {
+            return ElectionBackoff.Role.OTHER;
+        }
+        return connections.areAllOpen() ? ElectionBackoff.Role.LEADER : ElectionBackoff.Role.LEADER_WITHOUT_A_MEMBER;
     }
 
     /** The first handshakes of a starved member take many seconds, and a new connection would begin them again. */

@@ -23,8 +23,8 @@ import org.slf4j.LoggerFactory;
  * <tr><td>nothing was committed since this member started, or no leader was heard for {@link #SETTLED}<td>at least
  *     {@link FailoverBudget#patientElection}, because even a pre-vote may need more time
  * <tr><td>this process is {@link PauseWatch#isStarved starved}<td>at least {@link FailoverBudget#starvedElection}
- * <tr><td>this member leads while another is away, in a term younger than {@link FailoverBudget#WARM}<td>at least
- *     {@link FailoverBudget#newLeaderPatience}. It then steps down later, and stands again later
+ * <tr><td>this member leads in a term younger than {@link FailoverBudget#WARM}, and has not yet committed anything or is
+ *     disconnected from a member<td>at least {@link FailoverBudget#newLeaderPatience}, so that it steps down later
  * </table>
  *
  * <p>A new term needs a majority's pre-votes, so a member that is cut off does not double its timeout. The lower bound
@@ -55,8 +55,19 @@ public final class ElectionBackoff {
      * @param appliedTerm the term of the last applied entry. Every leader begins its term with an entry
      * @param starting whether nothing was committed since this member started
      */
-    public record Progress(
-            long term, long appliedTerm, Duration sinceLeaderHeard, boolean starting, boolean leadsWhileOneIsAway) {}
+    public record Progress(long term, long appliedTerm, Duration sinceLeaderHeard, boolean starting, Role role) {
+        /** Whether this member leads, and its majority may depend on one slow answer. */
+        boolean needsPatience() {
+            return role == Role.LEADER_WITHOUT_A_MEMBER || (role == Role.LEADER && appliedTerm < term);
+        }
+    }
+
+    /** Whether this member leads, and whether it is then connected to all members. */
+    public enum Role {
+        LEADER,
+        LEADER_WITHOUT_A_MEMBER,
+        OTHER
+    }
 
     /**
      * @param setMax receives each new upper bound
@@ -98,7 +109,7 @@ public final class ElectionBackoff {
         if (starved.getAsBoolean()) {
             wanted = longer(wanted, configured.budget().starvedElection());
         }
-        if (now.leadsWhileOneIsAway() && nanos - termSinceNanos < FailoverBudget.WARM.toNanos()) {
+        if (now.needsPatience() && nanos - termSinceNanos < FailoverBudget.WARM.toNanos()) {
             wanted = longer(wanted, configured.budget().newLeaderPatience());
         }
         if (!wanted.equals(inEffect)) {
