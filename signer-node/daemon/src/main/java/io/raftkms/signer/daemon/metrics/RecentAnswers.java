@@ -67,19 +67,23 @@ public final class RecentAnswers implements LinkEvents {
             return;
         }
         history.add(link.chainId(), outcome, took);
-        boolean unanswered = outcome == RequestOutcome.SILENT || outcome == RequestOutcome.DROPPED;
+        boolean unanswered = isUnanswered(outcome);
         if (unanswered || outcome == RequestOutcome.SIGNED) {
             add(took, !unanswered);
         }
     }
 
     /**
-     * A relay sends a slow request to several members, and cancels the other calls at the first answer. The member that
-     * answered first counts the request. A relay also cancels its calls when its hold expires, so an answer that is
-     * dropped that late counts as a lost vote.
+     * A relay sends a slow request to several members, asks again if one has no answer, and cancels the other calls at the
+     * first answer. The member that answered first counts the request. Only a call that ends unanswered when the relay's
+     * hold expires counts as a lost vote.
      */
     private static boolean isSpare(LinkId link, RequestOutcome outcome, Duration took) {
-        return outcome == RequestOutcome.DROPPED && link.relay().isPresent() && took.compareTo(RELAY_STILL_WAITS) < 0;
+        return isUnanswered(outcome) && link.relay().isPresent() && took.compareTo(RELAY_STILL_WAITS) < 0;
+    }
+
+    private static boolean isUnanswered(RequestOutcome outcome) {
+        return outcome == RequestOutcome.SILENT || outcome == RequestOutcome.DROPPED;
     }
 
     private synchronized void add(Duration took, boolean signed) {

@@ -45,11 +45,12 @@ class RecentAnswersTest {
         LinkId relay = new LinkId("chain", "relay:val-1", Optional.of(new RelayCopy("10.0.0.5", "val-1", "node")));
 
         recent.answered(relay, PROPOSAL, RequestOutcome.DROPPED, Optional.empty(), Duration.ofMillis(300));
+        recent.answered(relay, PROPOSAL, RequestOutcome.SILENT, Optional.empty(), Duration.ofMillis(1500));
         assertThat(recent.latest()).isEmpty();
         assertThat(recent.history().chains()).isEmpty();
 
         recent.answered(relay, PROPOSAL, RequestOutcome.DROPPED, Optional.empty(), Duration.ofMillis(3900));
-        recent.answered(relay, PROPOSAL, RequestOutcome.SILENT, Optional.empty(), Duration.ofMillis(1500));
+        recent.answered(relay, PROPOSAL, RequestOutcome.SILENT, Optional.empty(), Duration.ofMillis(3950));
         assertThat(recent.latest()).extracting(RecentAnswers.Answer::signed).containsExactly(false, false);
     }
 
