@@ -3,9 +3,9 @@ package io.raftkms.signer.daemon.metrics;
 import io.raftkms.consensus.Leadership;
 import io.raftkms.protocol.privval.PrivvalRequest;
 import io.raftkms.signer.admin.api.AnswerHistory;
-import io.raftkms.signer.signing.leader.ClusterSignatureService.HoldLimits;
 import io.raftkms.signer.signing.link.LinkEvents;
 import io.raftkms.signer.signing.link.LinkSettings.LinkId;
+import io.raftkms.signer.signing.link.RelayedRequests;
 import io.raftkms.signer.signing.link.RequestOutcome;
 import io.raftkms.signer.signing.reason.Reason;
 import java.time.Duration;
@@ -32,9 +32,6 @@ public final class RecentAnswers implements LinkEvents {
     static final int AROUND_CHANGE = 64;
 
     private static final int TERMS = 8;
-
-    /** A relay's hold, less a margin for the request's travel time, which this member cannot measure. */
-    private static final Duration RELAY_STILL_WAITS = HoldLimits.HOLD.minusMillis(500);
 
     private final LongSupplier nanoTime;
     private final AnswerHistory history;
@@ -79,7 +76,7 @@ public final class RecentAnswers implements LinkEvents {
      * hold expires counts as a lost vote.
      */
     private static boolean isSpare(LinkId link, RequestOutcome outcome, Duration took) {
-        return isUnanswered(outcome) && link.relay().isPresent() && took.compareTo(RELAY_STILL_WAITS) < 0;
+        return isUnanswered(outcome) && link.relay().isPresent() && RelayedRequests.isWithinHold(took);
     }
 
     private static boolean isUnanswered(RequestOutcome outcome) {

@@ -42,6 +42,9 @@ import java.util.function.Predicate;
  * </pre>
  */
 public final class RelayedRequests {
+    /** A relay's hold, less a margin for the request's travel time, which this member cannot measure. */
+    private static final Duration RELAY_STILL_WAITS = HoldLimits.HOLD.minusMillis(500);
+
     private final SignatureService signatures;
     private final RelayRights rights;
     private final Predicate<KeyId> hasKey;
@@ -96,6 +99,8 @@ public final class RelayedRequests {
         LinkId link = new LinkId(request.key().chainId(), RelayIdentity.commonName(relay.name()), Optional.of(copy));
         long connection = request instanceof SigningRequest signing ? signing.connection() : 0;
         CompletableFuture<byte[]> reply = new CompletableFuture<>();
+        CompletableFuture<Duration> relayWaited =
+                reply.handle((sent, canceled) -> Duration.ofNanos(nanoTime.getAsLong() - receivedNanos));
         signatures
                 .sign(link.validator(), connection, request.key().publicKey(), request.request(), receivedNanos)
                 // A request can be held for seconds, and the relay may have been revoked meanwhile.
@@ -107,9 +112,18 @@ public final class RelayedRequests {
                         events.forEach(one -> one.signed(link, request.key(), request.request(), signed, took));
                     }
                     boolean awaited = reply.complete(ForwardCodec.encode(result));
-                    report(link, request.request(), result, awaited, took);
+                    // A relay that cancels early has its answer from another member.
+                    boolean spare = !awaited && isWithinHold(relayWaited.getNow(took));
+                    if (!(spare && result instanceof Unanswered)) {
+                        report(link, request.request(), result, awaited, took);
+                    }
                 });
         return reply;
+    }
+
+    /** Whether a relay that has waited this long still tries to get an answer. */
+    public static boolean isWithinHold(Duration waited) {
+        return waited.compareTo(RELAY_STILL_WAITS) < 0;
     }
 
     private CompletableFuture<byte[]> followRotation(RelayIdentity relay, KeyId next) {
@@ -140,14 +154,11 @@ public final class RelayedRequests {
                 : Optional.of(ReasonCode.KEY_NOT_CONFIGURED.because("this key", key.chainId()));
     }
 
-    /** @param awaited false if the relay already has its answer from another member, or has exited */
+    /** @param awaited false if the relay already has its answer from another member, has given up, or has exited */
     private void report(LinkId link, PrivvalRequest request, SignatureResult result, boolean awaited, Duration took) {
-        if (!awaited && result instanceof Unanswered) {
-            return;
-        }
         RequestOutcome outcome;
         Optional<Reason> why;
-        if (!awaited) {
+        if (!awaited && !(result instanceof Unanswered)) {
             outcome = RequestOutcome.DROPPED;
             why = Optional.of(ReasonCode.NOT_AWAITED.because("the relay"));
         } else if (result instanceof Refused refused) {

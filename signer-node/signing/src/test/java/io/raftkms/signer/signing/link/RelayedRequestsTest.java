@@ -40,9 +40,10 @@ class RelayedRequestsTest implements SignatureService, LinkEvents, RelayRights {
     private final CompletableFuture<SignatureResult> decision = new CompletableFuture<>();
     private final List<String> told = new ArrayList<>();
     private final List<LinkId> links = new ArrayList<>();
+    private long nanos;
     private String revoked = "stolen";
     private final RelayedRequests requests =
-            new RelayedRequests(this, this, new KeyId(CHAIN, KEY)::equals, List.of(this), () -> 0);
+            new RelayedRequests(this, this, new KeyId(CHAIN, KEY)::equals, List.of(this), () -> nanos);
 
     @Test
     void passesOnTheConnectionAndHowLongTheNodeHasWaited() throws Exception {
@@ -80,6 +81,19 @@ class RelayedRequestsTest implements SignatureService, LinkEvents, RelayRights {
         decision.complete(SIGNED);
 
         assertThat(told).endsWith("released", "DROPPED after 1000 ms");
+    }
+
+    @Test
+    void reportsAnUnansweredRequestOnlyIfTheRelayWaitedToTheEnd() {
+        ask("node", CHAIN, KEY).cancel(false);
+        CompletableFuture<byte[]> lost = ask("node", CHAIN, KEY);
+        nanos += Duration.ofSeconds(3).toNanos();
+        lost.cancel(false);
+        told.clear();
+
+        decision.complete(new SignatureResult.Unanswered(ReasonCode.TOO_LATE.because()));
+
+        assertThat(told).containsExactly("SILENT after 4000 ms");
     }
 
     @Test
