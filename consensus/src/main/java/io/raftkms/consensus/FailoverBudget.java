@@ -115,7 +115,7 @@ public record FailoverBudget(Timeouts timeouts) {
     }
 
     /**
-     * How long a leader stays without answers from a majority, until it has led for {@link #WARM}. Its first append
+     * How long a new leader stays without answers from a majority; {@code ElectionBackoff} says when. Its first append
      * runs cold code, and while the last leader restarts, the majority may depend on one cold follower. The followers'
      * timeouts do not change.
      */
