@@ -18,6 +18,7 @@ import io.raftkms.consensus.ratis.DurabilityWatch;
 import io.raftkms.consensus.ratis.DurableVoteRpc;
 import io.raftkms.consensus.ratis.DurableVoteRpc.ElectionParts;
 import io.raftkms.consensus.ratis.ElectionBackoff;
+import io.raftkms.consensus.ratis.ElectionRole;
 import io.raftkms.consensus.ratis.ElectionTimeoutMax;
 import io.raftkms.consensus.ratis.FollowerAppender;
 import io.raftkms.consensus.ratis.GroupLayout;
@@ -378,11 +379,11 @@ final class RunningRaft {
                 electionRole());
     }
 
-    private ElectionBackoff.Role electionRole() {
+    private ElectionRole electionRole() {
         if (!division.getInfo().isLeader()) {
-            return ElectionBackoff.Role.OTHER;
+            return ElectionRole.OTHER;
         }
-        return connections.areAllOpen() ? ElectionBackoff.Role.LEADER : ElectionBackoff.Role.LEADER_WITHOUT_A_MEMBER;
+        return connections.areAllOpen() ? ElectionRole.LEADER : ElectionRole.LEADER_WITHOUT_A_MEMBER;
     }
 
     /** The first handshakes of a starved member take many seconds, and a new connection would begin them again. */

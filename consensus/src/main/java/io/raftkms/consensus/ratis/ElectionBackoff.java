@@ -55,18 +55,12 @@ public final class ElectionBackoff {
      * @param appliedTerm the term of the last applied entry. Every leader begins its term with an entry
      * @param starting whether nothing was committed since this member started
      */
-    public record Progress(long term, long appliedTerm, Duration sinceLeaderHeard, boolean starting, Role role) {
+    public record Progress(
+            long term, long appliedTerm, Duration sinceLeaderHeard, boolean starting, ElectionRole role) {
         /** Whether this member leads, and its majority may depend on one slow answer. */
         boolean needsPatience() {
-            return role == Role.LEADER_WITHOUT_A_MEMBER || (role == Role.LEADER && appliedTerm < term);
+            return role == ElectionRole.LEADER_WITHOUT_A_MEMBER || (role == ElectionRole.LEADER && appliedTerm < term);
         }
-    }
-
-    /** Whether this member leads, and whether it is then connected to all members. */
-    public enum Role {
-        LEADER,
-        LEADER_WITHOUT_A_MEMBER,
-        OTHER
     }
 
     /**

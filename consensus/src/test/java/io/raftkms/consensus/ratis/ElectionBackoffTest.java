@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftkms.consensus.FailoverBudget;
 import io.raftkms.consensus.MemberSettings.Timeouts;
 import io.raftkms.consensus.ratis.ElectionBackoff.Progress;
-import io.raftkms.consensus.ratis.ElectionBackoff.Role;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,14 +23,14 @@ class ElectionBackoffTest {
     private void leads(long term, int seconds) {
         for (int second = 0; second < seconds; second++) {
             nanos += Duration.ofSeconds(1).toNanos();
-            backoff.observe(new Progress(term, term, Duration.ZERO, false, Role.OTHER));
+            backoff.observe(new Progress(term, term, Duration.ZERO, false, ElectionRole.OTHER));
         }
     }
 
     private void electionsUpTo(long last) {
         leads(1, 1);
         for (long term = 2; term <= last; term++) {
-            backoff.observe(new Progress(term, 1, Duration.ofSeconds(1), false, Role.OTHER));
+            backoff.observe(new Progress(term, 1, Duration.ofSeconds(1), false, ElectionRole.OTHER));
         }
     }
 
@@ -46,7 +45,7 @@ class ElectionBackoffTest {
     @Test
     void keepsTheTimeoutThroughQuickTransfers() {
         for (long term = 1; term < 20; term++) {
-            backoff.observe(new Progress(term, term - 1, Duration.ZERO, false, Role.OTHER));
+            backoff.observe(new Progress(term, term - 1, Duration.ZERO, false, ElectionRole.OTHER));
         }
 
         assertThat(bounds).isEmpty();
@@ -55,7 +54,7 @@ class ElectionBackoffTest {
     @Test
     void keepsTheTimeoutOfAMemberThatMissedManyTerms() {
         leads(1, 1);
-        backoff.observe(new Progress(50, 1, Duration.ZERO, false, Role.OTHER));
+        backoff.observe(new Progress(50, 1, Duration.ZERO, false, ElectionRole.OTHER));
 
         assertThat(bounds).isEmpty();
     }
@@ -80,7 +79,7 @@ class ElectionBackoffTest {
 
     @Test
     void waitsLongerOnlyUntilTheFirstCommit() {
-        backoff.observe(new Progress(7, 3, Duration.ZERO, true, Role.OTHER));
+        backoff.observe(new Progress(7, 3, Duration.ZERO, true, ElectionRole.OTHER));
         leads(8, 1);
 
         assertThat(bounds).containsExactly(1500L, 300L);
@@ -89,7 +88,7 @@ class ElectionBackoffTest {
     @Test
     void waitsLongerOnlyWhileNoLeaderIsHeardForLong() {
         leads(1, 1);
-        backoff.observe(new Progress(1, 1, Duration.ofHours(1), false, Role.OTHER));
+        backoff.observe(new Progress(1, 1, Duration.ofHours(1), false, ElectionRole.OTHER));
         leads(1, 1);
 
         assertThat(bounds).containsExactly(1500L, 300L);
@@ -116,25 +115,25 @@ class ElectionBackoffTest {
 
     @Test
     void leaderWaitsLongerForItsMajorityOnlyWhileItIsNew() {
-        backoff.observe(new Progress(2, 1, Duration.ZERO, false, Role.LEADER_WITHOUT_A_MEMBER));
+        backoff.observe(new Progress(2, 1, Duration.ZERO, false, ElectionRole.LEADER_WITHOUT_A_MEMBER));
         nanos += FailoverBudget.WARM.toNanos();
-        backoff.observe(new Progress(2, 2, Duration.ZERO, false, Role.LEADER_WITHOUT_A_MEMBER));
+        backoff.observe(new Progress(2, 2, Duration.ZERO, false, ElectionRole.LEADER_WITHOUT_A_MEMBER));
 
         assertThat(bounds).containsExactly(1000L, 300L);
     }
 
     @Test
     void leaderWithAllMembersWaitsLongerOnlyForItsFirstCommit() {
-        backoff.observe(new Progress(2, 1, Duration.ZERO, false, Role.LEADER));
-        backoff.observe(new Progress(2, 2, Duration.ZERO, false, Role.LEADER));
+        backoff.observe(new Progress(2, 1, Duration.ZERO, false, ElectionRole.LEADER));
+        backoff.observe(new Progress(2, 2, Duration.ZERO, false, ElectionRole.LEADER));
 
         assertThat(bounds).containsExactly(1000L, 300L);
     }
 
     @Test
     void newLeaderThatStepsDownHasTheConfiguredTimeoutAgain() {
-        backoff.observe(new Progress(2, 2, Duration.ZERO, false, Role.LEADER_WITHOUT_A_MEMBER));
-        backoff.observe(new Progress(2, 2, Duration.ZERO, false, Role.OTHER));
+        backoff.observe(new Progress(2, 2, Duration.ZERO, false, ElectionRole.LEADER_WITHOUT_A_MEMBER));
+        backoff.observe(new Progress(2, 2, Duration.ZERO, false, ElectionRole.OTHER));
 
         assertThat(bounds).containsExactly(1000L, 300L);
     }
