@@ -74,8 +74,26 @@ final class AnswerLog {
 
     /** The longest time between two consecutive signatures, the later of which was given between the two instants. */
     Duration longestGap(long fromNanos, long toNanos) {
-        return Duration.ofNanos(gaps(fromNanos)
-                .filter(gap -> gap.endNanos() - toNanos <= 0)
+        return longest(gaps(fromNanos), toNanos);
+    }
+
+    /**
+     * Like {@link #longestGap}, without the gaps in which the leader changed. Such a gap contains an earlier failover, and
+     * possibly the signatures of a member that has restarted and no longer knows them.
+     */
+    Duration usualGap(long fromNanos, long toNanos) {
+        return longest(gaps(fromNanos).filter(this::hasOneLeader), toNanos);
+    }
+
+    private boolean hasOneLeader(Gap gap) {
+        Map<Long, Long> elections = new HashMap<>();
+        heardNanos.forEach((heard, nanos) -> elections.merge(heard.term(), nanos, Math::min));
+        return gap.from().id().start().equals(gap.to().id().start())
+                && elections.values().stream().noneMatch(gap::contains);
+    }
+
+    private static Duration longest(Stream<Gap> gaps, long toNanos) {
+        return Duration.ofNanos(gaps.filter(gap -> gap.endNanos() - toNanos <= 0)
                 .mapToLong(Gap::nanos)
                 .max()
                 .orElse(0));
@@ -103,7 +121,19 @@ final class AnswerLog {
         return TimeUnit.NANOSECONDS.toMillis(Math.max(answer, unusual));
     }
 
-    private record Gap(long endNanos, long nanos) {}
+    private record Gap(Seen from, Seen to) {
+        long endNanos() {
+            return to.endNanos();
+        }
+
+        long nanos() {
+            return to.endNanos() - from.endNanos();
+        }
+
+        boolean contains(long instant) {
+            return instant - from.endNanos() > 0 && instant - to.endNanos() <= 0;
+        }
+    }
 
     private Stream<Gap> gaps(long fromNanos) {
         List<Seen> signed = inOrder().filter(Seen::signed).toList();
@@ -111,8 +141,7 @@ final class AnswerLog {
         for (int i = 1; i < signed.size(); i++) {
             Seen one = signed.get(i);
             if (one.endNanos() - fromNanos > 0 && !followsUnseen(one)) {
-                gaps.add(new Gap(
-                        one.endNanos(), one.endNanos() - signed.get(i - 1).endNanos()));
+                gaps.add(new Gap(signed.get(i - 1), one));
             }
         }
         return gaps.stream();

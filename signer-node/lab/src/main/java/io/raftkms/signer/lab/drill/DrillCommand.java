@@ -234,7 +234,8 @@ public final class DrillCommand extends CommandGroup {
                         + " waits until you run that command on the leader's host.",
                 "In the table, PAUSE MS is the longest time that a node waited for a signature."
                         + " GAP MS is the longest time between two signatures during a round, and USUAL MS the"
-                        + " longest in the minute before it. ANSWER MS is the longest time from a request to its"
+                        + " longest under one leader in the minute before it."
+                        + " ANSWER MS is the longest time from a request to its"
                         + " signature. READY MS is the time until all members were ready and the new leader had signed."
                         + " If a killed member had the node's connection, PAUSE MS is estimated from the gap.",
                 "For each chain with RPC, the drill also counts the missed blocks."

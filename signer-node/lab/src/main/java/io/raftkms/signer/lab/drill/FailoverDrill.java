@@ -48,7 +48,7 @@ final class FailoverDrill {
     private final PrintWriter err;
     private final AnswerLog log = new AnswerLog();
 
-    /** The usual gap before the first round. That of a later round includes the failovers before it. */
+    /** The usual gap before the first round. Later rounds may have seen no whole block under one leader. */
     private Duration undisturbed = Duration.ZERO;
 
     /**
@@ -180,7 +180,7 @@ final class FailoverDrill {
         ClusterReport before = number == 1 ? requireReady() : awaitReady();
         check();
         long now = now();
-        Duration usual = log.longestGap(now - USUAL.toNanos(), now);
+        Duration usual = log.usualGap(now - USUAL.toNanos(), now);
         if (number == 1) {
             undisturbed = usual;
         }

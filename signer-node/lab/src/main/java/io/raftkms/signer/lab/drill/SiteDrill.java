@@ -199,7 +199,7 @@ final class SiteDrill {
     Outage run(Duration length, Duration recover, Duration late) {
         collect();
         long now = now();
-        Duration usual = log.longestGap(now - USUAL.toNanos(), now);
+        Duration usual = log.usualGap(now - USUAL.toNanos(), now);
         String from = leader().orElse(null);
 
         long asking = now();

@@ -75,6 +75,26 @@ class AnswerLogTest {
         assertThat(log.pauseMs(at(100), Duration.ofMillis(50))).isNull();
     }
 
+    @Test
+    void signaturesThatARestartedLeaderForgotHideNoPause() {
+        // Member b led from 2 s to 14 s, and has restarted since.
+        AnswersReport.Member before = member("a", signed(1, 19_000), signed(2, 18_000), signed(3, 5_000));
+        log.add(new AnswersReport(List.of(before, heard("a", 3, 6_000), member("c", signed(1, 0)))), at(20_000));
+
+        Duration usual = log.usualGap(at(0), at(15_000));
+        assertThat(usual).isEqualTo(Duration.ofSeconds(1));
+        assertThat(log.pauseMs(at(15_100), usual)).isEqualTo(4000);
+        assertThat(log.usualGap(at(0), at(20_000))).isEqualTo(usual);
+    }
+
+    @Test
+    void restartOfAFollowerLeavesTheUsualGap() {
+        AnswersReport.Member leader = member("a", signed(1, 6_000), signed(2, 0));
+        log.add(new AnswersReport(List.of(leader, heard("a", 3, 9_000), heard("b", 3, 2_000))), at(10_000));
+
+        assertThat(log.usualGap(at(0), at(10_000))).isEqualTo(Duration.ofSeconds(6));
+    }
+
     private static AnswersReport.Member heard(String name, long term, long ageMillis) {
         return new AnswersReport.Member(name, name, List.of(), List.of(new AnswersReport.Term(term, ageMillis * 1000)));
     }
