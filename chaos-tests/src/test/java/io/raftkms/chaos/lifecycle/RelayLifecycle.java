@@ -90,7 +90,7 @@ class RelayLifecycle {
     @InCi
     void relayKeepsServingAfterAFailedUpdateAndLosesNoVoteInTheNextTwo() throws Exception {
         Plan plan = new Plan(1, new Schedule(List.of()), 1, 0, Distance.LAN, 20, 0, true, "");
-        Run.with(Program.find(), plan, directory, LoopKind.NEW, seen -> {}, run -> {
+        Run.with(Program.find().asInProduction(), plan, directory, LoopKind.NEW, seen -> {}, run -> {
             run.begin(SIGNATURES);
             Relays relays = run.relays();
             Path tls = relays.firstHome().resolve("tls");
