@@ -28,8 +28,8 @@ jobs:
     name: ${{ matrix.shard }}
     needs: list
     runs-on: ubuntu-24.04
-    # .ci/slow stops a shard after an hour, and guides and native after two. The rest is for the other steps.
-    timeout-minutes: ${{ (matrix.shard == 'guides' || matrix.shard == 'native') && 130 || 70 }}
+    # .ci/slow stops a shard after an hour, and guides, hosts and native after three. The rest is for the other steps.
+    timeout-minutes: ${{ (matrix.shard == 'guides' || matrix.shard == 'hosts' || matrix.shard == 'native') && 190 || 70 }}
     strategy:
       fail-fast: false
       matrix:
