@@ -148,7 +148,8 @@ public final class Diagnoses {
             case LARGE_PACKETS_LOST ->
                 Advice.of("the path between " + from + " and " + member + " probably drops large packets: lower the"
                         + " MTU at both ends to that of the path (often a tunnel or VPN), or let the ICMP messages"
-                        + " about oversized packets pass");
+                        + " about oversized packets pass. An overloaded host can look the same, so check the load of"
+                        + " both hosts first");
             case OTHER_PROGRAM ->
                 Advice.of("another program has " + port + " on " + host + ", or the address is wrong: find the program"
                         + " there with `sudo ss -ltnp` and free the port for " + member + ", or correct the address");
