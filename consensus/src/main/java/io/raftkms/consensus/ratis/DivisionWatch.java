@@ -31,11 +31,17 @@ public final class DivisionWatch implements Runnable {
      */
     private static final Duration LEADER_HANGS = Duration.ofSeconds(8);
 
-    /**
-     * How long a candidate may be without an election thread. The thread is missing briefly while a member becomes a
-     * candidate, and permanently if the election failed.
-     */
+    /** How long a candidate may be without an election that is starting or running. After that, it has failed. */
     private static final Duration ELECTION_MISSING = Duration.ofSeconds(3);
+
+    /** The time limit for starting an election, which can include an fsync of the Raft vote. */
+    private static final Duration ELECTION_START_HANGS = WRITER_HANGS;
+
+    /** Looking for a starting election pauses all threads, so an ordinary start must not cause that check. */
+    private static final Duration START_CHECKED_AFTER = Duration.ofSeconds(1);
+
+    /** The most time that one check counts against an election. If the process was suspended, one check proves little. */
+    private static final Duration LONGEST_STEP = Duration.ofSeconds(1);
 
     private final RaftServer server;
     private final RaftServer.Division division;
@@ -46,8 +52,9 @@ public final class DivisionWatch implements Runnable {
     private final LongSupplier nanoTime;
     private long forcedIndex = -1;
     private long forcedSince;
-    private long electionSince;
-    private boolean electionWasMissing;
+    private long checkedAt;
+    private long nanosWithoutElection;
+    private long nanosWithoutStart;
     private boolean halted;
 
     /**
@@ -70,7 +77,7 @@ public final class DivisionWatch implements Runnable {
         this.failStop = failStop;
         this.nanoTime = nanoTime;
         this.forcedSince = nanoTime.getAsLong();
-        this.electionSince = forcedSince;
+        this.checkedAt = forcedSince;
     }
 
     @Override
@@ -107,14 +114,19 @@ public final class DivisionWatch implements Runnable {
 
     private boolean electionIsMissing() {
         long now = nanoTime.getAsLong();
-        boolean missing = division.getInfo().isCandidate() && !electionRuns.getAsBoolean();
-        // Measure from the first check that finds no election. If the process was suspended, a single check proves
-        // nothing.
-        if (!missing || !electionWasMissing) {
-            electionSince = now;
+        long step = Math.min(now - checkedAt, LONGEST_STEP.toNanos());
+        checkedAt = now;
+        if (!division.getInfo().isCandidate() || electionRuns.getAsBoolean()) {
+            nanosWithoutElection = 0;
+            nanosWithoutStart = 0;
+            return false;
         }
-        electionWasMissing = missing;
-        return now - electionSince > ELECTION_MISSING.toNanos();
+        nanosWithoutElection += step;
+        nanosWithoutStart += step;
+        if (nanosWithoutStart > START_CHECKED_AFTER.toNanos() && MemberThreads.isElectionStarting()) {
+            nanosWithoutStart = 0;
+        }
+        return nanosWithoutStart > ELECTION_MISSING.toNanos() || nanosWithoutElection > ELECTION_START_HANGS.toNanos();
     }
 
     /**

@@ -22,6 +22,7 @@ public final class MemberThreads extends ThreadGroup {
     private static final Pattern ELECTION = Pattern.compile("LeaderElection\\d+$");
 
     private static final Pattern ASKS = Pattern.compile("(?<=LeaderElection\\d{1,9})-\\d+$");
+    private static final String STARTS = "changeToCandidate";
     private static final String ROUND = "askForVotes";
     private static final String WAITS = "waitForResults";
     private static final String TIMER = "-FollowerState";
@@ -55,6 +56,18 @@ public final class MemberThreads extends ThreadGroup {
     /** True while a Ratis thread runs an election for this member. Recognizes it by the thread name in Ratis 3.3. */
     public boolean isElectionRunning() {
         return someThread(thread -> thread.getName().contains("LeaderElection"));
+    }
+
+    /**
+     * True while Ratis prepares an election. The member is a candidate by then, but the election's thread starts last:
+     * after its classes are loaded and, in a leadership transfer, after the Raft vote is written. Threads outside the
+     * group do this too, so the call reads every stack of the process and is expensive. Relies on the method name in
+     * Ratis 3.3.
+     */
+    static boolean isElectionStarting() {
+        return Thread.getAllStackTraces().values().stream()
+                .flatMap(Arrays::stream)
+                .anyMatch(frame -> frame.getMethodName().equals(STARTS));
     }
 
     /**

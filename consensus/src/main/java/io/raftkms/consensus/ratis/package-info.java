@@ -24,7 +24,8 @@
  *       <td>{@code AtomicFileOutputStream.close}, with which {@code RaftStorageMetadataFileImpl} writes term and vote,
  *       renames the file without an fsync of its directory. After a power failure the older vote can reappear
  *       <td>{@code close} fsyncs the directory
- *   <tr><td>{@code MemberThreads.isElectionRunning} *, {@code DivisionWatch}<td>if {@code LeaderElection.runImpl}
+ *   <tr><td>{@code MemberThreads.isElectionRunning} and {@code isElectionStarting} *: the method name
+ *       {@code changeToCandidate}; {@code DivisionWatch}<td>if {@code LeaderElection.runImpl}
  *       ends with an exception, for example because the vote could not be written, the server stays a candidate without
  *       an election <td>the server becomes a follower again, or reports the failure to the state machine
  *   <tr><td>{@code GroupLog.MissedVoters} *: {@code RaftServerImpl.getState}, {@code ServerState.updateConfiguration}

@@ -16,6 +16,8 @@ import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
+import org.apache.ratis.proto.RaftProtos.TermIndexProto;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
@@ -37,8 +39,12 @@ final class LoneFollower implements AutoCloseable {
     private final RaftServer.Division division;
 
     public LoneFollower(Path directory) throws Exception {
+        this(directory, null);
+    }
+
+    public LoneFollower(Path directory, ThreadGroup threads) throws Exception {
         // A long timeout, so that it does not stand for election during the test.
-        this(directory, RaftPeerRole.FOLLOWER, Duration.ofMinutes(1), null);
+        this(directory, RaftPeerRole.FOLLOWER, Duration.ofMinutes(1), threads);
     }
 
     /**
@@ -94,6 +100,16 @@ final class LoneFollower implements AutoCloseable {
         return server.requestVote(RequestVoteRequestProto.newBuilder()
                         .setServerRequest(sent(candidate, term, -1).getServerRequest())
                         .setCandidateTerm(term)
+                        .build())
+                .getServerReply()
+                .getSuccess();
+    }
+
+    /** Whether it starts an election when a leader whose log has only one entry transfers leadership to it. */
+    public boolean standsAfter(String leader, long term) throws Exception {
+        return server.startLeaderElection(StartLeaderElectionRequestProto.newBuilder()
+                        .setServerRequest(sent(leader, term, -1).getServerRequest())
+                        .setLeaderLastEntry(TermIndexProto.newBuilder().setTerm(term))
                         .build())
                 .getServerReply()
                 .getSuccess();
