@@ -6,6 +6,7 @@ import io.raftkms.chaos.judge.Canonical.Position;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.signer.admin.api.RelayPort;
 import io.raftkms.signer.admin.api.RpcAddresses;
+import io.raftkms.signer.admin.calls.Poller;
 import io.raftkms.signer.io.ExtraAuthorities;
 import io.raftkms.signer.marks.evidence.RpcProbe;
 import io.raftkms.signer.marks.evidence.RpcSources;
@@ -187,8 +188,14 @@ final class ModelRpc {
      * @param stalled whether the chain makes no new block
      */
     ChainProbe probe(KeyId key, boolean stalled) {
-        ChainProbe real =
-                new RpcProbe(key, sources(), RpcAddresses.NONE, this::askRelay, clock, () -> 0, Runnable::run);
+        ChainProbe real = new RpcProbe(
+                key,
+                sources(),
+                RpcAddresses.NONE,
+                this::askRelay,
+                clock,
+                new Poller(() -> 0, pause -> {}),
+                Runnable::run);
         boolean quiet = seesNoBlock(stalled);
         return (ChainProbe) Proxy.newProxyInstance(
                 ChainProbe.class.getClassLoader(),

@@ -1152,7 +1152,8 @@ public enum MessageCode implements ProblemCode {
             ExitCode.REFUSED,
             "Could not read enough of the chain",
             "The command saw too few blocks to tell whether another signer uses the key, or it could not read a node"
-                    + " that may hold the key's last vote. Nothing was changed.",
+                    + " that may hold the key's last vote, or your nodes have not heard enough other validators."
+                    + " Nothing was changed.",
             "Check the nodes that the message names. If a node is unreliable, add a second node with --rpc. If the"
                     + " chain is slow, pass a smaller number to --watch-blocks."),
     UPGRADE_REFUSED(

@@ -45,7 +45,8 @@ public final class TestParts {
 
     public static LedgerCommands ledgerCommands(
             ClusterMember member, ClusterView view, Supplier<List<KeyId>> configuredKeys) {
-        return new LedgerCommands(member, view, configuredKeys, planningWithoutRpc(member, () -> FirstMarks.ANY));
+        return new LedgerCommands(
+                member, view, configuredKeys, planningWithoutRpc(member, () -> FirstMarks.ANY), (key, word) -> {});
     }
 
     public static RecoveryCommands recoveryCommands(

@@ -26,8 +26,9 @@ public final class ChainWaitsOptions {
     @Option(
             names = "--ignore-rpc",
             description = "With --chain-waits: continue although RPC cannot show that the chain is waiting for this"
-                    + " validator. Use this option only if a node is stuck, is lost for good, or does not serve"
-                    + " /consensus_state. A vote that a node does show still counts.")
+                    + " validator. Use this option only if a node is stuck, is lost for good, does not serve"
+                    + " /consensus_state, or cannot hear the other validators. The validator can double-sign if the key has"
+                    + " already voted. A vote that a node does show still counts.")
     private boolean ignoreRpc;
 
     public boolean given() {

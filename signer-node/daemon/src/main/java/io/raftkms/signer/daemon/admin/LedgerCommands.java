@@ -46,6 +46,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -61,9 +62,16 @@ public final class LedgerCommands implements RouteGroup {
     private final Supplier<List<KeyId>> configuredKeys;
     private final LedgerUpgrade upgrade;
     private final Planning planning;
+    private final BiConsumer<KeyId, String> wordAudit;
 
+    /** @param wordAudit records what was not checked before a key signs on the operator's word */
     public LedgerCommands(
-            ClusterMember member, ClusterView view, Supplier<List<KeyId>> configuredKeys, Planning planning) {
+            ClusterMember member,
+            ClusterView view,
+            Supplier<List<KeyId>> configuredKeys,
+            Planning planning,
+            BiConsumer<KeyId, String> wordAudit) {
+        this.wordAudit = wordAudit;
         this.planning = planning;
         this.member = member;
         this.view = view;
@@ -87,7 +95,11 @@ public final class LedgerCommands implements RouteGroup {
         Enrolment enrolment = Arguments.usage(() -> enrolmentOf(request));
         Optional<String> note =
                 Optional.of(LedgerUpgrade.NOTE).filter(any -> upgrade.isNeededFor(new Command.Enrol(key, enrolment)));
-        return carryOut(Intent.of(key, new Claim.FirstMark(enrolment)), false, MessageCode.ENROLMENT_REFUSED)
+        return carryOut(
+                        Intent.of(key, new Claim.FirstMark(enrolment)),
+                        false,
+                        MessageCode.ENROLMENT_REFUSED,
+                        Optional.empty())
                 .thenApply(report -> report.with(note));
     }
 
@@ -136,7 +148,7 @@ public final class LedgerCommands implements RouteGroup {
                                 .orElseThrow()
                                 .with(planned.unchecked())
                                 .notDone())
-                : carryOut(intent, !mayUnseal, MessageCode.IMPORT_REFUSED);
+                : carryOut(intent, !mayUnseal, MessageCode.IMPORT_REFUSED, Optional.empty());
     }
 
     public CompletableFuture<MarkReport> raise(RaiseRequest request) {
@@ -144,7 +156,8 @@ public final class LedgerCommands implements RouteGroup {
         Claim claim = new Claim.HigherMark(Optional.of(
                 Arguments.usage(() -> Arguments.position(request.height(), request.round(), request.step()))));
         Intent intent = request.chainWaits() ? Intent.of(key, claim, Statement.CHAIN_WAITS) : Intent.of(key, claim);
-        return carryOut(intent, false, MessageCode.RAISE_REFUSED).thenApply(EnrolmentReport::asRaise);
+        return carryOut(intent, false, MessageCode.RAISE_REFUSED, Optional.ofNullable(request.operatorsWord()))
+                .thenApply(EnrolmentReport::asRaise);
     }
 
     public CompletableFuture<MarkReport> lower(LowerRequest request) {
@@ -256,12 +269,19 @@ public final class LedgerCommands implements RouteGroup {
         return Rehearsal.of(member.ledger(), command).answer();
     }
 
-    /** Submits the planner's command for an intent, and reports the ledger's answer. */
-    private CompletableFuture<EnrolmentReport> carryOut(Intent intent, boolean forwarded, MessageCode refusal) {
+    /**
+     * Submits the planner's command for an intent, and reports the ledger's answer.
+     *
+     * @param operatorsWord of the asked member's plan
+     */
+    private CompletableFuture<EnrolmentReport> carryOut(
+            Intent intent, boolean forwarded, MessageCode refusal, Optional<String> operatorsWord) {
         requireLeader();
         return submission(intent, forwarded).thenCompose(planned -> {
             EnrolmentReport expected = planned.result().orElseThrow();
-            return submitAll(((Plan.Submit) planned.plan()).commands())
+            Plan.Submit plan = (Plan.Submit) planned.plan();
+            operatorsWord.or(plan::operatorsWord).ifPresent(word -> auditWord(intent.key(), word));
+            return submitAll(plan.commands())
                     .thenApply(
                             answer -> Rehearsal.report(intent.key(), answer, expected.file(), expected.note(), refusal)
                                     .with(planned.unchecked()));
@@ -280,6 +300,11 @@ public final class LedgerCommands implements RouteGroup {
                                 ? submitAll(commands.subList(1, commands.size()))
                                         .thenApply(rest -> first)
                                 : CompletableFuture.completedFuture(first));
+    }
+
+    /** Call this before the submission, whose outcome may stay unknown. */
+    void auditWord(KeyId key, String word) {
+        wordAudit.accept(key, word);
     }
 
     Planning planning() {

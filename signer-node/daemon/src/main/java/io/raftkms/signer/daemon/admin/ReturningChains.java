@@ -191,6 +191,8 @@ public record ReturningChains(
             if (plan instanceof Plan.Submit submit) {
                 // A read takes time, and a pause that came meanwhile must not be lifted.
                 if (RecoveryRule.plan(facts(key), chain).equals(plan)) {
+                    submit.operatorsWord()
+                            .ifPresent(word -> ledger.auditWord(facts.old().key(), word));
                     refusal = submit(submit.commands());
                 }
             } else if (plan instanceof Plan.Ask ask) {

@@ -203,6 +203,15 @@ final class AuditEvents {
                 chain.append("forwarded", fields().put("from", from).put("command", path));
     }
 
+    /** The operator's word has replaced a check of a key's earlier votes. */
+    static AuditEvent override(KeyId key, String detail) {
+        return (chain, alarm) -> {
+            ObjectNode fields = fields();
+            key(fields, key);
+            chain.append("override", fields.put("detail", text(detail)));
+        };
+    }
+
     /** A key or a share left or reached this member. */
     static AuditEvent keyPushed(String action, String other, ConsensusPublicKey key, String detail) {
         return (chain, alarm) -> chain.append(

@@ -192,6 +192,11 @@ public final class AuditLog implements AppliedObserver, DecisionListener, LinkEv
         record(AuditEvents.forwarded(from.name(), path));
     }
 
+    /** A key is about to be allowed to sign on the operator's word. The entry follows, unless its submission fails. */
+    public void override(KeyId key, String detail) {
+        record(AuditEvents.override(key, detail));
+    }
+
     /** Records a consent, a step of a resharing, or another change to this member's shares. */
     public void shares(String action, ConsensusPublicKey key, String detail) {
         record(AuditEvents.shares(action, key, detail));

@@ -100,7 +100,8 @@ final class AdminSide {
                         () -> FirstMarks.of(startup.configuration().home()),
                         signing.readers(),
                         startup.open().addThreads(Executors.newCachedThreadPool(DaemonThreads.named("plan"))),
-                        startup.clock()));
+                        startup.clock()),
+                cluster::auditOverride);
         ExportSignatures signatures =
                 new ExportSignatures(keys, startup.configuration().tls(), startup.random());
         Function<KeyId, ExitRule.Home> homes = key -> ExportCommands.home(

@@ -6,6 +6,7 @@ import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings;
 import io.raftkms.consensus.cluster.RatisClusterMember;
+import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.storage.DataDirectory;
 import io.raftkms.consensus.storage.RemovalMark;
 import io.raftkms.signer.config.Configuration;
@@ -93,6 +94,11 @@ record ClusterParts(
     /** How long the cluster may be without a leader before requests and links give up. */
     Duration leaderless() {
         return settings.timeouts().budget().leaderless();
+    }
+
+    /** Writes to the audit that a key may sign on the operator's word. */
+    void auditOverride(KeyId key, String detail) {
+        audit.ifPresent(log -> log.override(key, detail));
     }
 
     /** Writes to the audit that another member has passed on an operator's command. */

@@ -45,7 +45,8 @@ class ComparedMarksTest {
             TestLedger.view(member, List::of),
             () -> List.of(new KeyId(CHAIN, key.publicKey())),
             new Planning(
-                    member, () -> FirstMarks.ANY, TestParts.readers(this::chains), Runnable::run, Clock.systemUTC()));
+                    member, () -> FirstMarks.ANY, TestParts.readers(this::chains), Runnable::run, Clock.systemUTC()),
+            (id, word) -> {});
 
     @AutoClose
     private FakeNode node;

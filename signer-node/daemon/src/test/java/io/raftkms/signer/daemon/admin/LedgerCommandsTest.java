@@ -373,7 +373,8 @@ class LedgerCommandsTest {
                 () -> List.of(keys),
                 () -> true,
                 Duration.ofMillis(1500));
-        return new LedgerCommands(of, view, () -> List.of(keys), TestParts.planningWithoutRpc(of, marks));
+        return new LedgerCommands(
+                of, view, () -> List.of(keys), TestParts.planningWithoutRpc(of, marks), (id, word) -> {});
     }
 
     private static byte[] state(String height, int step) {

@@ -159,7 +159,8 @@ class LifeCycleCommandsTest {
                 member,
                 TestLedger.view(member, List::of),
                 List::of,
-                TestParts.planningWithoutRpc(member, () -> FirstMarks.of(home)));
+                TestParts.planningWithoutRpc(member, () -> FirstMarks.of(home)),
+                (id, word) -> {});
 
         withoutRecoveryFile.pause(new PauseRequest("chain-2", null, null)).join();
         assertThat(member.ledger().key(recovered)).get().matches(KeyState::pausedForRecovery);

@@ -265,8 +265,8 @@ class DisagreeingNodesTest {
     }
 
     private ChainProbe probe(RpcSources sources, RpcAddresses given) {
-        return new RpcProbe(
-                new KeyId(CHAIN, key.publicKey()), sources, given, relays, Clock.systemUTC(), System::nanoTime);
+        return RpcProbe.onMember(
+                new KeyId(CHAIN, key.publicKey()), sources, given, relays, Clock.systemUTC(), id -> false);
     }
 
     private RelayPort secondPort() {

@@ -7,6 +7,7 @@ import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.admin.api.OtherChain;
 import io.raftkms.signer.admin.api.RpcAddresses;
+import io.raftkms.signer.admin.calls.Poller;
 import io.raftkms.signer.marks.plan.ChainProbe;
 import io.raftkms.signer.marks.plan.Evidence;
 import io.raftkms.signer.marks.plan.OpenVotes;
@@ -35,7 +36,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -60,6 +60,9 @@ public final class RpcProbe implements ChainProbe {
     private static final Duration SHORT_SEARCH = Duration.ofSeconds(2);
     /** For the votes of one among several nodes. */
     private static final Duration VOTES = Duration.ofSeconds(7);
+    /** A peer sends a missing vote within 100 ms. A node that starts spreads its first dials over three seconds. */
+    private static final Duration GOSSIP = Duration.ofSeconds(5);
+
     /** An address may stand for several nodes, of which one fails or lags. */
     private static final int TRIES = 3;
 
@@ -70,7 +73,7 @@ public final class RpcProbe implements ChainProbe {
     private final RpcAddresses given;
     private final List<Node> nodes;
     private final Clock clock;
-    private final LongSupplier nanoTime;
+    private final Poller poller;
     private final Executor reads;
     private final Predicate<String> isConfigured;
 
@@ -79,6 +82,8 @@ public final class RpcProbe implements ChainProbe {
     private final Once<Evidence<ValidatorSet>> validators = new Once<>();
     private final Once<Evidence<Signature>> signature = new Once<>();
     private final Once<OpenVotes> openVotes = new Once<>();
+    private final Once<OpenVotes> laterVotes = new Once<>();
+    private final Once<Evidence<ValidatorSet>> openValidators = new Once<>();
     private final Once<Evidence<String>> dependence = new Once<>();
     private final Once<Evidence<Boolean>> onTime = new Once<>();
     private final Once<Evidence<Halt>> halt = new Once<>();
@@ -86,23 +91,18 @@ public final class RpcProbe implements ChainProbe {
     /**
      * @param own where the chain's settings say to read
      * @param given the nodes that the operator has named
+     * @param reads runs the reads of the single nodes
      * @throws IllegalArgumentException if an address is not an HTTP address
      */
-    public RpcProbe(
-            KeyId key, RpcSources own, RpcAddresses given, RelayedRpc relayed, Clock clock, LongSupplier nanoTime) {
-        this(key, own, given, relayed, clock, nanoTime, OWN_THREAD);
-    }
-
-    /** @param reads runs the reads of the single nodes */
     public RpcProbe(
             KeyId key,
             RpcSources own,
             RpcAddresses given,
             RelayedRpc relayed,
             Clock clock,
-            LongSupplier nanoTime,
+            Poller poller,
             Executor reads) {
-        this(key, own, given, relayed, clock, nanoTime, reads, id -> false);
+        this(key, own, given, relayed, clock, poller, reads, id -> false);
     }
 
     private RpcProbe(
@@ -111,7 +111,7 @@ public final class RpcProbe implements ChainProbe {
             RpcAddresses given,
             RelayedRpc relayed,
             Clock clock,
-            LongSupplier nanoTime,
+            Poller poller,
             Executor reads,
             Predicate<String> isConfigured) {
         this.isConfigured = isConfigured;
@@ -124,7 +124,7 @@ public final class RpcProbe implements ChainProbe {
                         all.untrusted(relayed, CALL).stream().map(rpc -> new Node(rpc, false)))
                 .toList();
         this.clock = clock;
-        this.nanoTime = nanoTime;
+        this.poller = poller;
         this.reads = reads;
     }
 
@@ -136,13 +136,13 @@ public final class RpcProbe implements ChainProbe {
             RelayedRpc relayed,
             Clock clock,
             Predicate<String> isConfigured) {
-        return new RpcProbe(key, own, given, relayed, clock, System::nanoTime, OWN_THREAD, isConfigured);
+        return new RpcProbe(key, own, given, relayed, clock, Poller.SYSTEM, OWN_THREAD, isConfigured);
     }
 
     /** For a command without a running member. */
     public static RpcProbe of(KeyId key, RpcAddresses given, Clock clock) {
         RpcSources none = RpcSources.of(key.chainId(), Optional.empty(), Optional.empty());
-        return new RpcProbe(key, none, given, RelayedRpc.NONE, clock, System::nanoTime);
+        return new RpcProbe(key, none, given, RelayedRpc.NONE, clock, Poller.SYSTEM, OWN_THREAD);
     }
 
     @Override
@@ -215,7 +215,7 @@ public final class RpcProbe implements ChainProbe {
         Duration limit = !node.trusted ? SHORT_SEARCH : hasGivenNodes() ? LONG_SEARCH : SEARCH;
         long newest = status().found().map(NodeStatus::height).orElse(0L);
         return rpc -> {
-            ChainSignatures.Search search = signatures.search(rpc, mark, limit, nanoTime);
+            ChainSignatures.Search search = signatures.search(rpc, mark, limit, poller.nanoTime());
             if (search.highest().isEmpty() && search.trouble().isPresent()) {
                 throw new IOException(search.trouble().get());
             }
@@ -231,21 +231,37 @@ public final class RpcProbe implements ChainProbe {
 
     @Override
     public OpenVotes openVotes() {
-        return openVotes.get(() -> {
-            Instant readAt = clock.instant();
-            List<OpenVotes.Shown> shown = new ArrayList<>();
-            List<OpenVotes.Unread> unread = new ArrayList<>();
-            for (Map.Entry<Node, Evidence<OpenVotes.Shown>> answer : askEach(this::votesInTime)) {
-                answer.getValue().found().ifPresent(shown::add);
-                answer.getValue()
-                        .trouble()
-                        .ifPresent(why -> unread.add(new OpenVotes.Unread(answer.getKey().trusted, why)));
-            }
+        return openVotes.get(this::readVotes);
+    }
 
-            OptionalLong newest =
-                    status().found().stream().mapToLong(NodeStatus::height).findFirst();
-            return new OpenVotes(shown, unread, newest, readAt);
+    @Override
+    public OpenVotes openVotesAfterGossip() {
+        return laterVotes.get(() -> {
+            poller.pause(GOSSIP);
+            return readVotes();
         });
+    }
+
+    @Override
+    public Evidence<ValidatorSet> validatorsAt(long open) {
+        return askTrusted(
+                openValidators, rpc -> Optional.of(rpc.nextValidators(open)).filter(set -> set.height() == open));
+    }
+
+    private OpenVotes readVotes() {
+        Instant readAt = clock.instant();
+        List<OpenVotes.Shown> shown = new ArrayList<>();
+        List<OpenVotes.Unread> unread = new ArrayList<>();
+        for (Map.Entry<Node, Evidence<OpenVotes.Shown>> answer : askEach(this::votesInTime)) {
+            answer.getValue().found().ifPresent(shown::add);
+            answer.getValue()
+                    .trouble()
+                    .ifPresent(why -> unread.add(new OpenVotes.Unread(answer.getKey().trusted, why)));
+        }
+
+        OptionalLong newest =
+                status().found().stream().mapToLong(NodeStatus::height).findFirst();
+        return new OpenVotes(shown, unread, newest, readAt);
     }
 
     /** The only trusted node gets all the time that its calls take. */
@@ -325,12 +341,12 @@ public final class RpcProbe implements ChainProbe {
 
     private <T> Evidence<T> read(ChainRpc chain, Query<T> query) {
         Instant readAt = clock.instant();
-        long began = nanoTime.getAsLong();
+        Poller.Wait wait = poller.start(CALL);
         for (int tried = 1; ; tried++) {
             try {
                 return Evidence.of(query.from(chain), readAt);
             } catch (IOException e) {
-                if (tried == TRIES || nanoTime.getAsLong() - began >= CALL.toNanos()) {
+                if (tried == TRIES || wait.isOver()) {
                     return new Evidence.Unreadable<>(e.getMessage(), readAt);
                 }
             } catch (InterruptedException closing) {

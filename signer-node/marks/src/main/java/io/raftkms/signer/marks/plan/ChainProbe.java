@@ -40,6 +40,12 @@ public interface ChainProbe {
     /** The key's last votes at the height that is being decided, as each known node shows them. */
     OpenVotes openVotes();
 
+    /** Waits long enough after {@link #openVotes} for the nodes' peers to pass their votes on, and reads the nodes again. */
+    OpenVotes openVotesAfterGossip();
+
+    /** The validators of the height that is being decided; absent if the chain is past this height. */
+    Evidence<ValidatorSet> validatorsAt(long open);
+
     /** Why the chain may not go on without the key; absent if recent commits have enough other votes. */
     Evidence<String> dependence();
 

@@ -15,18 +15,23 @@ import io.raftkms.signer.admin.report.HandedOverMarks;
 import java.util.List;
 import java.util.Optional;
 
-/** What to do about a mark that is below a signature, once no other signer runs. */
+/** Words the findings about a mark: that it is below a signature, or on which {@link Ground} the key signs above it. */
 final class MarkAdvice {
     private static final int QUIET_BLOCKS = 3;
     private static final String IMPORT = "import the state file of the signer that ran last";
 
-    /** What to do about {@link #mayHoldVote}. The command that does without the node follows. */
-    static final String READ_EVERY_NODE = "Start that node and its relay, or wait until it is in sync, and repeat the"
-            + " command. Add --rpc for each of your nodes that the chain's settings do not read. Restart a node that"
-            + " still reports the key from before a rotation.\nYou can do without a node if it does not exist, or if"
-            + " /consensus_state on its host has no vote of this key. If the node is lost for good, make sure that it never"
-            + " starts again, and that no other validator has received a vote of this key for that height. Then run this"
-            + " command for the chain's last block, and keep every --rpc that you gave: ";
+    private static final String READ_EVERY_NODE =
+            "Start each of your nodes and its relay, wait until the node is in sync"
+                    + " and has peers, and repeat the command. Add --rpc for each of your nodes that the chain's settings do not"
+                    + " read. Restart a node that still reports the key from before a rotation.";
+
+    private static final String HEAR_THE_OTHERS =
+            "Connect your node to its peers, wait until the other validators have" + " voted, and repeat the command.";
+
+    private static final String OVERRIDE = "\nIf that is impossible, only your word can replace this check, and the"
+            + " validator can double-sign if you are wrong. Make sure that a lost node never starts again, and ask the"
+            + " other validators whether /consensus_state on their nodes has a vote of this key. Only if no node has such"
+            + " a vote, run this command for the chain's last block, and keep every --rpc that you gave: ";
 
     private MarkAdvice() {}
 
@@ -43,15 +48,57 @@ final class MarkAdvice {
                 Remedy.run("chain set").with(chainId, "--no-relay-rpc").asOptional());
     }
 
-    /** A stuck node looks like a halted chain, so no mark is advised while another node is further. */
-    static Failure nodeIsAhead(List<String> ahead, long height, Remedy withOtherNode) {
-        return Failure.of(
-                MessageCode.WATCH_NOT_DONE,
-                "the chain may not be halted at height " + height + ": " + String.join("; ", ahead),
+    static String tooFewVotes(long height, long unheard, long total) {
+        return "none of your nodes has heard enough other validators at height " + height + ": "
+                + percent(unheard, total) + " of the voting power was not heard. A node without peers cannot show"
+                + " a vote of the key that it has forgotten";
+    }
+
+    /** Rounds up, so that 0 % means nobody. */
+    private static String percent(long part, long total) {
+        return (long) Math.ceil(100.0 * part / total) + " %";
+    }
+
+    /** What the operator must know before the key signs on this ground. */
+    static Optional<String> caveat(Ground ground, long height) {
+        if (ground instanceof Ground.StateFile file && !file.unread().isEmpty()) {
+            return Optional.of(mayHoldVote(file.unread(), height));
+        }
+        if (ground instanceof Ground.NetworkHeard heard) {
+            return Optional.of((heard.soleValidator()
+                            ? "the key is the chain's sole validator, so only its own nodes were heard"
+                            : percent(heard.unheard(), heard.total()) + " of the voting power was not heard")
+                    + ". A node that is down or cut off can still hold a vote of the key");
+        }
+        return word(ground, height);
+    }
+
+    /** Present if the ground is the operator's word. The output and the audit log get this sentence. */
+    static Optional<String> word(Ground ground, long height) {
+        return ground instanceof Ground.OperatorsWord word
+                ? Optional.of("the key may sign at height " + height + " on the operator's word. Its earlier votes"
+                        + " were not checked in full: " + word.unchecked())
+                : Optional.empty();
+    }
+
+    /**
+     * The refusal, with the next safe step. No override is offered while a node is further or still learns votes.
+     *
+     * @param again the command without a height
+     * @param override the command with the operator's word
+     */
+    static Failure refusal(Ground.Missing missing, Remedy again, Remedy override) {
+        Advice next = switch (missing.gap()) {
+            case NODE_AHEAD ->
                 Advice.of(
                         "The key may have voted at the later height. Check the chain's height in a block explorer, and use"
                                 + " a node that has its newest block: ",
-                        withOtherNode));
+                        again.with("--rpc", Placeholder.URL));
+            case NODE_UNREAD -> Advice.of(READ_EVERY_NODE + OVERRIDE, override.asOptional());
+            case TOO_FEW_VOTES -> Advice.of(HEAR_THE_OTHERS + OVERRIDE, override.asOptional());
+            case STILL_CHANGING -> Advice.of("Repeat the command.");
+        };
+        return Failure.of(MessageCode.WATCH_NOT_DONE, missing.observed(), next);
     }
 
     static Remedy raise(String chainId, HeightRoundStep mark) {

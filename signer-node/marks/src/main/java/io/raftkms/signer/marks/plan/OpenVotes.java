@@ -21,11 +21,11 @@ import java.util.stream.Stream;
  * <caption>What a node's answer counts for</caption>
  * <tr><th>answer<th>of a trusted node<th>of any other node
  * <tr><td>a vote<td>counts<td>counts at the open height
- * <tr><td>no vote<td>proves that, if the node is at the open height<td>counts only for that node
+ * <tr><td>no vote<td>counts only for that node, at its height<td>the same
  * <tr><td>none<td>the node may hold a vote<td>the node may hold a vote
  * </table>
  *
- * <p>The key has no further vote only if there are no {@link #doubts}, which takes an answer from each of the {@link LinkedNodes}.
+ * <p>A node can have forgotten a vote, so {@link OpenHeightRule} decides whether these answers are enough.
  *
  * @param newest the newest block of the trusted nodes; empty if none of them answers
  * @param readAt when the reads began
@@ -97,17 +97,37 @@ public record OpenVotes(List<Shown> shown, List<Unread> unread, OptionalLong new
     public List<String> doubts(HeightRoundStep floor, LinkedNodes linked) {
         List<String> doubts = new ArrayList<>(ahead(heightAfter(floor)));
         doubts.addAll(unreadOf(linked));
-        if (trustedHeights().allMatch(height -> height < floor.nextHeight())) {
-            shown.stream()
-                    .filter(Shown::trusted)
-                    .forEach(node ->
-                            doubts.add("node " + node.node() + ": it is still deciding height " + node.height()));
-        }
+        long open = heightAbove(floor);
+        boolean noneTrustedIsThere = trustedHeights().allMatch(height -> height < open);
+        shown.stream()
+                .filter(node -> node.height() < open)
+                .filter(node -> node.answer().usesKey() || (node.trusted() && noneTrustedIsThere))
+                .forEach(node -> doubts.add("node " + node.node() + ": it is still deciding height " + node.height()));
         return doubts;
     }
 
+    /** The height that is open above this floor. Only the nodes show whether a precommit has ended its height. */
+    long heightAbove(HeightRoundStep floor) {
+        return shown.stream().anyMatch(node -> node.height() >= heightAfter(floor))
+                ? heightAfter(floor)
+                : floor.nextHeight();
+    }
+
+    /** Whether the same nodes have answered, each in the same round and with the same last vote of the key. */
+    boolean showsSameAs(OpenVotes other) {
+        return places().equals(other.places());
+    }
+
+    private record Place(String node, long height, int round, Optional<HeightRoundStep> vote) {}
+
+    private List<Place> places() {
+        return shown.stream()
+                .map(node -> new Place(node.node(), node.height(), node.answer().round(), node.vote()))
+                .toList();
+    }
+
     /** The addresses that have failed, and the linked nodes to which no address leads. */
-    List<String> unreadOf(LinkedNodes linked) {
+    private List<String> unreadOf(LinkedNodes linked) {
         List<String> doubts = new ArrayList<>(unread.stream().map(Unread::why).toList());
         long missing = linked.count()
                 - NodeVotes.ownNodes(shown.stream().map(Shown::answer).toList());

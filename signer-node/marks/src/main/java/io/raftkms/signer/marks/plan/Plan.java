@@ -7,16 +7,25 @@ import io.raftkms.consensus.message.CommandException.Failure;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.signer.admin.api.Statement;
 import java.util.List;
+import java.util.Optional;
 
 /** The next step toward an intent. A caller plans again after each step, so no workflow is stored. */
 public sealed interface Plan {
     /** Nothing is left to do. */
     record Done() implements Plan {}
 
-    /** Submit these commands in this order. The ledger decides again when it applies them. */
-    record Submit(List<Command> commands) implements Plan {
+    /**
+     * Submit these commands in this order. The ledger decides again when it applies them.
+     *
+     * @param operatorsWord what was not checked, if the key will sign on the operator's word. The audit log must record it
+     */
+    record Submit(List<Command> commands, Optional<String> operatorsWord) implements Plan {
         public Submit {
             commands = List.copyOf(commands);
+        }
+
+        public Submit(List<Command> commands) {
+            this(commands, Optional.empty());
         }
 
         public Submit(Command command) {

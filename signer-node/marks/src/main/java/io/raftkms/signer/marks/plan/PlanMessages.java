@@ -68,10 +68,11 @@ public final class PlanMessages {
                 plan instanceof Plan.Refuse refuse ? FailureReport.of(refuse.toException()) : null,
                 planned.plan() instanceof Plan.Wait,
                 plan instanceof Plan.Ask ask ? new Question(ask.statement().name(), ask.height()) : null,
-                plan instanceof Plan.Submit submit ? calls(intent, planned, submit.commands()) : List.of());
+                plan instanceof Plan.Submit submit ? calls(intent, planned, submit) : List.of());
     }
 
-    private static List<Call> calls(Intent intent, Planned planned, List<Command> commands) {
+    private static List<Call> calls(Intent intent, Planned planned, Plan.Submit submit) {
+        List<Command> commands = submit.commands();
         String publicKey = intent.key().publicKey().hex();
         boolean waits = intent.has(Statement.CHAIN_WAITS);
         if (commands.get(commands.size() - 1) instanceof Command.Raise last
@@ -79,7 +80,8 @@ public final class PlanMessages {
             Call raise = new Call(
                     null,
                     null,
-                    RaiseRequest.of(intent.chainId(), publicKey, last.floor().at(), waits));
+                    RaiseRequest.of(intent.chainId(), publicKey, last.floor().at(), waits)
+                            .onWord(submit.operatorsWord()));
             return commands.size() == 1 ? List.of(raise) : List.of(enrolment(intent, planned, commands.get(0)), raise);
         }
         return List.of(enrolment(intent, planned, commands.get(0)));

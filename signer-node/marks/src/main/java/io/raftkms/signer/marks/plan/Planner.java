@@ -33,7 +33,7 @@ import java.util.Optional;
  * <tr><td>a takeover or a repetition<td>has a mark that covers the claim<td>done<td>unchanged
  * <tr><td>any<td>not enrolled, and {@link FirstMarks} objects<td>refuse<td>
  * <tr><td>new chain<td>not enrolled<td>enroll<td>{@code WAITING_CHAIN}
- * <tr><td>position<td>not enrolled, and an unread node may have voted right above it<td>enroll paused, and resume<td>{@code NONE}
+ * <tr><td>position<td>not enrolled, and {@link OpenHeightRule} finds no ground<td>enroll paused, and resume<td>{@code NONE}
  * <tr><td>position, state file<td>not enrolled<td>enroll<td>{@code NEXT_BLOCK}
  * <tr><td>chain height<td>not enrolled<td>enroll<td>{@code WITHOUT_FILE}
  * <tr><td>state file, chain height<td>sealed<td>unseal, only over the leader's own socket<td>{@code NONE}, {@code WITHOUT_FILE}
@@ -51,7 +51,7 @@ import java.util.Optional;
  * <tr><td>{@code WITHOUT_FILE}, and no second signer was seen<td>left to the confirmation<td>not read<td>
  * <tr><td>{@code NONE}<td>refuse<td>not read<td>note
  * <tr><td>{@code NEXT_BLOCK}, {@code NEXT_VOTE}, new chain, confirmed<td>refuse<td>refuse<td>note
- * <tr><td>{@code WAITING_CHAIN} by a statement<td>refuse<td>refuse<td>see {@link WaitingChain}
+ * <tr><td>{@code WAITING_CHAIN} by a statement<td>refuse<td>refuse<td>see {@link OpenHeightRule}
  * </table>
  *
  * A takeover also passes the {@link TakeOverChecks} before it asks the operator to stop the old signer.
@@ -73,6 +73,7 @@ public final class Planner {
     private Optional<ChosenFile> file = Optional.empty();
     private Optional<EnrolmentReport> result = Optional.empty();
     private Optional<String> unchecked = Optional.empty();
+    private Optional<String> operatorsWord = Optional.empty();
 
     private Planner(Intent intent, Facts facts) {
         this.intent = intent;
@@ -136,11 +137,11 @@ public final class Planner {
         Enrolment enrolment = ((Claim.FirstMark) claim).enrolment();
         rehearse(Claims.firstMark(key, enrolment, facts), MessageCode.ENROLMENT_REFUSED);
         guard();
-        if (!(enrolment instanceof Enrolment.Floor floor)) {
-            return new Plan.Submit(commands);
+        if (state.isEmpty()) {
+            openFirstHeight(enrolment);
         }
-        if (state.isEmpty() && after().doubt().isPresent() && mayHideVoteAbove(floor.at())) {
-            enrolWithoutTrust(floor);
+        if (!(enrolment instanceof Enrolment.Floor floor)) {
+            return submit();
         }
         if (state.filter(one -> one.paused() && one.unused()).isPresent()) {
             notes.add(Advice.of(
@@ -150,19 +151,33 @@ public final class Planner {
         return submitUnlessItHalts(floor.at());
     }
 
-    /** Whether the height above a typed mark may be open while a node is unread. Without RPC, the operator's word counts. */
-    private boolean mayHideVoteAbove(HeightRoundStep mark) {
-        if (!facts.chain().hasRpc()) {
-            return false;
+    /** An enrollment lets the key vote right above its first mark, which needs a ground. */
+    private void openFirstHeight(Enrolment enrolment) {
+        if (!(enrolment instanceof Enrolment.Floor floor)) {
+            signOn(OpenHeightRule.NEW_CHAIN, enrolment.mark());
+            return;
         }
-        OpenVotes votes = facts.chain().openVotes();
-        return votes.newest().orElse(-1) < OpenVotes.heightAfter(mark)
-                && !(votes.unread().isEmpty()
-                        && votes.unreadOf(facts.nodes().get()).isEmpty());
+        Ground ground = facts.chain().hasRpc()
+                ? new OpenHeightRule(facts.chain(), facts.nodes().get(), floor.at()).byNetwork()
+                : OpenHeightRule.WITHOUT_RPC;
+        if (!(ground instanceof Ground.Missing missing)) {
+            signOn(ground, floor.at());
+        } else if (after().doubt().isPresent()) {
+            enrolWithoutTrust(floor, missing);
+        } else if (!facts.chain().isOnTime(0)) {
+            // An older ledger cannot keep the key from signing until the chain has confirmed the mark.
+            throw new CommandException(MessageCode.WATCH_NOT_DONE, missing.observed(), Rehearsal.upgradeFirst());
+        }
+    }
+
+    private void signOn(Ground ground, HeightRoundStep floor) {
+        long height = OpenVotes.heightAfter(floor);
+        MarkAdvice.caveat(ground, height).ifPresent(caveat -> say("warning: " + caveat));
+        operatorsWord = MarkAdvice.word(ground, height);
     }
 
     /** Replaces the enrollment. The ledger gives no trust to a key that starts paused, and a resumption adds none. */
-    private void enrolWithoutTrust(Enrolment.Floor floor) {
+    private void enrolWithoutTrust(Enrolment.Floor floor, Ground.Missing missing) {
         commands.clear();
         rehearsed = facts.ledger();
         rehearse(new Command.Enrol(key, floor, true), MessageCode.ENROLMENT_REFUSED);
@@ -172,8 +187,8 @@ public final class Planner {
         // Only the leader can promise this: the asked member does not know the leader's release or evidence.
         if (intent.stage() == Stage.SUBMISSION) {
             unchecked = Optional.of(unchecked.map(why -> why + "; ").orElse("")
-                    + "a node that may hold the key's last vote was not read, so the key signs only after new blocks."
-                    + " If the chain waits for this validator, run `" + Remedy.named("state raise")
+                    + missing.observed() + ". So the key signs only after new blocks."
+                    + " If the chain waits for this validator, start the node, and run `" + Remedy.named("state raise")
                     + "` with the same options and --chain-waits");
         }
     }
@@ -312,7 +327,7 @@ public final class Planner {
             return new Plan.Ask(Statement.WATCH_BLOCKS);
         }
         if (!intent.has(Statement.CHAIN_WAITS)) {
-            return new Plan.Submit(commands);
+            return submit();
         }
         return changesKey()
                 ? waiting(Optional.empty())
@@ -322,7 +337,7 @@ public final class Planner {
     private Plan fromChain(Optional<Long> stated) {
         if (intent.stage() == Stage.SUBMISSION) {
             rehearse(Claims.chainHeight(key, stated.orElseThrow(), facts), MessageCode.IMPORT_REFUSED);
-            return new Plan.Submit(commands);
+            return submit();
         }
         if (intent.isFirstPlan()) {
             takeOver.requireRunningChain(stated.orElse(0L));
@@ -335,7 +350,7 @@ public final class Planner {
         }
         return intent.lacks(Statement.OLD_SIGNER_STOPPED)
                 ? new Plan.Ask(Statement.OLD_SIGNER_STOPPED, newest)
-                : new Plan.Submit(commands);
+                : submit();
     }
 
     private Plan raise(Optional<HeightRoundStep> at) {
@@ -392,12 +407,16 @@ public final class Planner {
                     Advice.of("If the chain was reset, give a state file that was written after the reset."));
         }
         rehearse(chain.raise(rehearsed, floor), MessageCode.RAISE_REFUSED);
-        chain.requireNoVoteAbove(after(), floor, stated.isPresent());
+        chain.requireNoVoteAbove(after(), floor);
         requireNoSignatureAbove(after().reached());
+        // The leader has neither the operator's file nor the operator's addresses.
+        if (intent.stage() != Stage.SUBMISSION) {
+            signOn(chain.requireGround(floor, stated.isPresent()), floor);
+        }
         if (stated.isEmpty() && intent.lacks(Statement.HALTED_HEIGHT)) {
             return new Plan.Ask(Statement.HALTED_HEIGHT, OpenVotes.heightAfter(floor));
         }
-        return new Plan.Submit(commands);
+        return submit();
     }
 
     /** The file is already imported. A chain that has gone on since then no longer waits, and nothing is left to do. */
@@ -475,20 +494,10 @@ public final class Planner {
                     after,
                     vote -> MarkAdvice.afterVote(intent, facts, vote));
             guards.whyVotesAreUnread()
-                    .or(this::unreadNodes)
                     .filter(why -> unchecked.isEmpty())
                     .ifPresent(why ->
                             say("note: could not check the newest votes on chain " + key.chainId() + ": " + why));
         }
-    }
-
-    /** The operator's word, unlike a state file, says nothing about a vote that only one node has. */
-    private Optional<String> unreadNodes() {
-        if (!intent.isFirstPlan() || !facts.chain().hasRpc() || !(intent.claim() instanceof Claim.FirstMark)) {
-            return Optional.empty();
-        }
-        List<String> unread = facts.chain().openVotes().unreadOf(facts.nodes().get());
-        return unread.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", unread));
     }
 
     private void requireNoSignatureAbove(HeightRoundStep mark) {
@@ -499,7 +508,7 @@ public final class Planner {
     private Plan submitUnlessItHalts(HeightRoundStep mark) {
         Optional<ChainGuards.HaltWarning> warning = intent.isFirstPlan() ? guards.haltBelow(mark) : Optional.empty();
         if (warning.isEmpty()) {
-            return new Plan.Submit(commands);
+            return submit();
         }
         boolean halted = warning.get().halted();
         String instead = state.isEmpty()
@@ -508,7 +517,7 @@ public final class Planner {
         say("warning: " + warning.get().text() + (halted ? instead : ""));
         return (halted || intent.claim() instanceof Claim.HigherMark) && intent.lacks(Statement.ACCEPT_HALT)
                 ? new Plan.Ask(Statement.ACCEPT_HALT)
-                : new Plan.Submit(commands);
+                : submit();
     }
 
     private void rehearse(Command command, MessageCode refusal) {
@@ -518,6 +527,10 @@ public final class Planner {
         result = Optional.of(result.map(first -> first.at(report.mark())).orElse(report));
         rehearsed = step.next();
         commands.add(command);
+    }
+
+    private Plan submit() {
+        return new Plan.Submit(commands, operatorsWord);
     }
 
     private Plan done(KeyState enrolled) {

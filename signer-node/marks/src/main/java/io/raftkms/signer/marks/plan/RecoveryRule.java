@@ -38,8 +38,8 @@ import java.util.function.Supplier;
  * <tr><td>not enrolled, and the leader lacks the key<td>refuse
  * <tr><td>not enrolled<td>enrol as paused at the lower bound; the node's requests confirm nothing
  * <tr><td>confirmed, sealed or paused since<td>done
- * <tr><td>the operator says that the chain waits<td>refuse on evidence against it; wait for a node that cannot be
- *     read, unless the operator gives the height; ask; sign above the last vote that any node shows
+ * <tr><td>the operator says that the chain waits<td>refuse on evidence against it; wait until {@link OpenHeightRule}
+ *     has heard the network, unless the operator gives the height; ask; sign above the last vote that any node shows
  * <tr><td>the operator gives the height, and RPC shows no running chain<td>ask; the node confirms a mark above it
  * <tr><td>RPC cannot be read<td>wait; refuse if there is none
  * <tr><td>the height and the fencing are not confirmed<td>ask
@@ -163,8 +163,8 @@ public final class RecoveryRule {
         }
         OptionalLong given = facts.claims().givenHeight();
         if (given.isPresent() && !chain.isOnTime(0)) {
-            return byOperator(
-                    facts, state, Math.max(given.getAsLong(), newest(chain).orElse(0L)), chain);
+            return withoutFile(
+                    facts, state, Math.max(given.getAsLong(), newest(chain).orElse(0L)), chain, Optional.empty());
         }
         if (given.isPresent()
                 && newest(chain)
@@ -184,7 +184,8 @@ public final class RecoveryRule {
             return release(
                     facts,
                     state,
-                    floor.compareTo(state.mark()) > 0 ? List.of(new Command.Raise(state.key(), at(floor))) : List.of());
+                    floor.compareTo(state.mark()) > 0 ? List.of(new Command.Raise(state.key(), at(floor))) : List.of(),
+                    Optional.empty());
         }
         return newest(chain)
                 .<Plan>map(height -> state.pausedForRecovery()
@@ -255,15 +256,17 @@ public final class RecoveryRule {
                 .or(() -> halt.found().flatMap(ChainProbe.Halt::doubt))
                 .or(() -> chain.openVotes().trouble());
         if (given.isEmpty() && (blind.isPresent() || newest.isEmpty())) {
-            return new Plan.Wait(Failure.of(
-                    MessageCode.WATCH_NOT_DONE,
-                    "the votes at the halted height cannot be read: " + blind.orElse("the node is catching up"),
-                    Advice.of(
-                            "If you know what the key has signed, give the newest block with --height. Otherwise, use"
-                                    + " a node that was a peer of your node: ",
-                            Remedy.run("state recover")
-                                    .chain(facts.chainId())
-                                    .with("--chain-waits", "--rpc", Placeholder.URL))));
+            return waitForRpc(
+                    chain,
+                    Failure.of(
+                            MessageCode.WATCH_NOT_DONE,
+                            "the votes at the halted height cannot be read: " + blind.orElse("the node is catching up"),
+                            Advice.of(
+                                    "If you know what the key has signed, give the newest block with --height. Otherwise, use"
+                                            + " a node that was a peer of your node: ",
+                                    Remedy.run("state recover")
+                                            .chain(facts.chainId())
+                                            .with("--chain-waits", "--rpc", Placeholder.URL))));
         }
         long shown =
                 halt.found().map(found -> found.waitsAt() - 1).or(() -> newest).orElse(0L);
@@ -278,30 +281,26 @@ public final class RecoveryRule {
                                     .chain(facts.chainId())
                                     .with("--chain-waits", "--rpc", Placeholder.URL)));
         }
-        List<String> ahead = chain.openVotes().ahead(shown + 1);
-        if (given.isEmpty() && !ahead.isEmpty()) {
-            return new Plan.Wait(MarkAdvice.nodeIsAhead(
-                    ahead, shown + 1, again(facts).with("--chain-waits", "--rpc", Placeholder.URL)));
+        long last = Math.max(shown, given.orElse(0));
+        OpenHeightRule rule = new OpenHeightRule(chain, facts.nodes().get(), HeightRoundStep.endOf(last));
+        Ground ground = given.isPresent() ? rule.byOperatorsWord() : rule.byNetwork();
+        if (ground instanceof Ground.Missing missing) {
+            Remedy again = again(facts).with("--chain-waits");
+            Remedy override = again.with("--height", facts.chainId() + "=" + last)
+                    .withIf(chain.hasGivenNodes(), "--rpc", Placeholder.URL);
+            return new Plan.Wait(MarkAdvice.refusal(missing, again, override));
         }
-        List<String> doubts = chain.openVotes()
-                .doubts(HeightRoundStep.endOf(shown), facts.nodes().get());
-        if (given.isEmpty() && !doubts.isEmpty()) {
-            return new Plan.Wait(Failure.of(
-                    MessageCode.WATCH_NOT_DONE,
-                    MarkAdvice.mayHoldVote(doubts, shown + 1),
-                    Advice.of(
-                            MarkAdvice.READ_EVERY_NODE,
-                            again(facts)
-                                    .with("--chain-waits", "--height", facts.chainId() + "=" + shown)
-                                    .withIf(chain.hasGivenNodes(), "--rpc", Placeholder.URL)
-                                    .asOptional())));
-        }
-        return byOperator(facts, state, Math.max(shown, given.orElse(0)), chain);
+        return withoutFile(facts, state, last, chain, Optional.of(ground));
     }
 
-    /** The old data and the operator's word take the place of a state file. */
-    private static Plan byOperator(Facts facts, KeyState state, long newest, ChainProbe chain) {
-        boolean waits = facts.claims().chainWaits();
+    /**
+     * The old data and the nodes' votes take the place of a state file.
+     *
+     * @param ground why the key may sign at the halted height; empty if it signs only after new blocks
+     */
+    private static Plan withoutFile(
+            Facts facts, KeyState state, long newest, ChainProbe chain, Optional<Ground> ground) {
+        boolean waits = ground.isPresent();
         if (facts.old().lackedStateFile() && state.lacksStateFile()) {
             return new Plan.Refuse(
                     MessageCode.RECOVERY_REFUSED,
@@ -347,7 +346,7 @@ public final class RecoveryRule {
                 votes.highestAtHalt(HeightRoundStep.endOf(newest)).map(OpenVotes.Vote::at);
         if (!facts.claims().confirmedHeight().equals(OptionalLong.of(newest))) {
             return new Plan.Ask(
-                    waits ? Statement.CHAIN_WAITS : Statement.CHAIN_HEIGHT, newest, warnings(facts, votes, newest));
+                    waits ? Statement.CHAIN_WAITS : Statement.CHAIN_HEIGHT, newest, warnings(ground, votes, newest));
         }
         List<HeightRoundStep> known = new ArrayList<>(List.of(LOWEST, state.mark(), HeightRoundStep.endOf(newest)));
         lastVote.ifPresent(known::add);
@@ -365,27 +364,25 @@ public final class RecoveryRule {
                 false,
                 true);
         return release(
-                facts, state, waits ? List.of(vouch, new Command.Raise(state.key(), floor, true)) : List.of(vouch));
+                facts,
+                state,
+                waits ? List.of(vouch, new Command.Raise(state.key(), floor, true)) : List.of(vouch),
+                ground.flatMap(found -> MarkAdvice.word(found, newest + 1)));
     }
 
     /** Names the nodes on which the mark depends although they are not trusted, or cannot be read. */
-    private static List<String> warnings(Facts facts, OpenVotes votes, long newest) {
+    private static List<String> warnings(Optional<Ground> ground, OpenVotes votes, long newest) {
         List<String> warnings = new ArrayList<>();
         votes.highestAtHalt(HeightRoundStep.endOf(newest))
                 .filter(vote -> !vote.trusted())
                 .ifPresent(vote -> warnings.add("only node " + vote.node() + " reports the key's vote at " + vote.at()
                         + ", and the key will sign above that vote"));
-        List<String> doubts = facts.claims().chainWaits()
-                ? votes.doubts(HeightRoundStep.endOf(newest), facts.nodes().get())
-                : List.of();
-        if (!doubts.isEmpty()) {
-            warnings.add(MarkAdvice.mayHoldVote(doubts, newest + 1));
-        }
+        ground.flatMap(found -> MarkAdvice.caveat(found, newest + 1)).ifPresent(warnings::add);
         return warnings;
     }
 
     /** A planned pause becomes a complete one: the ledger cannot loosen a pause without a moment of none. */
-    private static Plan release(Facts facts, KeyState state, List<Command> first) {
+    private static Plan release(Facts facts, KeyState state, List<Command> first, Optional<String> operatorsWord) {
         List<Command> commands = new ArrayList<>(first);
         KeySelection key = new KeySelection.One(state.key());
         if (state.pausedForRecovery()) {
@@ -394,7 +391,7 @@ public final class RecoveryRule {
                     .<Command>map(pause -> new Command.Pause(key, pause))
                     .orElse(new Command.Resume(key)));
         }
-        return new Plan.Submit(commands);
+        return new Plan.Submit(commands, operatorsWord);
     }
 
     private static Plan unreadable(Facts facts, ChainProbe chain) {
@@ -404,6 +401,10 @@ public final class RecoveryRule {
                 Advice.of(
                         "Check the node and its relay. Without RPC, give the newest block with --height. To use another node, run: ",
                         Remedy.run("state recover").chain(facts.chainId()).with("--rpc", Placeholder.URL)));
+        return waitForRpc(chain, failure);
+    }
+
+    private static Plan waitForRpc(ChainProbe chain, Failure failure) {
         return chain.hasRpc() ? new Plan.Wait(failure) : new Plan.Refuse(failure);
     }
 

@@ -2,13 +2,14 @@ package io.raftkms.signer.marks.plan;
 
 import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.ledger.LedgerState;
-import io.raftkms.consensus.message.Advice;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.message.Placeholder;
 import io.raftkms.consensus.message.Remedy;
+import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.consensus.rule.KnownVersions;
+import io.raftkms.consensus.rule.MarkTrust;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.signer.admin.api.PlanRequest;
@@ -22,19 +23,8 @@ import java.util.function.Consumer;
 
 /**
  * The rules of {@link Statement#CHAIN_WAITS}. With this statement a key signs at the halted height although its mark is
- * unconfirmed. Whatever RPC shows against the statement refuses it with a {@link CommandException}.
- *
- * <table>
- * <caption>The votes at the halted height; the first matching row applies</caption>
- * <tr><td>a node has a vote above the mark<td>refuse, even with {@link Statement#IGNORE_RPC}
- * <tr><td>{@link Statement#IGNORE_RPC}<td>name the nodes that cannot be read
- * <tr><td>the trusted nodes answer, but show no votes<td>refuse
- * <tr><td>a node is past the halted height; with a state file, only if it has a vote of the key<td>refuse
- * <tr><td>the mark is from a state file, which has the last vote<td>name the nodes that cannot be read
- * <tr><td>the operator gives the mark but no address, and the only node cannot be read<td>name it; it is stopped during a takeover
- * <tr><td>the chain has one node and no RPC<td>name the node
- * <tr><td>an address cannot be read, or none leads to one of the {@link LinkedNodes}<td>refuse, because it may hold the last vote
- * </table>
+ * unconfirmed. This class finds that height, and asks {@link OpenHeightRule} for a ground. Without one, or if RPC
+ * contradicts the statement, it fails with a {@link CommandException}.
  */
 final class WaitingChain {
     /** No floor can be at height 0. This one costs only the first proposal of a chain. */
@@ -120,19 +110,19 @@ final class WaitingChain {
         }
     }
 
+    /** No ground, not even {@link Statement#IGNORE_RPC}, outweighs a vote that a node shows. */
+    void requireNoVoteAbove(KeyState after, HeightRoundStep floor) {
+        guards.requireNotAbove(
+                facts.chain().openVotes().highestAtHalt(floor),
+                after,
+                vote -> MarkAdvice.afterVote(intent, facts, vote));
+    }
+
     /**
-     * The table of this class.
-     *
      * @param floor the chain waits right above it
      * @param stated whether the operator has given the floor
      */
-    void requireNoVoteAbove(KeyState after, HeightRoundStep floor, boolean stated) {
-
-        OpenVotes votes = facts.chain().openVotes();
-        guards.requireNotAbove(votes.highestAtHalt(floor), after, vote -> MarkAdvice.afterVote(intent, facts, vote));
-        if (intent.stage() == Stage.SUBMISSION) {
-            return;
-        }
+    Ground requireGround(HeightRoundStep floor, boolean stated) {
         guards.whyVotesAreUnread().filter(why -> nodeAnswers()).ifPresent(why -> {
             throw new CommandException(
                     MessageCode.WATCH_NOT_DONE,
@@ -140,59 +130,69 @@ final class WaitingChain {
                     "Give the address of another node with --rpc. If you have no other node, and you know"
                             + " what the key has signed, add --ignore-rpc.");
         });
-        long open = OpenVotes.heightAfter(floor);
-        LinkedNodes linked = facts.nodes().get();
-        List<String> doubts = votes.doubts(floor, linked);
-        if (doubts.isEmpty()) {
-            return;
+        Ground ground = ground(floor);
+        if (!(ground instanceof Ground.Missing missing)) {
+            return ground;
         }
-        boolean hasFile =
-                intent.claim() instanceof Claim.FromFiles given && !isOutdated(ChosenFile.highest(given.files()));
-        boolean votedLater = votes.shown().stream()
-                .anyMatch(node -> node.height() > open && node.vote().isPresent());
-        if (readsRpc && (hasFile ? votedLater : !votes.ahead(open).isEmpty())) {
-            Remedy again = (hasFile ? withFile() : Remedy.run("state raise").chain(intent.chainId()))
-                    .with("--chain-waits", "--rpc", Placeholder.URL);
-            throw new CommandException(List.of(MarkAdvice.nodeIsAhead(votes.ahead(open), open, again)));
-        }
-        boolean isOnlyNode = votes.shown().isEmpty()
-                && votes.unread().size() <= 1
-                && linked.count() == 1
-                && !facts.chain().hasGivenNodes();
-        if (!readsRpc || hasFile || (isOnlyNode && (stated || !facts.chain().hasRpc()))) {
-            say.accept("warning: " + MarkAdvice.mayHoldVote(doubts, open));
-            return;
-        }
+        Remedy again = intent.claim() instanceof Claim.FromFiles
+                ? Remedy.run("chain take-over").with(intent.chainId(), "--state", Placeholder.STATE_FILE)
+                : Remedy.run("state raise").chain(intent.chainId());
         // A height from a refused request is only the node's word, so the operator must look it up.
         Remedy raise = stated || nodeAnswers()
                 ? MarkAdvice.raise(intent.chainId(), floor)
-                : Remedy.run("state raise").chain(intent.chainId()).with("--height", Placeholder.HEIGHT);
-        throw new CommandException(
-                MessageCode.WATCH_NOT_DONE,
-                MarkAdvice.mayHoldVote(doubts, open) + "; nothing was changed",
-                Advice.of(
-                        MarkAdvice.READ_EVERY_NODE,
-                        (intent.claim() instanceof Claim.FromFiles ? withFile() : raise)
-                                .with("--chain-waits", "--ignore-rpc")
-                                .withIf(facts.chain().hasGivenNodes(), "--rpc", Placeholder.URL)
-                                .asOptional()));
+                : again.with("--height", Placeholder.HEIGHT);
+        Remedy override = (intent.claim() instanceof Claim.FromFiles ? again : raise)
+                .with("--chain-waits", "--ignore-rpc")
+                .withIf(facts.chain().hasGivenNodes(), "--rpc", Placeholder.URL);
+        throw new CommandException(List.of(MarkAdvice.refusal(missing, again.with("--chain-waits"), override)));
     }
 
-    private Remedy withFile() {
-        return Remedy.run("chain take-over").with(intent.chainId(), "--state", Placeholder.STATE_FILE);
+    private Ground ground(HeightRoundStep floor) {
+        LinkedNodes linked = facts.nodes().get();
+        OpenHeightRule rule = new OpenHeightRule(facts.chain(), linked, floor);
+        if (intent.has(Statement.IGNORE_RPC)) {
+            return rule.byOperatorsWord();
+        }
+        if (intent.claim() instanceof Claim.FromFiles given && !isOutdated(ChosenFile.highest(given.files()), floor)) {
+            return rule.byStateFile();
+        }
+        if (ledgerHasLastState(floor)
+                && facts.chain().openVotes().doubts(floor, linked).isEmpty()) {
+            return rule.byStateFile();
+        }
+        return facts.chain().hasRpc() || linked.count() > 1 ? rule.byNetwork() : rule.byOperatorsWord();
     }
 
-    /** Whether a cluster may have signed since a state file was written, and has lost its last votes. */
-    private boolean isOutdated(HeightRoundStep file) {
-        return facts.ledger()
-                .key(intent.key())
-                .filter(key -> key.doubt()
-                        .filter(doubt -> !doubt.trust().allowsSigning())
-                        .isPresent())
-                .filter(key -> key.reservations().stream()
-                                .anyMatch(signed -> signed.at().compareTo(file) > 0)
-                        || (key.seal().isEmpty() && facts.home().get().isRecovered(key.key())))
-                .isPresent();
+    /** Whether the key can already vote above this floor, because its mark is confirmed or comes from a verified state file. */
+    private boolean ledgerHasLastState(HeightRoundStep floor) {
+        KeyState key = facts.ledger().key(intent.key()).orElse(null);
+        if (key == null || key.paused() || key.sealed()) {
+            return false;
+        }
+        return key.doubt().isEmpty()
+                || (key.doubt().get().trust().initial() == MarkTrust.NEXT_BLOCK
+                        && key.enrolment() instanceof Enrolment.Floor first
+                        && first.signBytes().isPresent()
+                        && key.mark().height() >= floor.height());
+    }
+
+    /**
+     * Whether the key may have signed since a state file was written. A cluster may have lost its last votes. And commits are
+     * searched only above the mark, so nothing would reveal an old file that is below the mark.
+     */
+    private boolean isOutdated(HeightRoundStep file, HeightRoundStep floor) {
+        KeyState key = facts.ledger().key(intent.key()).orElse(null);
+        if (key == null || key.doubt().isEmpty()) {
+            return false;
+        }
+        MarkTrust trust = key.doubt().get().trust();
+        if (trust.allowsSigning()) {
+            boolean alreadyOpen = trust == MarkTrust.WAITING_CHAIN && key.mark().height() >= floor.height();
+            return !alreadyOpen && file.height() < key.doubt().get().firstHeight();
+        }
+        return file.height() < key.mark().height()
+                || key.reservations().stream().anyMatch(signed -> signed.at().compareTo(file) > 0)
+                || (key.seal().isEmpty() && facts.home().get().isRecovered(key.key()));
     }
 
     private boolean nodeAnswers() {

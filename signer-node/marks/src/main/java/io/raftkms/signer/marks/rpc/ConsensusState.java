@@ -5,6 +5,7 @@ import io.raftkms.protocol.signbytes.Step;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A node's answer to {@code /consensus_state}: the height that it is deciding, and the votes that it has for that
@@ -48,10 +49,10 @@ public record ConsensusState(long height, int round, int step, String proposer, 
     }
 
     /** @param addresses upper-case hex */
-    boolean hasVoteOfAny(Set<String> addresses) {
+    Stream<String> votersAmong(Set<String> addresses) {
         Set<String> voters = votes.stream().map(Vote::addressPrefix).collect(Collectors.toSet());
         return addresses.stream()
-                .anyMatch(one -> one.length() >= PREFIX_CHARS && voters.contains(one.substring(0, PREFIX_CHARS)));
+                .filter(one -> one.length() >= PREFIX_CHARS && voters.contains(one.substring(0, PREFIX_CHARS)));
     }
 
     /** Whether the node has not begun to decide this height: it waits for its commit timeout or for a transaction. */

@@ -269,7 +269,7 @@ public final class NodeRpc {
         }
         if (state.showsVotes()
                 && !newest.contains(state.proposer())
-                && !state.hasVoteOfAny(newest.powers().keySet())) {
+                && state.votersAmong(newest.powers().keySet()).findAny().isEmpty()) {
             throw new IOException("the consensus state lists none of the chain's validators");
         }
         return state;

@@ -5,6 +5,9 @@ import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -47,6 +50,19 @@ public final class NodeVotes {
     /** The key's last vote at that height; empty if the node has none. */
     public Optional<HeightRoundStep> last() {
         return state.votesOf(address).stream().max(Comparator.naturalOrder());
+    }
+
+    /** The round that the node is in. */
+    public int round() {
+        return state.round();
+    }
+
+    /** The key's address, and those of the validators in this set that the node has a vote of. */
+    public Set<String> votersAndKey(ValidatorSet validators) {
+        return Stream.concat(
+                        Stream.of(address),
+                        state.votersAmong(validators.powers().keySet()))
+                .collect(Collectors.toSet());
     }
 
     /** Whether the node reports the key as its own, which a sentry or a public node does not. */

@@ -457,16 +457,77 @@ class PlannerTest {
     }
 
     @Test
-    void givenHeightMakesUpForTheOnlyNodeButYesDoesNot() {
+    void neitherAHeightNorYesMakesUpForTheOnlyNode() {
         apply(new Command.Enrol(KEY, floor(90)));
         chain.unreadable = true;
         holders = new Holders(Optional.empty(), Optional.empty(), List.of(), List.of(101L));
 
         assertRefused(Intent.of(KEY, DETECTED, CHAIN_WAITS, HALTED_HEIGHT), MessageCode.WATCH_NOT_DONE);
-        assertThat(plan(Intent.of(KEY, END_OF_100, CHAIN_WAITS))).isInstanceOf(Plan.Submit.class);
+        assertRefused(Intent.of(KEY, END_OF_100, CHAIN_WAITS, HALTED_HEIGHT), MessageCode.WATCH_NOT_DONE);
+        assertThat(word(Intent.of(KEY, END_OF_100, CHAIN_WAITS, IGNORE_RPC))).isPresent();
+    }
 
-        chain.thirdNodeIsSilent(true);
+    @Test
+    void nodeWithoutPeersOpensNoHeightUntilItHearsTheOthers() {
+        chain.halted = true;
+        chain.heard = List.of();
+
+        carryOut(Intent.of(KEY, new Claim.FirstMark(floor(100))));
+        assertThat(state().doubt().orElseThrow().trust()).isEqualTo(MarkTrust.NONE);
         assertRefused(Intent.of(KEY, END_OF_100, CHAIN_WAITS), MessageCode.WATCH_NOT_DONE);
+
+        chain.heard = List.of(ScriptedChain.OTHER);
+        assertThat(word(Intent.of(KEY, END_OF_100, CHAIN_WAITS))).isEmpty();
+    }
+
+    @Test
+    void stateFileBelowATypedMarkIsNoGround() {
+        chain.halted = true;
+        chain.heard = List.of();
+        carryOut(Intent.of(KEY, new Claim.FirstMark(floor(100))));
+
+        assertRefused(
+                Intent.takeOver(KEY, file(99), OLD_SIGNER_STOPPED, CHAIN_WAITS, HALTED_HEIGHT),
+                MessageCode.WATCH_NOT_DONE);
+        assertThat(word(Intent.takeOver(KEY, file(100), OLD_SIGNER_STOPPED, CHAIN_WAITS, HALTED_HEIGHT)))
+                .isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"100, true", "99, false"})
+    void verifiedFileThatWasImportedEarlierIsAGroundForItsNextHeight(long height, boolean opens) {
+        chain.halted = true;
+        chain.heard = List.of();
+        CanonicalVote last = new CanonicalVote(
+                Step.PRECOMMIT.messageType(), height, 0, Requests.BLOCK, Requests.TIME, KEY.chainId());
+        apply(new Command.Enrol(KEY, new Enrolment.Floor(precommit(height), Optional.of(last.signBytes()))));
+
+        assertThat(plan(Intent.of(KEY, END_OF_100, CHAIN_WAITS)))
+                .isInstanceOf(opens ? Plan.Submit.class : Plan.Refuse.class);
+    }
+
+    @Test
+    void newChainAndAChainWithoutRpcRestOnTheOperatorsWord() {
+        assertThat(word(Intent.of(KEY, NEW_CHAIN))).isPresent();
+
+        chain.hasRpc = false;
+        chain.unreadable = true;
+        assertThat(word(Intent.of(KEY, new Claim.FirstMark(floor(100))))).isPresent();
+        apply(new Command.Enrol(KEY, floor(100)));
+        assertThat(word(Intent.of(KEY, END_OF_100, CHAIN_WAITS))).isPresent();
+    }
+
+    @Test
+    void ledgerWithoutUnconfirmedMarksRefusesATypedMarkUntilTheNetworkIsHeard() {
+        ledger = LedgerState.EMPTY;
+        apply(new Command.Enrol(new KeyId("chain-2", KEY.publicKey()), floor(5)));
+        chain.halted = true;
+        chain.heard = List.of();
+        Intent intent = Intent.of(KEY, new Claim.FirstMark(floor(100)));
+
+        assertRefused(intent, MessageCode.WATCH_NOT_DONE);
+        chain.heard = List.of(ScriptedChain.OTHER);
+        carryOut(intent);
     }
 
     @Test
@@ -513,7 +574,7 @@ class PlannerTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"true, false", "true, true", "false, true"})
+    @CsvSource({"true, false", "false, true"})
     void secondNodeWithoutAnRpcAddressRefusesTheHaltedHeightUntilItIsGivenUp(boolean hasRpc, boolean unreadable) {
         apply(new Command.Enrol(KEY, floor(90)));
         chain.halted = true;
@@ -576,7 +637,8 @@ class PlannerTest {
         "110, 2, true, false, NONE",
         "100, 1, true, true, NONE",
         "100, 1, true, false, NEXT_BLOCK",
-        "99, 2, true, false, NEXT_BLOCK",
+        "110, 1, true, false, NONE",
+        "99, 1, true, false, NONE",
         "100, 2, false, true, NEXT_BLOCK"
     })
     void typedMarkGetsNoTrustIfAnUnreadNodeMayHaveVotedAboveIt(
@@ -635,6 +697,10 @@ class PlannerTest {
         Plan.Ask question = (Plan.Ask) plan(intent);
         assertThat(question.statement()).isEqualTo(expected);
         return intent.answering(question, typed);
+    }
+
+    private Optional<String> word(Intent intent) {
+        return ((Plan.Submit) plan(intent)).operatorsWord();
     }
 
     private void assertRefused(Intent intent, MessageCode code) {

@@ -171,7 +171,8 @@ class RecoveryRuleTest {
         chain.halted = true;
         chain.vote = new HeightRoundStep(501, 2, Step.PREVOTE);
         assertThat(run(new Claims(true, NONE, OptionalLong.of(499))))
-                .isEqualTo(new Plan.Ask(Statement.CHAIN_WAITS, 500));
+                .extracting("statement", "height")
+                .containsExactly(Statement.CHAIN_WAITS, 500L);
         assertThat(run(WAITS)).isEqualTo(new Plan.Done());
         assertKey(chain.vote, MarkTrust.WAITING_CHAIN, false);
     }
@@ -250,7 +251,9 @@ class RecoveryRuleTest {
         chain.secondNodeHas(vote, trusted);
 
         Plan.Ask question = (Plan.Ask) run(new Claims(true, NONE, NONE));
-        assertThat(question.warnings()).hasSize(trusted ? 0 : 1).allMatch(warning -> warning.contains("second"));
+        assertThat(question.warnings())
+                .filteredOn(warning -> warning.contains("second"))
+                .hasSize(trusted ? 0 : 1);
         run(WAITS);
 
         assertKey(vote, MarkTrust.WAITING_CHAIN, false);
@@ -283,6 +286,19 @@ class RecoveryRuleTest {
         assertThat(((Plan.Ask) run(new Claims(true, NEWEST, NONE))).warnings()).hasSize(1);
         run(new Claims(true, NEWEST, NEWEST));
         assertKey(HeightRoundStep.endOf(500), MarkTrust.WAITING_CHAIN, false);
+    }
+
+    @Test
+    void aNodeWithoutPeersHoldsTheHaltedHeightBackUntilItHearsTheOthers() {
+        chain.halted = true;
+        chain.heard = List.of();
+
+        assertThat(((Plan.Wait) run(WAITS)).reason().code()).isEqualTo(MessageCode.WATCH_NOT_DONE);
+        assertThat(((Plan.Submit) plan(new Claims(true, NEWEST, NEWEST))).operatorsWord())
+                .isPresent();
+
+        chain.heard = List.of(ScriptedChain.OTHER);
+        assertThat(((Plan.Submit) plan(WAITS)).operatorsWord()).isEmpty();
     }
 
     @Test

@@ -32,7 +32,16 @@ final class ScriptedChain implements ChainProbe {
     final List<OpenVotes.Shown> otherNodes = new ArrayList<>();
     final List<OpenVotes.Unread> silentNodes = new ArrayList<>();
 
+    /** The other validators whose votes the first node has. */
+    List<String> heard = List.of(OTHER);
+
+    int round;
+    boolean hidesValidators;
+    Runnable gossip = () -> {};
+    private final String address;
+
     ScriptedChain(String address) {
+        this.address = address;
         powers = Map.of(address, 1L, OTHER, 9L);
     }
 
@@ -76,15 +85,35 @@ final class ScriptedChain implements ChainProbe {
         if (unreadable || hidesVotes) {
             unread.add(new OpenVotes.Unread(true, "node first: no votes"));
         } else {
-            shown.add(
-                    new OpenVotes.Shown("first", true, TestRpc.votes("first", newest + 1, Optional.ofNullable(vote))));
+            shown.add(new OpenVotes.Shown(
+                    "first",
+                    true,
+                    TestRpc.votes("first", address, newest + 1, round, Optional.ofNullable(vote), heard)));
         }
         return new OpenVotes(shown, unread, unreadable ? OptionalLong.empty() : OptionalLong.of(newest), readAt);
     }
 
+    @Override
+    public OpenVotes openVotesAfterGossip() {
+        gossip.run();
+        return openVotes();
+    }
+
+    @Override
+    public Evidence<ValidatorSet> validatorsAt(long open) {
+        return hidesValidators ? new Evidence.Unreadable<>("no answer", readAt) : read(new ValidatorSet(open, powers));
+    }
+
+    /** A second node is deciding this height, and has no vote. */
+    void secondNodeIsAt(long height) {
+        otherNodes.add(new OpenVotes.Shown(
+                "second", true, TestRpc.votes("second", address, height, 0, Optional.empty(), List.of())));
+    }
+
     /** A second node, which is deciding the height of this vote, has the vote. */
     void secondNodeHas(HeightRoundStep at, boolean trusted) {
-        otherNodes.add(new OpenVotes.Shown("second", trusted, TestRpc.votes("second", at.height(), Optional.of(at))));
+        otherNodes.add(new OpenVotes.Shown(
+                "second", trusted, TestRpc.votes("second", address, at.height(), 0, Optional.of(at), List.of())));
     }
 
     void thirdNodeIsSilent(boolean trusted) {

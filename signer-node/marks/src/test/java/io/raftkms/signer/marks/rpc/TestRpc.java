@@ -1,6 +1,7 @@
 package io.raftkms.signer.marks.rpc;
 
 import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.signer.io.ExtraAuthorities;
 import java.io.IOException;
 import java.net.URI;
@@ -8,6 +9,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Clients of the RPC servers that tests start. */
 public final class TestRpc {
@@ -35,14 +37,16 @@ public final class TestRpc {
     }
 
     /** What one of the validator's own nodes shows while it is deciding this height. */
-    public static NodeVotes votes(String id, long height, Optional<HeightRoundStep> last) {
-        String address = "A".repeat(40);
-        List<ConsensusState.Vote> votes = last.stream()
-                .map(at -> new ConsensusState.Vote(address.substring(0, 12), at.round(), at.step()))
+    public static NodeVotes votes(
+            String id, String address, long height, int round, Optional<HeightRoundStep> last, List<String> heard) {
+        List<ConsensusState.Vote> votes = Stream.concat(
+                        last.stream()
+                                .map(at -> new ConsensusState.Vote(address.substring(0, 12), at.round(), at.step())),
+                        heard.stream().map(other -> new ConsensusState.Vote(other.substring(0, 12), 0, Step.PREVOTE)))
                 .toList();
         return new NodeVotes(
                 new NodeStatus(height - 1, Instant.EPOCH, 1, false, address, id),
-                new ConsensusState(height, 0, 4, address, votes, true),
+                new ConsensusState(height, round, 4, address, votes, true),
                 address,
                 false);
     }

@@ -163,12 +163,11 @@ public final class StateRecovery {
     private void askForHeights() {
         List<String> typed = new ArrayList<>();
         for (Chain chain : lines(line -> MessageCode.WATCH_NOT_DONE.code().equals(line.code()))) {
-            say(chain.chainId() + ": " + chain.reason());
-            if (wanted.chainWaits()) {
-                say(
-                        "If that node runs, press Enter, and repeat the command with its address in --rpc. Give the height only if"
-                                + " the node is lost for good, and you know what the key has signed. Otherwise the key can double-sign.");
+            // On a halted chain with RPC, the height overrides a check. Only the option is deliberate enough for that.
+            if (wanted.chainWaits() && chain.mayPass()) {
+                continue;
             }
+            say(chain.chainId() + ": " + chain.reason());
             String height;
             do {
                 height = QUESTION.ask("Newest block of " + chain.chainId() + " in a block explorer (Enter to skip): ");

@@ -29,10 +29,12 @@ import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -68,6 +70,7 @@ class HaltedChainCommandsTest {
         node.hasOnePartOf(2);
         node.usesTheKey();
         node.haltsAfter(500);
+        node.hasVote(FakeNode.OTHER, 501, 0, Step.PREVOTE);
         node.times(500, Instant.now().minusSeconds(3600), Duration.ofMillis(100));
     }
 
@@ -204,6 +207,36 @@ class HaltedChainCommandsTest {
         run(0, raise + " --ignore-rpc");
 
         assertThat(signs(501, Step.PREVOTE, BlockId.NIL)).isTrue();
+    }
+
+    @Test
+    void aNodeThatHasHeardNobodyNeedsTheOperatorsWordWhichIsAudited() throws IOException {
+        Path file = Files.writeString(directory.resolve("state.json"), "{\"height\":\"20\",\"round\":0,\"step\":3}");
+        run(0, "state import --old-signer-stopped " + file);
+        node.haltsAfter(501);
+        String raise = "state raise --height 501 --chain-waits --yes --rpc " + node.uri();
+
+        assertThat(run(22, raise)).contains("RK-2510", "50 %");
+        assertThat(signs(502, Step.PREVOTE, BlockId.NIL)).isFalse();
+
+        assertThat(run(0, raise + " --ignore-rpc")).contains("50 %");
+        assertThat(signs(502, Step.PREVOTE, BlockId.NIL)).isTrue();
+        Awaitility.await()
+                .untilAsserted(() -> assertThat(auditLines())
+                        .filteredOn(line -> line.contains("\"kind\":\"override\""))
+                        .singleElement()
+                        .asString()
+                        .contains(TestMembers.CHAIN, "height 502", "50 %"));
+    }
+
+    private List<String> auditLines() throws IOException {
+        List<String> lines = new ArrayList<>();
+        try (Stream<Path> files = Files.list(members.configuration(name).audit().directory())) {
+            for (Path file : files.toList()) {
+                lines.addAll(Files.readAllLines(file));
+            }
+        }
+        return lines;
     }
 
     @Test

@@ -1,0 +1,114 @@
+package io.raftkms.signer.marks.plan;
+
+import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.signer.marks.plan.Ground.Gap;
+import io.raftkms.signer.marks.rpc.NodeVotes;
+import io.raftkms.signer.marks.rpc.ValidatorSet;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Decides whether a key may sign at a height where it may already have voted. A node knows old votes only from its WAL and
+ * its peers, and with a third of the power it leaves block sync without any peer. So an empty list of votes shows nothing.
+ *
+ * <table>
+ * <caption>The only grounds; everything else is {@link Ground.Missing}</caption>
+ * <tr><td>the last signer's state file<td>No node has a vote of the key at a later height.
+ * <tr><td>the network was heard<td>Each of our nodes shows its votes for that height. One of them has votes of other
+ *     validators, which with our power make more than two thirds; a sole validator needs none. A second read, after time
+ *     for gossip, shows the same rounds and no new vote of the key.
+ * <tr><td>the operator's word<td>An override was given, or the chain has no RPC.
+ * </table>
+ *
+ * <p>No ground outweighs a vote that the first read shows. The caller refuses a mark below that vote, or raises the mark to it.
+ */
+@NullMarked
+final class OpenHeightRule {
+    /** The ground on a chain without RPC. */
+    static final Ground WITHOUT_RPC = new Ground.OperatorsWord("the chain has no RPC address, so no node was read");
+
+    /** The ground of {@code --new-chain}. */
+    static final Ground NEW_CHAIN = new Ground.OperatorsWord("no node can show that a key has never signed");
+
+    private final ChainProbe chain;
+    private final LinkedNodes linked;
+    private final HeightRoundStep floor;
+    private final long open;
+
+    /** @param floor the key would sign right above it */
+    OpenHeightRule(ChainProbe chain, LinkedNodes linked, HeightRoundStep floor) {
+        this.chain = chain;
+        this.linked = linked;
+        this.floor = floor;
+        this.open = OpenVotes.heightAfter(floor);
+    }
+
+    Ground byStateFile() {
+        OpenVotes votes = chain.openVotes();
+        boolean votedLater = votes.shown().stream()
+                .anyMatch(node -> node.height() > open && node.vote().isPresent());
+        return votedLater ? nodeAhead(votes) : new Ground.StateFile(votes.doubts(floor, linked));
+    }
+
+    Ground byNetwork() {
+        OpenVotes first = chain.openVotes();
+        Ground heard = hear(first);
+        if (!(heard instanceof Ground.NetworkHeard)) {
+            return heard;
+        }
+        OpenVotes second = chain.openVotesAfterGossip();
+        return first.showsSameAs(second)
+                ? hear(second)
+                : new Ground.Missing(
+                        Gap.STILL_CHANGING, "the nodes' answers for height " + open + " changed between two reads");
+    }
+
+    Ground byOperatorsWord() {
+        if (!chain.hasRpc()) {
+            return WITHOUT_RPC;
+        }
+        return new Ground.OperatorsWord(
+                hear(chain.openVotes()) instanceof Ground.Missing missing
+                        ? missing.observed()
+                        : "the nodes were read only once, so a vote may still be on its way to them");
+    }
+
+    private Ground hear(OpenVotes votes) {
+        if (!votes.ahead(open).isEmpty()) {
+            return nodeAhead(votes);
+        }
+        List<String> doubts = votes.doubts(floor, linked);
+        if (!doubts.isEmpty()) {
+            return new Ground.Missing(Gap.NODE_UNREAD, MarkAdvice.mayHoldVote(doubts, open));
+        }
+        long height = votes.heightAbove(floor);
+        Evidence<ValidatorSet> validators = chain.validatorsAt(height);
+        if (validators.found().isEmpty()) {
+            return new Ground.Missing(
+                    Gap.NODE_UNREAD,
+                    "the validators of height " + height + " cannot be read: "
+                            + validators.trouble().orElse("the chain is already past that height"));
+        }
+        ValidatorSet set = validators.found().get();
+        Set<String> heard = votes.shown().stream()
+                .map(OpenVotes.Shown::answer)
+                .filter(NodeVotes::usesKey)
+                .map(node -> node.votersAndKey(set))
+                .max(Comparator.comparingLong(set::power))
+                .orElse(Set.of());
+        boolean hasOtherVote = heard.size() > 1;
+        boolean soleValidator = !hasOtherVote && heard.equals(set.powers().keySet());
+        long unheard = set.totalPower() - set.power(heard);
+        return soleValidator || (hasOtherVote && set.decides(heard))
+                ? new Ground.NetworkHeard(unheard, set.totalPower(), soleValidator)
+                : new Ground.Missing(Gap.TOO_FEW_VOTES, MarkAdvice.tooFewVotes(height, unheard, set.totalPower()));
+    }
+
+    private Ground nodeAhead(OpenVotes votes) {
+        return new Ground.Missing(
+                Gap.NODE_AHEAD,
+                "the chain may not be halted at height " + open + ": " + String.join("; ", votes.ahead(open)));
+    }
+}
