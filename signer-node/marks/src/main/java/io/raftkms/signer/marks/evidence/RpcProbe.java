@@ -29,8 +29,11 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
@@ -80,7 +83,7 @@ public final class RpcProbe implements ChainProbe {
     private final Once<Evidence<NodeStatus>> status = new Once<>();
     private final Once<ChainRpc> answering = new Once<>();
     private final Once<Evidence<ValidatorSet>> validators = new Once<>();
-    private final Once<Evidence<Signature>> signature = new Once<>();
+    private final NavigableMap<HeightRoundStep, Evidence<Signature>> searches = new TreeMap<>();
     private final Once<OpenVotes> openVotes = new Once<>();
     private final Once<OpenVotes> laterVotes = new Once<>();
     private final Once<Evidence<ValidatorSet>> openValidators = new Once<>();
@@ -194,7 +197,8 @@ public final class RpcProbe implements ChainProbe {
 
     @Override
     public Evidence<Signature> signatureAbove(HeightRoundStep mark) {
-        return signature.get(() -> {
+        // A search above a lower mark answers this question too.
+        return searches.computeIfAbsent(Objects.requireNonNullElse(searches.floorKey(mark), mark), first -> {
             Instant readAt = clock.instant();
             List<Map.Entry<Node, Evidence<Signature>>> answers = askEach(node -> node.ask(search(node, mark)));
             List<Evidence<Signature>> ofTrusted = answers.stream()

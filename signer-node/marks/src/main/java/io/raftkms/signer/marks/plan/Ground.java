@@ -25,6 +25,7 @@ sealed interface Ground {
     enum Gap {
         NODE_AHEAD,
         NODE_UNREAD,
+        VALIDATORS_UNREAD,
         TOO_FEW_VOTES,
         STILL_CHANGING
     }

@@ -95,6 +95,11 @@ final class MarkAdvice {
                                 + " a node that has its newest block: ",
                         again.with("--rpc", Placeholder.URL));
             case NODE_UNREAD -> Advice.of(READ_EVERY_NODE + OVERRIDE, override.asOptional());
+            case VALIDATORS_UNREAD ->
+                Advice.of(
+                        "Repeat the command. On a chain with an initial_height above 1, no node"
+                                + " can list the validators before the first block." + OVERRIDE,
+                        override.asOptional());
             case TOO_FEW_VOTES -> Advice.of(HEAR_THE_OTHERS + OVERRIDE, override.asOptional());
             case STILL_CHANGING -> Advice.of("Repeat the command.");
         };

@@ -1,12 +1,18 @@
 package io.raftkms.signer.marks.plan;
 
+import io.raftkms.consensus.rule.KeyState;
+import io.raftkms.consensus.rule.Reservation;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.signer.marks.plan.Ground.Gap;
 import io.raftkms.signer.marks.rpc.NodeVotes;
 import io.raftkms.signer.marks.rpc.ValidatorSet;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.BinaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -15,10 +21,11 @@ import org.jspecify.annotations.NullMarked;
  *
  * <table>
  * <caption>The only grounds; everything else is {@link Ground.Missing}</caption>
- * <tr><td>the last signer's state file<td>No node has a vote of the key at a later height.
+ * <tr><td>the last signer's state file<td>No commit, node or mark shows a later vote of the key. If blocks follow the
+ *     file, their commits were searched.
  * <tr><td>the network was heard<td>Each of our nodes shows its votes for that height. One of them has votes of other
- *     validators, which with our power make more than two thirds; a sole validator needs none. A second read, after time
- *     for gossip, shows the same rounds and no new vote of the key.
+ *     validators in a round that is not over, which with our power make more than two thirds; a sole validator needs none.
+ *     A second read, after time for gossip, shows the same rounds and no new vote of the key.
  * <tr><td>the operator's word<td>An override was given, or the chain has no RPC.
  * </table>
  *
@@ -45,11 +52,31 @@ final class OpenHeightRule {
         this.open = OpenVotes.heightAfter(floor);
     }
 
-    Ground byStateFile() {
+    /**
+     * @param file the position in the state file
+     * @param key with its new mark
+     * @return empty if the file is not known to be the last one
+     */
+    Optional<Ground> byStateFile(HeightRoundStep file, KeyState key) {
+        HeightRoundStep known = key.reservations().stream()
+                .map(Reservation::at)
+                .reduce(file, BinaryOperator.maxBy(Comparator.naturalOrder()));
         OpenVotes votes = chain.openVotes();
+        Evidence<ChainProbe.Signature> commits = chain.signatureAbove(known);
+        boolean refuted = Stream.of(
+                        commits.found().map(ChainProbe.Signature::at),
+                        votes.highestAtHalt(floor).map(OpenVotes.Vote::at),
+                        Optional.of(key.mark()).filter(mark -> !mark.endsHeight() && mark.step() != Step.PROPOSAL))
+                .flatMap(Optional::stream)
+                .anyMatch(vote -> vote.compareTo(known) > 0);
+        boolean skipsUnreadBlocks =
+                chain.hasRpc() && commits.trouble().isPresent() && OpenVotes.heightAfter(known) < open;
+        if (refuted || skipsUnreadBlocks) {
+            return Optional.empty();
+        }
         boolean votedLater = votes.shown().stream()
                 .anyMatch(node -> node.height() > open && node.vote().isPresent());
-        return votedLater ? nodeAhead(votes) : new Ground.StateFile(votes.doubts(floor, linked));
+        return Optional.of(votedLater ? nodeAhead(votes) : new Ground.StateFile(votes.doubts(floor, linked)));
     }
 
     Ground byNetwork() {
@@ -87,11 +114,18 @@ final class OpenHeightRule {
         Evidence<ValidatorSet> validators = chain.validatorsAt(height);
         if (validators.found().isEmpty()) {
             return new Ground.Missing(
-                    Gap.NODE_UNREAD,
+                    Gap.VALIDATORS_UNREAD,
                     "the validators of height " + height + " cannot be read: "
                             + validators.trouble().orElse("the chain is already past that height"));
         }
         ValidatorSet set = validators.found().get();
+        if (votes.shown().stream()
+                .anyMatch(node -> node.height() == height && node.answer().isRoundOver(set))) {
+            return new Ground.Missing(
+                    Gap.STILL_CHANGING,
+                    "a node has enough precommits to leave its round at height " + height
+                            + ", and may then learn of later votes");
+        }
         Set<String> heard = votes.shown().stream()
                 .map(OpenVotes.Shown::answer)
                 .filter(NodeVotes::usesKey)

@@ -163,21 +163,22 @@ public final class Planner {
         if (!(ground instanceof Ground.Missing missing)) {
             signOn(ground, floor.at());
         } else if (after().doubt().isPresent()) {
-            enrolWithoutTrust(floor, missing);
-        } else if (!facts.chain().isOnTime(0)) {
+            enrolWithoutTrust(floor);
+        } else if (!(facts.chain().halt() instanceof Evidence.Absent)) {
             // An older ledger cannot keep the key from signing until the chain has confirmed the mark.
             throw new CommandException(MessageCode.WATCH_NOT_DONE, missing.observed(), Rehearsal.upgradeFirst());
         }
     }
 
     private void signOn(Ground ground, HeightRoundStep floor) {
-        long height = OpenVotes.heightAfter(floor);
+        OpenVotes votes = facts.chain().openVotes();
+        long height = votes.shown().isEmpty() ? OpenVotes.heightAfter(floor) : votes.heightAbove(floor);
         MarkAdvice.caveat(ground, height).ifPresent(caveat -> say("warning: " + caveat));
         operatorsWord = MarkAdvice.word(ground, height);
     }
 
     /** Replaces the enrollment. The ledger gives no trust to a key that starts paused, and a resumption adds none. */
-    private void enrolWithoutTrust(Enrolment.Floor floor, Ground.Missing missing) {
+    private void enrolWithoutTrust(Enrolment.Floor floor) {
         commands.clear();
         rehearsed = facts.ledger();
         rehearse(new Command.Enrol(key, floor, true), MessageCode.ENROLMENT_REFUSED);
@@ -187,7 +188,7 @@ public final class Planner {
         // Only the leader can promise this: the asked member does not know the leader's release or evidence.
         if (intent.stage() == Stage.SUBMISSION) {
             unchecked = Optional.of(unchecked.map(why -> why + "; ").orElse("")
-                    + missing.observed() + ". So the key signs only after new blocks."
+                    + "the key may have voted above this mark, so it signs only after new blocks."
                     + " If the chain waits for this validator, start the node, and run `" + Remedy.named("state raise")
                     + "` with the same options and --chain-waits");
         }
@@ -410,13 +411,22 @@ public final class Planner {
         chain.requireNoVoteAbove(after(), floor);
         requireNoSignatureAbove(after().reached());
         // The leader has neither the operator's file nor the operator's addresses.
-        if (intent.stage() != Stage.SUBMISSION) {
-            signOn(chain.requireGround(floor, stated.isPresent()), floor);
+        if (intent.stage() != Stage.SUBMISSION && !isAlreadyOpen()) {
+            signOn(chain.requireGround(after(), floor, stated.isPresent()), floor);
         }
         if (stated.isEmpty() && intent.lacks(Statement.HALTED_HEIGHT)) {
             return new Plan.Ask(Statement.HALTED_HEIGHT, OpenVotes.heightAfter(floor));
         }
         return submit();
+    }
+
+    /** Whether an earlier command has opened the same position, so that this one only repeats it. */
+    private boolean isAlreadyOpen() {
+        return state.filter(before -> !before.sealed() && before.mark().equals(after().mark()))
+                .flatMap(KeyState::doubt)
+                .filter(doubt -> doubt.trust() == MarkTrust.WAITING_CHAIN
+                        && after().mark().height() == Math.max(doubt.firstHeight(), doubt.votedHeight()))
+                .isPresent();
     }
 
     /** The file is already imported. A chain that has gone on since then no longer waits, and nothing is left to do. */

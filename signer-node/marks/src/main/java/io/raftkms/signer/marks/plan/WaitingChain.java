@@ -51,10 +51,13 @@ final class WaitingChain {
         Optional<PlanRequest.Reply> reply = intent.reply(Statement.HALTED_HEIGHT);
         if (reply.isPresent()) {
             long shown = reply.get().shown();
-            if (!String.valueOf(shown).equals(reply.get().typed())) {
+            boolean onlyFromFile = followsPrecommitOfFile(shown);
+            String typed = reply.get().typed();
+            if (!String.valueOf(shown).equals(typed)
+                    && !(onlyFromFile && String.valueOf(shown - 1).equals(typed))) {
                 throw new CommandException(MessageCode.HALT_NOT_CONFIRMED, "the answer was not the height " + shown);
             }
-            return Optional.of(shown);
+            return onlyFromFile ? Optional.empty() : Optional.of(shown);
         }
         SortedSet<Long> heights = new TreeSet<>();
         if (readsRpc) {
@@ -77,6 +80,15 @@ final class WaitingChain {
             throw notWaiting("the nodes of chain " + intent.chainId() + " are at different heights: " + heights);
         }
         return heights.stream().findFirst();
+    }
+
+    /** Without a node, it is unknown whether the file's precommit has ended its height. That height must then stay open. */
+    private boolean followsPrecommitOfFile(long height) {
+        if (!(intent.claim() instanceof Claim.FromFiles given) || nodeAnswers()) {
+            return false;
+        }
+        HeightRoundStep last = ChosenFile.highest(given.files());
+        return last.step() == Step.PRECOMMIT && last.height() == height - 1;
     }
 
     CommandException noHeight() {
@@ -122,7 +134,7 @@ final class WaitingChain {
      * @param floor the chain waits right above it
      * @param stated whether the operator has given the floor
      */
-    Ground requireGround(HeightRoundStep floor, boolean stated) {
+    Ground requireGround(KeyState after, HeightRoundStep floor, boolean stated) {
         guards.whyVotesAreUnread().filter(why -> nodeAnswers()).ifPresent(why -> {
             throw new CommandException(
                     MessageCode.WATCH_NOT_DONE,
@@ -130,7 +142,7 @@ final class WaitingChain {
                     "Give the address of another node with --rpc. If you have no other node, and you know"
                             + " what the key has signed, add --ignore-rpc.");
         });
-        Ground ground = ground(floor);
+        Ground ground = ground(after, floor);
         if (!(ground instanceof Ground.Missing missing)) {
             return ground;
         }
@@ -144,55 +156,63 @@ final class WaitingChain {
         Remedy override = (intent.claim() instanceof Claim.FromFiles ? again : raise)
                 .with("--chain-waits", "--ignore-rpc")
                 .withIf(facts.chain().hasGivenNodes(), "--rpc", Placeholder.URL);
+        boolean fileHelps = !(intent.claim() instanceof Claim.FromFiles)
+                && (missing.gap() == Ground.Gap.TOO_FEW_VOTES || missing.gap() == Ground.Gap.VALIDATORS_UNREAD);
+        if (fileHelps) {
+            say.accept("note: if you have the newest state file of the signer that ran last, give that file to `"
+                    + Remedy.named("chain take-over") + "` with --state and --chain-waits. Never give an older copy.");
+        }
         throw new CommandException(List.of(MarkAdvice.refusal(missing, again.with("--chain-waits"), override)));
     }
 
-    private Ground ground(HeightRoundStep floor) {
+    private Ground ground(KeyState after, HeightRoundStep floor) {
         LinkedNodes linked = facts.nodes().get();
         OpenHeightRule rule = new OpenHeightRule(facts.chain(), linked, floor);
         if (intent.has(Statement.IGNORE_RPC)) {
             return rule.byOperatorsWord();
         }
-        if (intent.claim() instanceof Claim.FromFiles given && !isOutdated(ChosenFile.highest(given.files()), floor)) {
-            return rule.byStateFile();
+        boolean allRead = facts.chain().openVotes().doubts(floor, linked).isEmpty();
+        Optional<HeightRoundStep> file = intent.claim() instanceof Claim.FromFiles given
+                ? Optional.of(ChosenFile.highest(given.files())).filter(at -> !isOutdated(at))
+                : stateInLedger(floor).filter(at -> allRead);
+        Optional<Ground> byFile = file.flatMap(at -> rule.byStateFile(at, after));
+        if (byFile.isPresent()) {
+            return byFile.get();
         }
-        if (ledgerHasLastState(floor)
-                && facts.chain().openVotes().doubts(floor, linked).isEmpty()) {
-            return rule.byStateFile();
+        if (intent.claim() instanceof Claim.FromFiles) {
+            say.accept(
+                    "note: the key may have signed after the state file was written, so the file alone is not enough");
         }
         return facts.chain().hasRpc() || linked.count() > 1 ? rule.byNetwork() : rule.byOperatorsWord();
     }
 
-    /** Whether the key can already vote above this floor, because its mark is confirmed or comes from a verified state file. */
-    private boolean ledgerHasLastState(HeightRoundStep floor) {
+    /** The last signer's state, if the key can already vote above this floor: a confirmed mark, or a verified state file. */
+    private Optional<HeightRoundStep> stateInLedger(HeightRoundStep floor) {
         KeyState key = facts.ledger().key(intent.key()).orElse(null);
         if (key == null || key.paused() || key.sealed()) {
-            return false;
+            return Optional.empty();
         }
-        return key.doubt().isEmpty()
-                || (key.doubt().get().trust().initial() == MarkTrust.NEXT_BLOCK
-                        && key.enrolment() instanceof Enrolment.Floor first
-                        && first.signBytes().isPresent()
-                        && key.mark().height() >= floor.height());
+        if (key.doubt().isEmpty()) {
+            return Optional.of(key.reached());
+        }
+        boolean openedByFile = key.doubt().get().trust().initial() == MarkTrust.NEXT_BLOCK
+                && key.enrolment() instanceof Enrolment.Floor first
+                && first.signBytes().isPresent()
+                && key.mark().height() >= floor.height();
+        return openedByFile ? Optional.of(key.enrolment().mark()) : Optional.empty();
     }
 
-    /**
-     * Whether the key may have signed since a state file was written. A cluster may have lost its last votes. And commits are
-     * searched only above the mark, so nothing would reveal an old file that is below the mark.
-     */
-    private boolean isOutdated(HeightRoundStep file, HeightRoundStep floor) {
-        KeyState key = facts.ledger().key(intent.key()).orElse(null);
-        if (key == null || key.doubt().isEmpty()) {
-            return false;
-        }
-        MarkTrust trust = key.doubt().get().trust();
-        if (trust.allowsSigning()) {
-            boolean alreadyOpen = trust == MarkTrust.WAITING_CHAIN && key.mark().height() >= floor.height();
-            return !alreadyOpen && file.height() < key.doubt().get().firstHeight();
-        }
-        return file.height() < key.mark().height()
-                || key.reservations().stream().anyMatch(signed -> signed.at().compareTo(file) > 0)
-                || (key.seal().isEmpty() && facts.home().get().isRecovered(key.key()));
+    /** Whether a cluster may have signed since a state file was written, and has lost its last votes. */
+    private boolean isOutdated(HeightRoundStep file) {
+        return facts.ledger()
+                .key(intent.key())
+                .filter(key -> key.doubt()
+                        .filter(doubt -> !doubt.trust().allowsSigning())
+                        .isPresent())
+                .filter(key -> key.reservations().stream()
+                                .anyMatch(signed -> signed.at().compareTo(file) > 0)
+                        || (key.seal().isEmpty() && facts.home().get().isRecovered(key.key())))
+                .isPresent();
     }
 
     private boolean nodeAnswers() {

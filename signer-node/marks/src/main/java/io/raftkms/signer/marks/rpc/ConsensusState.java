@@ -4,6 +4,7 @@ import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.protocol.signbytes.Step;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -50,7 +51,12 @@ public record ConsensusState(long height, int round, int step, String proposer, 
 
     /** @param addresses upper-case hex */
     Stream<String> votersAmong(Set<String> addresses) {
-        Set<String> voters = votes.stream().map(Vote::addressPrefix).collect(Collectors.toSet());
+        return votersAmong(addresses, vote -> true);
+    }
+
+    Stream<String> votersAmong(Set<String> addresses, Predicate<Vote> counts) {
+        Set<String> voters =
+                votes.stream().filter(counts).map(Vote::addressPrefix).collect(Collectors.toSet());
         return addresses.stream()
                 .filter(one -> one.length() >= PREFIX_CHARS && voters.contains(one.substring(0, PREFIX_CHARS)));
     }

@@ -1,6 +1,7 @@
 package io.raftkms.signer.marks.rpc;
 
 import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.protocol.signbytes.Step;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
@@ -57,12 +58,21 @@ public final class NodeVotes {
         return state.round();
     }
 
-    /** The key's address, and those of the validators in this set that the node has a vote of. */
+    /** The key's address, and those of the validators with a vote in the node's round. Peers send no votes of later rounds. */
     public Set<String> votersAndKey(ValidatorSet validators) {
         return Stream.concat(
                         Stream.of(address),
-                        state.votersAmong(validators.powers().keySet()))
+                        state.votersAmong(validators.powers().keySet(), vote -> vote.round() >= round()))
                 .collect(Collectors.toSet());
+    }
+
+    /** Whether the node only waits for a timeout or for the block before it goes on. */
+    public boolean isRoundOver(ValidatorSet validators) {
+        return state.isDecided()
+                || validators.decides(state.votersAmong(
+                                validators.powers().keySet(),
+                                vote -> vote.round() >= round() && vote.step() == Step.PRECOMMIT)
+                        .toList());
     }
 
     /** Whether the node reports the key as its own, which a sentry or a public node does not. */

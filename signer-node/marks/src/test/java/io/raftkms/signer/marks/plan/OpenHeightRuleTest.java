@@ -62,6 +62,7 @@ class OpenHeightRuleTest {
         chain.gossip = () -> chain.round++;
         assertMissing(Gap.STILL_CHANGING);
 
+        chain.round = 0;
         chain.gossip = () -> chain.hidesVotes = true;
         assertMissing(Gap.STILL_CHANGING);
 
@@ -86,7 +87,22 @@ class OpenHeightRuleTest {
     void votesWithoutTheirPowerAreNotEnough() {
         chain.hidesValidators = true;
 
-        assertMissing(Gap.NODE_UNREAD);
+        assertMissing(Gap.VALIDATORS_UNREAD);
+    }
+
+    @Test
+    void votesOfAnEarlierRoundShowNothing() {
+        chain.round = 1;
+
+        assertMissing(Gap.TOO_FEW_VOTES);
+    }
+
+    @Test
+    void roundThatIsOverShowsNothingAboutTheNext() {
+        chain.powers = Map.of(US, 9L, ScriptedChain.OTHER, 1L);
+        chain.vote = new HeightRoundStep(101, 0, Step.PRECOMMIT);
+
+        assertMissing(Gap.STILL_CHANGING);
     }
 
     private Ground ground() {

@@ -481,16 +481,52 @@ class PlannerTest {
     }
 
     @Test
-    void stateFileBelowATypedMarkIsNoGround() {
+    void stateFileBelowATypedMarkIsAGroundOnlyIfTheCommitsAgree() {
         chain.halted = true;
         chain.heard = List.of();
         carryOut(Intent.of(KEY, new Claim.FirstMark(floor(100))));
+        Intent intent = Intent.takeOver(KEY, file(99), OLD_SIGNER_STOPPED, CHAIN_WAITS, HALTED_HEIGHT);
+        assertThat(word(intent)).isEmpty();
+
+        chain.signed = precommit(100);
+        assertRefused(intent, MessageCode.WATCH_NOT_DONE);
+        chain.unreadable = true;
+        assertRefused(intent, MessageCode.WATCH_NOT_DONE);
+    }
+
+    @Test
+    void repeatedTakeOverDoesNotTrustAFileThatTheCommitsRefute() {
+        chain.unreadable = true;
+        carryOut(Intent.takeOver(KEY, file(99), OLD_SIGNER_STOPPED));
+        chain.unreadable = false;
+        chain.halted = true;
+        chain.heard = List.of();
+        chain.signed = precommit(100);
 
         assertRefused(
                 Intent.takeOver(KEY, file(99), OLD_SIGNER_STOPPED, CHAIN_WAITS, HALTED_HEIGHT),
                 MessageCode.WATCH_NOT_DONE);
-        assertThat(word(Intent.takeOver(KEY, file(100), OLD_SIGNER_STOPPED, CHAIN_WAITS, HALTED_HEIGHT)))
-                .isEmpty();
+    }
+
+    @Test
+    void stateFileBelowAKnownVoteIsNoGround() {
+        chain.halted = true;
+        chain.heard = List.of();
+        carryOut(Intent.of(KEY, new Claim.FirstMark(Claims.floor(new HeightRoundStep(101, 1, Step.PREVOTE)))));
+
+        assertRefused(
+                Intent.takeOver(KEY, file(101), OLD_SIGNER_STOPPED, CHAIN_WAITS, HALTED_HEIGHT),
+                MessageCode.WATCH_NOT_DONE);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"100", "101"})
+    void withoutANodeTheHeightOfTheFilesPrecommitStaysOpen(String typed) {
+        chain.unreadable = true;
+
+        carryOut(answer(Intent.takeOver(KEY, file(100), OLD_SIGNER_STOPPED, CHAIN_WAITS), HALTED_HEIGHT, typed));
+
+        assertThat(state().mark()).isEqualTo(precommit(100));
     }
 
     @ParameterizedTest

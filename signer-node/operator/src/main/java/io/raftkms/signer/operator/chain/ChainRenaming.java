@@ -83,6 +83,9 @@ public record ChainRenaming(CommandRun run, ChainRemoval removal, String newId, 
             run.say("warning: " + newId + " keeps max_height " + wanted.maxHeight()
                     + ", and signs nothing above that height");
         }
+        if (plan.raises() || (enrols && plan.mark() == null)) {
+            run.say("warning: " + word());
+        }
         LedgerReport.Mark mark = plan.raises() ? raise(publicKey) : plan.mark();
         if (mark == null && enrols) {
             if (!run.dryRun()) {
@@ -149,11 +152,19 @@ public record ChainRenaming(CommandRun run, ChainRemoval removal, String newId, 
         }
     }
 
+    private String word() {
+        return "the key may sign from height " + first + " on the operator's word that it has never signed on " + newId
+                + ". That was not checked";
+    }
+
     private LedgerReport.Mark raise(String publicKey) {
         HeightRoundStep mark = HeightRoundStep.endOf(first - 1);
         if (!run.dryRun()) {
             run.connection()
-                    .onLeader(AdminRoute.RAISE, RaiseRequest.of(newId, publicKey, mark, true), removal.command());
+                    .onLeader(
+                            AdminRoute.RAISE,
+                            RaiseRequest.of(newId, publicKey, mark, true).onWord(Optional.of(word())),
+                            removal.command());
         }
         return LedgerReport.Mark.of(mark);
     }
