@@ -2,12 +2,14 @@ package io.raftkms.signer.home;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.stream.Stream;
 
 /**
  * The runtime of this program, either a Java virtual machine or a native program, and the command line to start it
@@ -149,17 +151,58 @@ public final class OwnProgram {
         }
     }
 
-    /** The id of this process's parent; 0 if the parent is outside its container, and -1 if it is unknown. */
-    public static long parent() {
+    /**
+     * A process, as the kernel lists it.
+     *
+     * @param parent 0 if the parent is outside the PID namespace
+     * @param group the id of its process group
+     */
+    public record ListedProcess(
+            long id, long parent, long group, boolean hasTerminal, String name, List<String> arguments) {}
+
+    /** This process, then its ancestors as far as they can be read; empty if /proc shows another PID namespace. */
+    public static List<ListedProcess> lineage() {
+        return Stream.iterate(
+                        listed("self")
+                                .filter(self ->
+                                        self.id() == ProcessHandle.current().pid()),
+                        Optional::isPresent,
+                        child -> listed(Long.toString(child.orElseThrow().parent())))
+                .flatMap(Optional::stream)
+                .toList();
+    }
+
+    private static Optional<ListedProcess> listed(String process) {
         try {
-            return Long.parseLong(stat("self")[1]);
-        } catch (IOException noProc) {
-            return -1;
+            String[] stat = stat(process);
+            return Optional.of(new ListedProcess(
+                    Long.parseLong(proc(process, "stat").split(" ", 2)[0]),
+                    Long.parseLong(stat[1]),
+                    Long.parseLong(stat[2]),
+                    !stat[4].equals("0"),
+                    proc(process, "comm").strip(),
+                    Stream.of(proc(process, "cmdline").split("\0")).skip(1).toList()));
+        } catch (IOException hidden) {
+            return Optional.empty();
         }
     }
 
+    /** The path of this process in systemd's hierarchy of control groups, of version 1 or 2; empty if there is none. */
+    public static String controlGroup() throws IOException {
+        return proc("self", "cgroup")
+                .lines()
+                .filter(line -> line.contains(":name=systemd:") || line.startsWith("0::"))
+                .map(line -> line.split(":", 3)[2])
+                .findFirst()
+                .orElse("");
+    }
+
+    private static String proc(String process, String file) throws IOException {
+        return Files.readString(Path.of("/proc", process, file), StandardCharsets.ISO_8859_1);
+    }
+
     private static String[] stat(String process) throws IOException {
-        String stat = Files.readString(Path.of("/proc", process, "stat"));
+        String stat = proc(process, "stat");
         // The name stands in parentheses, and may contain parentheses itself.
         return stat.substring(stat.lastIndexOf(')') + 2).split(" ");
     }

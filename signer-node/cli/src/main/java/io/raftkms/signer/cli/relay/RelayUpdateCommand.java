@@ -35,8 +35,8 @@ import picocli.CommandLine.Option;
             "The new process runs this release of raftkms on the installed Java, and reads relay.toml again. When it is"
                     + " warm and connected, the old process answers its last requests and exits. If the new process"
                     + " fails, the old process keeps serving.",
-            "Without systemd, the new process runs in the background until it receives SIGTERM. Under another service"
-                    + " manager, restart the relay instead."
+            "If you started the relay from a shell, the new process runs in the background until it receives SIGTERM. In a container, or under a service"
+                    + " manager other than systemd, restart the relay instead."
         },
         exitCodeList = {
             ExitHelp.OK + "the new process has taken over",

@@ -9,7 +9,6 @@ import io.raftkms.signer.admin.api.RelayUpdateRequest;
 import io.raftkms.signer.admin.calls.Poller;
 import io.raftkms.signer.config.RelayConfiguration;
 import io.raftkms.signer.daemon.Systemd;
-import io.raftkms.signer.home.OwnProgram;
 import io.raftkms.signer.home.relay.UpdateFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -18,7 +17,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -74,10 +72,10 @@ final class RelayUpdate implements AutoCloseable {
 
     /** Returns at once. */
     CompletableFuture<RelayUpdateReport> start(RelayUpdateRequest request) {
-        whyImpossible(System.getenv(), ProcessHandle.current().pid(), OwnProgram.parent(), isRunByInit())
-                .ifPresent(why -> {
-                    throw new CommandException(MessageCode.RELAY_NEEDS_RESTART, why);
-                });
+        Supervision.Finding finding = Supervision.ofThisProcess().finding();
+        if (finding != Supervision.Finding.SAFE) {
+            throw refusal(finding);
+        }
         if (!underWay.compareAndSet(false, true)) {
             throw new CommandException(
                     MessageCode.RELAY_UPDATE_FAILED,
@@ -89,25 +87,27 @@ final class RelayUpdate implements AutoCloseable {
         return reply;
     }
 
-    /** Why the new process would be killed when this process exits. */
-    static Optional<String> whyImpossible(Map<String, String> variables, long pid, long parent, boolean runByInit) {
-        if (pid == 1 || parent == 0 || runByInit) {
-            return Optional.of("the relay is the main process of a container");
-        }
-        boolean mainOfUnit = variables.containsKey("SYSTEMD_EXEC_PID")
-                ? Long.toString(pid).equals(variables.get("SYSTEMD_EXEC_PID"))
-                : variables.containsKey("INVOCATION_ID") && parent == 1;
-        return mainOfUnit && !variables.containsKey(Systemd.SOCKET)
-                ? Optional.of("the relay was started by a systemd unit without Type=notify")
-                : Optional.empty();
-    }
-
-    /** Whether process 1 only waits for a relay, as with {@code docker run --init}. */
-    private static boolean isRunByInit() {
-        return ProcessHandle.of(1)
-                .flatMap(init -> init.info().commandLine())
-                .filter(line -> line.matches("\\S+ (-\\S+ )*\\S*raftkms (-v )?relay\\b.*"))
-                .isPresent();
+    private static CommandException refusal(Supervision.Finding finding) {
+        String gap = " The relay's nodes get no signatures during the restart.";
+        return switch (finding) {
+            case CONTAINER ->
+                new CommandException(
+                        MessageCode.RELAY_NEEDS_RESTART,
+                        "the relay runs in a container, which may stop when the old process exits",
+                        "Restart or replace the container." + gap);
+            case UNIT ->
+                new CommandException(
+                        MessageCode.RELAY_NEEDS_RESTART,
+                        "the relay runs in a systemd unit that is not known to follow a new process",
+                        "Restart the relay's service, for example with `systemctl restart raftkms-relay`." + gap
+                                + " To allow updates, use a unit with Type=notify whose main process is the relay, such as"
+                                + " the current raftkms-relay.service.");
+            default ->
+                new CommandException(
+                        MessageCode.RELAY_NEEDS_RESTART,
+                        "the program that started the relay is not known to follow a new process",
+                        "Restart the relay with the service manager or container that runs it." + gap);
+        };
     }
 
     boolean isUnderWay() {

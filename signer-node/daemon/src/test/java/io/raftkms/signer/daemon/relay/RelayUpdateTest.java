@@ -6,34 +6,12 @@ import io.raftkms.signer.admin.api.RelayState;
 import io.raftkms.signer.signing.link.LinkState;
 import io.raftkms.signer.signing.reason.ReasonCode;
 import java.util.List;
-import java.util.Map;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** When a relay may hand over to a new process. */
 class RelayUpdateTest {
-    @ParameterizedTest
-    @CsvSource({
-        "'', 7, 5, true",
-        "'', 7, 1, true",
-        "'', 1, 0, false",
-        "'', 7, 0, false",
-        "INVOCATION_ID, 7, 1, false",
-        "INVOCATION_ID, 7, 5, true",
-        "INVOCATION_ID SYSTEMD_EXEC_PID, 7, 5, false",
-        "INVOCATION_ID SYSTEMD_EXEC_PID, 8, 1, true",
-        "INVOCATION_ID SYSTEMD_EXEC_PID NOTIFY_SOCKET, 7, 1, true"
-    })
-    void isPossibleOnlyIfTheNewProcessSurvivesTheOld(String names, long pid, long parent, boolean possible) {
-        Map<String, String> variables =
-                Stream.of(names.split(" ")).collect(Collectors.toMap(name -> name, name -> "7"));
-
-        assertThat(RelayUpdate.whyImpossible(variables, pid, parent, false).isEmpty())
-                .isEqualTo(possible);
-    }
-
     @ParameterizedTest
     @CsvSource({
         "a b, ADMITTED, , a b, PARKED, , true",
