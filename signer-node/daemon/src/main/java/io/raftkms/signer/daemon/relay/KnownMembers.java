@@ -113,6 +113,10 @@ public final class KnownMembers implements RelayTargets, AutoCloseable {
     private final Map<LinkId, ConsensusPublicKey> keys = new ConcurrentHashMap<>();
     private final RecalledKeys recalled;
     private final CompletableFuture<Void> firstOutcome = new CompletableFuture<>();
+    /** Completes when the leader has answered, a member has refused the relay, or nodes cannot wait any longer. */
+    private final CompletableFuture<Void> leaderAwaited = new CompletableFuture<>();
+
+    private final CompletableFuture<Void> keysChecked = leaderAwaited.thenRun(this::forgetDisputedKeys);
     /** By chain id, as the members say; a chain that is absent has {@link Network#stock}. */
     private final Map<String, Network> networks = new ConcurrentHashMap<>();
     /** The chains whose network a member has named since the start. */
@@ -183,6 +187,30 @@ public final class KnownMembers implements RelayTargets, AutoCloseable {
         startedNanos = nanoTime.getAsLong();
     }
 
+    /** Limits the time for which nodes wait for their keys. Only the leader ends it earlier, because a follower may lag. */
+    void limitKeyCheck(Duration limit) {
+        CompletableFuture<Void> unused = leaderAwaited.completeOnTimeout(null, limit.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    @Override
+    public CompletableFuture<Void> keysChecked() {
+        return keysChecked;
+    }
+
+    /** Forgets the saved keys of the chains for which members have named keys. A key that they confirmed is learnt by now. */
+    private void forgetDisputedKeys() {
+        if (!firstOutcome.isDone()) {
+            return; // start may still hold the lock
+        }
+        synchronized (this) {
+            if (recalled.forget(key -> answering()
+                            .anyMatch(one -> !one.keysOn(key.getKey().chainId()).isEmpty()))
+                    && !closed) {
+                keysChanged.run();
+            }
+        }
+    }
+
     /** Blocks until the first question to any member has been answered or has failed. */
     void awaitFirstOutcome(Duration limit) {
         firstOutcome
@@ -209,7 +237,7 @@ public final class KnownMembers implements RelayTargets, AutoCloseable {
     /** Sets the nodes for which keys are learnt. A node that is gone, or names another key, loses its key. */
     synchronized void serve(List<ValidatorSettings> nodes) {
         Map<LinkId, Optional<String>> named = new HashMap<>();
-        nodes.forEach(node -> named.put(linkOf(node), node.key()));
+        nodes.forEach(node -> named.put(linkOf(node), wantedKey(node)));
         Predicate<Map.Entry<LinkId, ConsensusPublicKey>> unwanted =
                 known -> !named.containsKey(known.getKey()) || !isNamed(known.getValue(), named.get(known.getKey()));
         boolean lost = keys.entrySet().removeIf(unwanted);
@@ -219,6 +247,16 @@ public final class KnownMembers implements RelayTargets, AutoCloseable {
         if (lost) {
             keysChanged.run();
         }
+    }
+
+    /** The address of a node's key. A new definition applies at once: a link without a key would leave its node. */
+    private Optional<String> wantedKey(ValidatorSettings node) {
+        return chains.stream()
+                .filter(chain -> chain.active() && chain.id().equals(node.chainId()))
+                .findFirst()
+                .map(chain -> ConsensusAddress.of(ConsensusPublicKey.ofHex(chain.publicKey()))
+                        .hex())
+                .or(node::key);
     }
 
     private static boolean isNamed(ConsensusPublicKey key, Optional<String> address) {
@@ -319,6 +357,9 @@ public final class KnownMembers implements RelayTargets, AutoCloseable {
             keysChanged.run();
         }
         firstOutcome.complete(null);
+        if (settled) {
+            leaderAwaited.complete(null);
+        }
     }
 
     private MemberTrouble troubleOf(SocketAddressText address) {
@@ -436,14 +477,16 @@ public final class KnownMembers implements RelayTargets, AutoCloseable {
         if (first.leads() || (agree && (onlyAdds || votes >= majority()))) {
             chains = first.chains();
             chainsChanged.accept(chains);
+            learnKeys();
         }
     }
 
     /** The keys that a node may mean: the enrolled ones if there are any, else those of the first member that has some. */
     private List<RelayKey> fitting(ValidatorSettings validator) {
+        Optional<String> wanted = wantedKey(validator);
         List<List<RelayKey>> byMember = answering()
                 .map(contact -> contact.keysOn(validator.chainId()).stream()
-                        .filter(key -> isNamed(key.id().publicKey(), validator.key()))
+                        .filter(key -> isNamed(key.id().publicKey(), wanted))
                         .toList())
                 .filter(own -> !own.isEmpty())
                 .toList();

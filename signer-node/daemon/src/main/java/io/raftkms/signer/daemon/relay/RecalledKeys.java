@@ -18,6 +18,9 @@ import org.jspecify.annotations.NullMarked;
 /**
  * The public keys from before the relay's start. They bridge only the time until the members answer. A relay that is cut off
  * or revoked must not occupy a node that may have another signer by now. Reading takes no lock.
+ *
+ * <p>With such a key, a link connects at once, because a starting node exits without a connection. The key may have been
+ * rotated meanwhile, so the node gets its answer only after {@link KnownMembers#keysChecked}.
  */
 @NullMarked
 final class RecalledKeys {

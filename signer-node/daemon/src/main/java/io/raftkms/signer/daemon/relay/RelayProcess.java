@@ -242,6 +242,7 @@ public final class RelayProcess implements AutoCloseable {
     }
 
     private void connect(String version, int process) {
+        members.limitKeyCheck(HoldLimits.HOLD);
         requireSomethingToServe(nodes.start(recalled.networks()));
         SavedChains.of(configuration).createIfMissing();
         reads.follow(chainsAtStart);

@@ -9,6 +9,7 @@ import io.raftkms.consensus.peer.RelayChannel;
 import io.raftkms.consensus.reach.ConnectionDiagnosis;
 import io.raftkms.consensus.reach.ConnectionStage;
 import io.raftkms.consensus.tls.RelayIdentity;
+import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.protocol.network.Network;
 import io.raftkms.signer.ManualScheduler;
@@ -85,7 +86,7 @@ class KnownMembersTest {
     }
 
     @Test
-    void showsItsLastKeyAtOnceUntilTheLeaderNamesAnotherOrNone() throws IOException {
+    void hasItsLastKeyAtOnceUntilTheLeaderNamesAnotherOrNone() throws IOException {
         start("", "a:1");
         assertThat(members.publicKey("chain-1", NODE)).isEmpty();
         answer("a", 1, said(true, 7, THREE, KEY));
@@ -101,6 +102,53 @@ class KnownMembersTest {
         assertThat(members.publicKey("chain-1", NODE)).contains(OTHER.id().publicKey());
         answer("a", 1, said(true, 7, THREE));
         assertThat(members.publicKey("chain-1", NODE)).isEmpty();
+    }
+
+    @Test
+    void nodeWaitsForTheLeaderAfterARotationThatTheRelayAndAFollowerMissed() throws IOException {
+        restartWithSavedKey();
+        CompletableFuture<Optional<ConsensusPublicKey>> shown = shownKey();
+
+        channels.get("c").asked.completeExceptionally(new ConnectException("Connection refused"));
+        answer("b", 1, defining(false, KEY));
+        assertThat(shown).isNotDone();
+        answer("a", 1, defining(true, OTHER));
+
+        assertThat(shown).isCompletedWithValue(Optional.of(OTHER.id().publicKey()));
+    }
+
+    @Test
+    void nodeGetsTheSavedKeyIfNoMemberAnswersInTime() throws IOException {
+        restartWithSavedKey();
+        channels.get("a").asked.completeExceptionally(new ConnectException("Connection refused"));
+        members.limitKeyCheck(Duration.ZERO);
+
+        assertThat(shownKey().join()).contains(KEY.id().publicKey());
+    }
+
+    @Test
+    void nodeDoesNotGetASavedKeyThatMembersWithoutALeaderDispute() throws IOException {
+        restartWithSavedKey();
+        answer("b", 1, new ToRelay("any", null, false, false, false, 7, THREE, List.of(OTHER), null, false));
+        members.limitKeyCheck(Duration.ZERO);
+
+        assertThat(shownKey().join()).isEmpty();
+    }
+
+    private void restartWithSavedKey() throws IOException {
+        start("", "a:1");
+        answer("a", 1, said(true, 7, THREE, KEY));
+        members.close();
+        start("key = \"" + ConsensusAddress.of(KEY.id().publicKey()).hex() + "\"\n", "a:1");
+    }
+
+    private CompletableFuture<Optional<ConsensusPublicKey>> shownKey() {
+        return members.keysChecked().thenApply(checked -> members.publicKey("chain-1", NODE));
+    }
+
+    private static ToRelay defining(boolean leads, RelayKey key) {
+        RelayChain chain = new RelayChain("chain-1", key.publicKey(), List.of(26658), null, true, null, List.of());
+        return new ToRelay("any", null, leads, true, true, 7, THREE, List.of(key), List.of(chain), false);
     }
 
     @Test

@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The public keys that the relay has shown to its nodes, in {@code public-keys.json} of its home. With them, a starting relay
- * can answer a node before it has reached a member. Without the file, the node waits a little longer.
+ * can connect to a node at once, and answer it if no member is reachable. Without the file, the node waits a little longer.
  *
  * @param writing writes the file, so that no request waits for the disk
  */

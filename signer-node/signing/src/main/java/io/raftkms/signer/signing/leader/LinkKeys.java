@@ -18,6 +18,15 @@ public interface LinkKeys {
      */
     Optional<ConsensusPublicKey> publicKey(String chainId, String validator);
 
+    /**
+     * Completes when a node may be told its key. A relay that has just started may have missed a rotation.
+     *
+     * @return completes within 4 s
+     */
+    default CompletableFuture<Void> keysChecked() {
+        return CompletableFuture.completedFuture(null);
+    }
+
     /** The new key of a chain while its rotation is pending. */
     default Optional<ConsensusPublicKey> nextKey(String chainId) {
         return Optional.empty();

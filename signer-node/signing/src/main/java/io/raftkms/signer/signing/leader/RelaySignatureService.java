@@ -97,6 +97,11 @@ public final class RelaySignatureService implements SignatureService {
     }
 
     @Override
+    public CompletableFuture<Void> keysChecked() {
+        return members.keysChecked();
+    }
+
+    @Override
     public Optional<ConsensusPublicKey> nextKey(String chainId) {
         return keys.nextKey(chainId);
     }

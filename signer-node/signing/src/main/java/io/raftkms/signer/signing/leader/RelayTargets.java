@@ -4,6 +4,7 @@ import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.ConsensusPublicKey;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /** The members, as the relay knows them now. All methods may be called from any thread and never block. */
 public interface RelayTargets {
@@ -15,6 +16,11 @@ public interface RelayTargets {
 
     /** See {@link LinkKeys#publicKey}. */
     Optional<ConsensusPublicKey> publicKey(String chainId, String validator);
+
+    /** See {@link LinkKeys#keysChecked}. */
+    default CompletableFuture<Void> keysChecked() {
+        return CompletableFuture.completedFuture(null);
+    }
 
     /** The key in a chain's definition, then the new key of a pending rotation; empty if the chain is not defined. */
     default List<ConsensusPublicKey> definedKeys(String chainId) {

@@ -60,6 +60,7 @@ import org.slf4j.LoggerFactory;
  * raw bytes: not those of the chain's network   RemoteSignerError, as the node's network sends it
  * vote, proposal or raw bytes: another chain,
  *   malformed, above max_height                 RemoteSignerError in the matching response
+ * public key, a relay has just started          waits for the leader, at most 4 s; then the rows below
  * any of these, no key to show                  RST
  * public key, a rotation is pending             after checking the chain; RST if it is due, but not committed
  * public key                                    from memory, with or without a leader
@@ -350,9 +351,24 @@ final class RequestHandler extends SimpleChannelInboundHandler<PrivvalRequest> {
             }
             return;
         }
-        Optional<ConsensusPublicKey> next = request instanceof PrivvalRequest.PubKey
-                ? member.signatures().nextKey(settings.chainId())
-                : Optional.empty();
+        if (request instanceof PrivvalRequest.PubKey) {
+            answerPublicKey(asked);
+        } else {
+            answerWithKey(asked);
+        }
+    }
+
+    private void answerPublicKey(Outstanding asked) {
+        CompletableFuture<Void> checked = member.signatures().keysChecked();
+        if (!checked.isDone()) {
+            checked.whenComplete((done, failure) -> context.executor().execute(() -> {
+                if (outstanding == asked) {
+                    answerPublicKey(asked);
+                }
+            }));
+            return;
+        }
+        Optional<ConsensusPublicKey> next = member.signatures().nextKey(settings.chainId());
         if (next.isPresent()) {
             answerDuringRotation(asked, new KeyId(settings.chainId(), next.get()));
         } else {

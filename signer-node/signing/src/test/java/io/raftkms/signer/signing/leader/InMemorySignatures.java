@@ -32,6 +32,7 @@ public final class InMemorySignatures implements SignatureService {
     private volatile Optional<ConsensusPublicKey> nextKey = Optional.empty();
     private volatile CompletableFuture<RotationState> rotation =
             CompletableFuture.completedFuture(RotationState.NOT_DUE);
+    private volatile CompletableFuture<Void> keysChecked = CompletableFuture.completedFuture(null);
     private volatile boolean checking = true;
     private volatile int longestExtension = Integer.MAX_VALUE;
 
@@ -80,6 +81,15 @@ public final class InMemorySignatures implements SignatureService {
     public void rotate(ConsensusPublicKey next, CompletableFuture<RotationState> state) {
         rotation = state;
         nextKey = Optional.of(next);
+    }
+
+    public void checkKeysUntil(CompletableFuture<Void> checked) {
+        keysChecked = checked;
+    }
+
+    @Override
+    public CompletableFuture<Void> keysChecked() {
+        return keysChecked;
     }
 
     @Override

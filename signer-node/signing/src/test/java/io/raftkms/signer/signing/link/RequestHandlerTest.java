@@ -173,6 +173,21 @@ class RequestHandlerTest {
     }
 
     @Test
+    void requestForThePublicKeyWaitsUntilAStartingRelayHasCheckedItsKeys() {
+        ConsensusPublicKey next = ConsensusPublicKey.ofHex("22".repeat(32));
+        CompletableFuture<Void> checked = new CompletableFuture<>();
+        signatures.checkKeysUntil(checked);
+
+        channel.writeInbound(new PrivvalRequest.PubKey(Requests.CHAIN));
+        assertThat(channel.<Object>readOutbound()).isNull();
+        signatures.rotate(next, CompletableFuture.completedFuture(RotationState.DONE));
+        checked.complete(null);
+        channel.runPendingTasks();
+
+        assertThat(channel.<byte[]>readOutbound()).isEqualTo(ReplyCodec.pubKey(next));
+    }
+
+    @Test
     void nodeNeverGetsTheOldKeyWhileARotationIsDueButNotCommitted() {
         signatures.rotate(
                 ConsensusPublicKey.ofHex("22".repeat(32)), CompletableFuture.completedFuture(RotationState.DUE));
