@@ -9,8 +9,11 @@ import io.raftkms.chaos.faults.Machine.Call;
 import io.raftkms.chaos.faults.Machine.Moment;
 import io.raftkms.chaos.faults.PreloadedMachine;
 import io.raftkms.chaos.run.InCi;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -39,6 +42,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Timeout(value = 6, unit = TimeUnit.MINUTES)
 class PowerLossLifecycle {
     private static final Duration HELD = Duration.ofSeconds(60);
+    private static final int SECTOR = 512;
     private static final int TORN_EXIT = 20;
     private static final String TORN = "RK-2012";
     /** Zeros in the place of a record, with other bytes behind them: a damaged log, and not a torn record. */
@@ -123,9 +127,8 @@ class PowerLossLifecycle {
     }
 
     /**
-     * The disk has a part of an entry that was being written, and nobody was told of that entry. The member refuses a
-     * record that is cut off in the middle, or whose first sector is missing, because it cannot tell whether the record
-     * was confirmed. Nothing is signed because of it, and the others continue.
+     * The disk has a part of an entry that was being written, and nobody was told of that entry. This disk also tears
+     * within a sector, which the member cannot tell from damage and refuses. The others continue.
      */
     @Test
     void aMemberWhoseLastRecordIsTornStartsOrSaysSoAndTheOthersSignOn() throws Exception {
@@ -147,6 +150,44 @@ class PowerLossLifecycle {
             assertThat(member.process().exitCode()).hasValue(TORN_EXIT);
             assertThat(member.process().logTail(10)).containsAnyOf(TORN, WITHOUT_ITS_START);
             machine.replaceData(whole);
+        }
+    }
+
+    @InCi
+    @Test
+    void allMembersStartAndSignAfterTheirLogsWereTornTogether() throws Exception {
+        hold(faulty.cluster().awaitLeader(), Moment.APPENDED);
+        faulty.cluster().kill();
+        for (Member member : faulty.cluster().members()) {
+            faulty.machine(member).letGo();
+            Path remains = VALIDATOR.directory().resolve("torn-" + member.name());
+            faulty.machine(member).writeRemains(remains, random);
+            addTornWrite(remains);
+            faulty.machine(member).replaceData(remains);
+        }
+
+        faulty.comeBack();
+
+        for (Member member : faulty.cluster().members()) {
+            member.awaitSaid("dropped a torn write", LIMIT);
+        }
+    }
+
+    /** Adds a batch of which only a later sector has reached the disk. Earlier records serve as its content. */
+    private static void addTornWrite(Path data) throws IOException {
+        try (Stream<Path> files = Files.walk(data)) {
+            Path segment = files.filter(file -> file.getFileName().toString().startsWith("log_inprogress_"))
+                    .findAny()
+                    .orElseThrow();
+            byte[] bytes = Files.readAllBytes(segment);
+            int end = bytes.length;
+            while (bytes[end - 1] == 0) {
+                end--;
+            }
+            int sector = (end / SECTOR + 2) * SECTOR;
+            byte[] torn = Arrays.copyOf(bytes, Math.max(bytes.length, sector + SECTOR));
+            System.arraycopy(torn, 0, torn, sector, SECTOR);
+            Files.write(segment, torn);
         }
     }
 

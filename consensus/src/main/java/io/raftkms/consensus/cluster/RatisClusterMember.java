@@ -289,6 +289,7 @@ public final class RatisClusterMember implements ClusterMember {
 
     private synchronized void startRaft() throws MemberFaultException {
         if (!resourcesClosed) {
+            store.dropTornTail();
             RunningRaft started = new RunningRaft(this);
             raft = started;
             started.watch();

@@ -856,8 +856,9 @@ public enum MessageCode implements ProblemCode {
             2012,
             ExitCode.STATE,
             "Raft log incomplete",
-            "The last record of the log is incomplete. Either power was lost during the write, or the"
-                    + " disk lost data that was already fsynced.",
+            "The last record of the log is incomplete, and the member may have acknowledged it. After a power loss, a"
+                    + " member drops a record by itself only if a whole sector of it is missing and nothing shows"
+                    + " that it was acknowledged.",
             "Replace the member. Do not repair the file by hand."),
     VOTE_FILE_DAMAGED(
             2013,

@@ -71,8 +71,9 @@ public record LogInspection(Path directory, Optional<Long> holder, List<Segment>
             long due = -1;
             long snapshot =
                     files.newestSnapshot().map(newest -> newest.last().index()).orElse(-1L);
-            for (RaftFiles.Segment segment : files.segments()) {
-                Segment seen = read(segment, due, snapshot, entries);
+            List<RaftFiles.Segment> log = files.segments();
+            for (RaftFiles.Segment segment : log) {
+                Segment seen = read(segment, log, due, snapshot, entries);
                 segments.add(seen);
                 due = seen.last().map(last -> last.index() + 1).orElse(due);
             }
@@ -80,18 +81,28 @@ public record LogInspection(Path directory, Optional<Long> holder, List<Segment>
         return new LogInspection(directory.root(), LockHolder.of(directory), List.copyOf(segments));
     }
 
-    private static Segment read(RaftFiles.Segment segment, long due, long snapshot, Consumer<LoggedEntry> entries)
+    private static Segment read(
+            RaftFiles.Segment segment,
+            List<RaftFiles.Segment> log,
+            long due,
+            long snapshot,
+            Consumer<LoggedEntry> entries)
             throws IOException {
         List<LogPosition> last = new ArrayList<>();
         long[] count = {0};
-        Optional<String> damage = Optional.empty();
+        Optional<String> damage;
         try {
-            SegmentScan.scan(segment, MAX_RECORD, entry -> {
+            LogScan.End end = SegmentScan.scanAllowingTornTail(segment, log, MAX_RECORD, entry -> {
                 last.clear();
                 last.add(new LogPosition(entry.getTerm(), entry.getIndex()));
                 count[0]++;
                 entries.accept(of(entry));
             });
+            // Still damage for a recovery, which cannot ask the other members whether the entry was acknowledged.
+            damage = end.torn()
+                    .map(tail -> tail.describe()
+                            + ". Power was probably lost during the write. The member drops this write at its next start,"
+                            + " unless its own files or another member show that the entry was acknowledged.");
         } catch (MemberFaultException e) {
             damage = Optional.of(e.getMessage());
         }

@@ -23,6 +23,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -44,9 +45,14 @@ import org.apache.ratis.util.SizeInBytes;
  * @param snapshot the last entry of the newest snapshot; empty if there is none
  * @param voteTerm the term in the Raft vote file; 0 before the first vote
  * @param terms the terms of the requested entries that are in the log, by index
+ * @param torn what follows the last entry, and must be dropped before Raft runs
  */
 public record LogScan(
-        Optional<LogPosition> lastEntry, Optional<LogPosition> snapshot, long voteTerm, Map<Long, Long> terms) {
+        Optional<LogPosition> lastEntry,
+        Optional<LogPosition> snapshot,
+        long voteTerm,
+        Map<Long, Long> terms,
+        Optional<TornTail> torn) {
 
     public boolean isEmpty() {
         return lastEntry.isEmpty() && snapshot.isEmpty() && voteTerm == 0;
@@ -83,8 +89,9 @@ public record LogScan(
             wanted.forEach(position -> indexes.add(position.index()));
             snapshotLast.ifPresent(position -> indexes.add(position.index()));
             Map<Long, Long> terms = new HashMap<>();
-            Optional<LogPosition> last = scanSegments(files, maxRecordBytes, snapshotLast, indexes, terms);
-            LogScan scan = new LogScan(last, snapshotLast, voteTerm(files), Map.copyOf(terms));
+            End end = scanSegments(files, maxRecordBytes, snapshotLast, indexes, terms);
+            LogScan scan = new LogScan(end.last(), snapshotLast, voteTerm(files), Map.copyOf(terms), end.torn());
+            scan.requireTornNotApplied(files);
             scan.requireSnapshotFits(files);
             scan.requireVoteNotOlder(files);
             return scan;
@@ -124,7 +131,10 @@ public record LogScan(
                 cause);
     }
 
-    private static Optional<LogPosition> scanSegments(
+    /** The last readable entry, and the torn write after it. */
+    record End(Optional<LogPosition> last, Optional<TornTail> torn) {}
+
+    private static End scanSegments(
             RaftFiles files,
             int maxRecordBytes,
             Optional<LogPosition> snapshot,
@@ -134,7 +144,9 @@ public record LogScan(
         long snapshotIndex = snapshot.map(LogPosition::index).orElse(-1L);
         Optional<LogPosition> last = Optional.empty();
         RaftFiles.Segment previous = null;
-        for (RaftFiles.Segment segment : files.segments()) {
+        Optional<TornTail> torn = Optional.empty();
+        List<RaftFiles.Segment> segments = files.segments();
+        for (RaftFiles.Segment segment : segments) {
             long due = last.map(LogPosition::index).orElse(-1L) + 1;
             boolean continues = segment.start() == due && (previous == null || !previous.open());
             // Ratis refuses such a log, so LogDirectory.finishPurge deletes the segments before this one.
@@ -142,17 +154,18 @@ public record LogScan(
             if (!continues && !bridged) {
                 throw gap(segment, due, previous);
             }
-            Optional<LogPosition> end = SegmentScan.scan(segment, maxRecordBytes, entry -> {
+            End end = SegmentScan.scanAllowingTornTail(segment, segments, maxRecordBytes, entry -> {
                 if (indexes.contains(entry.getIndex())) {
                     terms.put(entry.getIndex(), entry.getTerm());
                 }
             });
-            if (end.isPresent()) {
-                last = end;
+            if (end.last().isPresent()) {
+                last = end.last();
             }
+            torn = end.torn();
             previous = segment;
         }
-        return last;
+        return new End(last, torn);
     }
 
     private static MemberFaultException gap(RaftFiles.Segment segment, long due, RaftFiles.Segment previous) {
@@ -188,6 +201,13 @@ public record LogScan(
                 cause);
     }
 
+    /** The membership file is no such evidence: one that came with a snapshot can be ahead of the log. */
+    private void requireTornNotApplied(RaftFiles files) throws MemberFaultException {
+        if (torn.isPresent() && snapshot.isPresent()) {
+            torn.get().requireAfter(snapshot.get().index(), "the snapshot in " + files.snapshotDirectory());
+        }
+    }
+
     private void requireSnapshotFits(RaftFiles files) throws MemberFaultException {
         if (snapshot.isEmpty()) {
             return;
@@ -220,9 +240,12 @@ public record LogScan(
      * Requires that the log or snapshot still contains an entry that was applied.
      *
      * @param recordedIn the file that records the entry as applied, for the message
-     * @throws MemberFaultException {@link MessageCode#RAFT_LOG_LOST}
+     * @throws MemberFaultException {@link MessageCode#RAFT_LOG_LOST}, or {@link TornTail#fault}
      */
     void requireReached(RaftFiles files, LogPosition applied, String recordedIn) throws MemberFaultException {
+        if (torn.isPresent()) {
+            torn.get().requireAfter(applied.index(), recordedIn);
+        }
         if (applied.index() > highestIndex()) {
             throw lost(files, applied, recordedIn, highestIndex() < 0 ? "is empty" : "ends at entry " + highestIndex());
         }
@@ -254,8 +277,7 @@ public record LogScan(
 
     /**
      * Reads one log segment with Ratis's own reader, which changes nothing, and also detects damage that this reader
-     * accepts: a record cut off by the end of the file, a wrong first index, a decreasing term. A cut-off record is
-     * refused, because it is impossible to tell whether it was never durable, or was durable and damaged later.
+     * accepts: a record cut off by the end of the file, a wrong first index, a decreasing term.
      */
     static final class SegmentScan {
         /** {@code RaftLog1} at the head of each segment. */
@@ -290,6 +312,34 @@ public record LogScan(
             return scan.last;
         }
 
+        /** Like {@link #scan}, but the last segment of the log may end with a {@link TornTail}. */
+        static End scanAllowingTornTail(
+                RaftFiles.Segment segment,
+                List<RaftFiles.Segment> log,
+                int maxRecordBytes,
+                Consumer<LogEntryProto> entries)
+                throws MemberFaultException {
+            SegmentScan scan = new SegmentScan(segment, maxRecordBytes, entries);
+            try {
+                scan.readAll();
+                return new End(scan.last, Optional.empty());
+            } catch (MemberFaultException damage) {
+                TornTail tail = new TornTail(segment.file(), scan.end, scan.nextIndex(), damage.fault());
+                try {
+                    if (segment.open() && segment.equals(log.get(log.size() - 1)) && tail.matchesFile(maxRecordBytes)) {
+                        return new End(scan.last, Optional.of(tail));
+                    }
+                } catch (IOException e) {
+                    damage.addSuppressed(e);
+                }
+                throw damage;
+            }
+        }
+
+        private long nextIndex() {
+            return last.map(l -> l.index() + 1).orElse(segment.start());
+        }
+
         private void readAll() throws MemberFaultException {
             Path file = segment.file();
             try {
@@ -317,7 +367,7 @@ public record LogScan(
 
         private void accept(LogEntryProto entry) {
             LogPosition position = new LogPosition(entry.getTerm(), entry.getIndex());
-            long expected = last.map(l -> l.index() + 1).orElse(segment.start());
+            long expected = nextIndex();
             if (position.index() != expected || last.stream().anyMatch(l -> l.term() > position.term())) {
                 throw new IllegalStateException("found entry " + position + ", but expected entry " + expected
                         + " with a term at least as high as the previous entry's term");

@@ -47,6 +47,21 @@ public record MemberStore(
         return GroupFile.in(current);
     }
 
+    /**
+     * Drops the {@link TornTail}, if there is one. Call it once, after the hello and before Raft starts, so that a
+     * refused member keeps its log as it was found.
+     */
+    public void dropTornTail() throws MemberFaultException {
+        if (raftData.torn().isPresent()) {
+            TornTail tail = raftData.torn().get();
+            try {
+                tail.drop(run.startNumber());
+            } catch (IOException e) {
+                throw DiskFault.writing(tail.file(), e);
+            }
+        }
+    }
+
     public LogDirectory logDirectory() {
         return new LogDirectory(new RaftFiles(current), run.startId());
     }

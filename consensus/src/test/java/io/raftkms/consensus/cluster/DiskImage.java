@@ -65,7 +65,8 @@ record DiskImage(SortedMap<String, byte[]> files) {
         if (name.contains("raft-meta")) {
             return Integer.toHexString(text.replaceAll("(?m)^#.*\n", "").hashCode());
         }
-        return text.replaceFirst("\0{4,}+\\z", "").length() + "/" + content.length;
+        // The look-behind keeps the search linear in a torn file. A slow search would make every election time out.
+        return text.replaceFirst("(?<!\0)\0{4,}+\\z", "").length() + "/" + content.length;
     }
 
     /** The kinds of Raft's files. It tells apart empty segments, segments after a gap, and snapshots without checksum. */

@@ -56,7 +56,7 @@ final class DiskSweep {
     private static final boolean RESTARTS_ALWAYS = "yes".equals(System.getenv("RAFTKMS_ALL"));
 
     enum Fault {
-        /** A kill or a power loss after the call. */
+        /** A kill or a power loss after the call. The power loss may tear a write to the log. */
         CRASH,
         /** The call fails once. */
         FAILURE,
@@ -223,6 +223,12 @@ final class DiskSweep {
         for (DiskImage image : disk.afterPowerLoss()) {
             crashes.put(image.shape(), new Crash("power loss after " + after, state.with(VICTIM, image)));
         }
+        disk.afterTornWrite().forEach((sectors, images) -> {
+            for (DiskImage image : images) {
+                String name = "torn write, " + sectors + ", after " + after;
+                crashes.put(image.shape() + sectors, new Crash(name, state.with(VICTIM, image)));
+            }
+        });
     }
 
     /** Lets the event happen with a fault, and returns what the victim leaves at its exit or after further commits. */

@@ -97,6 +97,7 @@ public final class PortlessMember implements SweptMember {
         MemberThreads threads = new MemberThreads(settings.self(), failStop);
         Consumer<String> closed = how -> failStop.halt(MessageCode.RAFT_CLOSED, how, null);
         store = open(settings, timer, failStop);
+        store.dropTornTail();
         votes = store.voteDirectory(failStop, threads::otherElectionWrites);
         groups = new GroupRecord(store.groupFile(), store.installation(), new KnownGroups(), failStop);
         LedgerStateMachine.KnownLeader leaders = (leader, term) -> {

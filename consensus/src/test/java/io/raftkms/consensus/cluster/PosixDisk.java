@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -14,15 +15,19 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /**
  * Computes what a power loss may leave of a directory under the rules of POSIX. A file has the content of its last
- * fsync. Each change of a name since the last fsync of its directory may or may not have reached the disk.
+ * fsync. Each change of a name since the last fsync of its directory may or may not have reached the disk. In a
+ * torn write, the same holds for each sector of an open log segment.
  */
 @NullMarked
 final class PosixDisk implements AutoCloseable {
+    private static final int SECTOR = 512;
+
     private record Inode(Object key, boolean directory) {}
 
     /** The creation, renaming or deletion of one file in one directory. */
@@ -52,6 +57,43 @@ final class PosixDisk implements AutoCloseable {
 
     /** The images with no change, with all changes, with each change alone, and with all changes but one. */
     List<DiskImage> afterPowerLoss() throws IOException {
+        return images(content);
+    }
+
+    /** The same images for each way to tear an open segment, by a description of the sectors that were written. */
+    Map<String, List<DiskImage>> afterTornWrite() throws IOException {
+        Map<String, List<DiskImage>> images = new TreeMap<>();
+        for (Path file : all()) {
+            if (!file.getFileName().toString().startsWith("log_inprogress_")) {
+                continue;
+            }
+            byte[] written = Files.readAllBytes(file);
+            byte[] durable = Arrays.copyOf(content.getOrDefault(inode(file), new byte[0]), written.length);
+            List<Integer> dirty = IntStream.range(0, written.length)
+                    .filter(at -> written[at] != durable[at])
+                    .mapToObj(at -> at / SECTOR)
+                    .distinct()
+                    .toList();
+            // The sweep's segments have so few sectors that every subset can be tried.
+            for (int subset = 1; subset < (1 << dirty.size()) - 1; subset++) {
+                byte[] torn = durable.clone();
+                List<Integer> kept = new ArrayList<>();
+                for (int bit = 0; bit < dirty.size(); bit++) {
+                    if (((subset >> bit) & 1) == 1) {
+                        int at = dirty.get(bit) * SECTOR;
+                        System.arraycopy(written, at, torn, at, Math.min(SECTOR, written.length - at));
+                        kept.add(dirty.get(bit));
+                    }
+                }
+                Map<Inode, byte[]> left = new HashMap<>(content);
+                left.put(inode(file), torn);
+                images.put("sectors " + kept + " of " + dirty + " in " + file.getFileName(), images(left));
+            }
+        }
+        return images;
+    }
+
+    private List<DiskImage> images(Map<Inode, byte[]> bytes) throws IOException {
         Map<Inode, Map<String, Inode>> live = new HashMap<>();
         Set<Change> changes = new HashSet<>();
         for (Path path : all().stream().filter(Files::isDirectory).toList()) {
@@ -71,7 +113,7 @@ final class PosixDisk implements AutoCloseable {
         List<DiskImage> images = new ArrayList<>();
         for (Predicate<Change> survives : choices) {
             DiskImage image = new DiskImage(new TreeMap<>());
-            add(image, "", inode(root), live, survives);
+            add(image, "", inode(root), live, bytes, survives);
             images.add(image);
         }
         return images;
@@ -82,6 +124,7 @@ final class PosixDisk implements AutoCloseable {
             String path,
             Inode directory,
             Map<Inode, Map<String, Inode>> live,
+            Map<Inode, byte[]> bytes,
             Predicate<Change> survives) {
         Map<String, Inode> left = new HashMap<>(names.getOrDefault(directory, Map.of()));
         Map<String, Inode> now = live.getOrDefault(directory, Map.of());
@@ -94,9 +137,9 @@ final class PosixDisk implements AutoCloseable {
             }
         });
         left.forEach((name, file) -> {
-            image.files().put(path + name + (file.directory() ? "/" : ""), content.getOrDefault(file, new byte[0]));
+            image.files().put(path + name + (file.directory() ? "/" : ""), bytes.getOrDefault(file, new byte[0]));
             if (file.directory()) {
-                add(image, path + name + "/", file, live, survives);
+                add(image, path + name + "/", file, live, bytes, survives);
             }
         });
     }

@@ -8,12 +8,14 @@ import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.rule.Ask;
 import io.raftkms.consensus.rule.Decision;
+import io.raftkms.consensus.storage.LogInspection;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AutoClose;
@@ -84,6 +86,35 @@ class RestoredMembersTest {
                                 .at(Ask.prevote(KNOWN_TO_ONE, 0, 'B').position())
                                 .stream()))
                 .isEmpty();
+    }
+
+    /** The member's own files are too old to show that the entries were applied, as after a power loss. */
+    @Test
+    void aMemberThatLostASectorOfAcknowledgedEntriesIsRefusedAndKeepsItsLog() throws IOException {
+        MemberId damaged = cluster.ids().get(1);
+        Path data = directory.resolve(damaged.name());
+        byte[] run = Files.readAllBytes(data.resolve("run.json"));
+        byte[] watermark = Files.readAllBytes(data.resolve("watermark"));
+        votes(KNOWN_TO_ALL + 1, 20);
+        cluster.awaitEqualLedgers();
+        awaitRecorded(cluster.ids().get(0));
+        awaitRecorded(cluster.ids().get(2));
+        save(damaged, "crash");
+        cluster.stop(damaged);
+        restore(damaged, "crash");
+        Files.write(data.resolve("run.json"), run);
+        Files.write(data.resolve("watermark"), watermark);
+        List<LogInspection.Segment> segments =
+                LogInspection.of(data, entry -> {}).segments();
+        Path segment = segments.get(segments.size() - 1).file();
+        byte[] torn = Files.readAllBytes(segment);
+        Arrays.fill(torn, 2048, 2560, (byte) 0);
+        Files.write(segment, torn);
+
+        cluster.start(damaged);
+
+        RaftCluster.patiently().until(() -> cluster.faults.get(damaged).faults().contains(MessageCode.HELLO_STATE_OLD));
+        assertThat(segment).hasBinaryContent(torn);
     }
 
     @Test

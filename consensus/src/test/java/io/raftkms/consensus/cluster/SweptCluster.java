@@ -149,6 +149,7 @@ final class SweptCluster {
         LogScan scan;
         try (MemberStore store = PortlessMember.open(settings(VICTIM, home), timer, new RecordedFailStop())) {
             scan = store.raftData();
+            store.dropTornTail();
         } finally {
             timer.shutdownNow();
         }

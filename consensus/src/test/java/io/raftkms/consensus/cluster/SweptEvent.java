@@ -9,6 +9,8 @@ import io.raftkms.consensus.cluster.SweptCluster.Run;
 import io.raftkms.consensus.cluster.SweptCluster.State;
 import io.raftkms.consensus.ratis.RatisProperties.RatisTuning;
 import java.io.IOException;
+import java.util.Arrays;
+import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.util.SizeInBytes;
@@ -28,7 +30,9 @@ enum SweptEvent {
     /** The victim was deposed with several segments of uncommitted entries. */
     TRUNCATION(PARTNER, false, "write current/.new-log-truncation", "truncate current/log_N-N"),
     /** The victim's uncommitted entries reach beyond the snapshot that it receives. */
-    INSTALLATION_OVER_CONFLICT(PARTNER, true, "write current/.new-log-truncation", "rename sm/snapshot.N_N");
+    INSTALLATION_OVER_CONFLICT(PARTNER, true, "write current/.new-log-truncation", "rename sm/snapshot.N_N"),
+    /** The victim starts with a torn write at the end of its log, and drops it. */
+    REPAIR(PARTNER, false, "write current/.new-torn-entry-N-start-N", "rename current/log_inprogress_N");
 
     private static final int SNAPSHOT_EVERY = 8;
 
@@ -64,6 +68,8 @@ enum SweptEvent {
                     case VOTE -> !membership;
                     case SNAPSHOT, TRUNCATION -> !vote && !membership && !appends;
                     case INSTALLATION -> !vote;
+                    // A failed call ends the start, and leaves what a kill leaves.
+                    case REPAIR -> false;
                     case INSTALLATION_OVER_CONFLICT ->
                         call.contains("current/log") && !appends || call.startsWith("rename sm");
                 };
@@ -83,10 +89,11 @@ enum SweptEvent {
             state = switch (this) {
                 case TRUNCATION -> withUncommitted(run, 12);
                 case INSTALLATION_OVER_CONFLICT -> withUncommitted(run, 3 * SNAPSHOT_EVERY);
+                case REPAIR -> withTornWrite(run.state());
                 default -> run.state();
             };
         }
-        if (this == CANDIDACY || this == VOTE || this == SNAPSHOT) {
+        if (this == CANDIDACY || this == VOTE || this == SNAPSHOT || this == REPAIR) {
             return state;
         }
         try (Run run = cluster.restore(state, tuning(), PARTNER, THIRD)) {
@@ -98,6 +105,20 @@ enum SweptEvent {
             }
             return new State(run.state().images(), state.committed());
         }
+    }
+
+    /** Adds a write of which only the last sector has reached the victim's disk. */
+    private static State withTornWrite(State state) {
+        DiskImage image = new DiskImage(new TreeMap<>(state.of(VICTIM).files()));
+        image.files().replaceAll((name, bytes) -> {
+            if (!name.contains("/log_inprogress_")) {
+                return bytes;
+            }
+            byte[] torn = Arrays.copyOf(bytes, 4096);
+            Arrays.fill(torn, 2048, 2100, (byte) 'x');
+            return torn;
+        });
+        return state.with(VICTIM, image);
     }
 
     /** Holds the disks of the followers while the victim appends entries. */

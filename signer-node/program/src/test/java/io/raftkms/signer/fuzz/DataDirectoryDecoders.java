@@ -51,6 +51,7 @@ final class DataDirectoryDecoders {
                                 store + "StateInspection",
                                 store + "LogInspection",
                                 store + "LogScan",
+                                store + "TornTail",
                                 "signer.home.audit.AuditVerification",
                                 "signer.daemon.audit.AuditWriter")
                         .readTimes(DataFile.READERS),
