@@ -134,11 +134,11 @@ ensure_portable() {
 }
 
 # Sets "raftkms" to the launcher that a suite tests, also for the Java side: RAFTKMS_LAUNCHER, or else that of the portable release. The latter
-# gets a quick start, because most members in a suite exit before the C2 compiler pays off. chaos-tests/as-unit takes the quick start away.
+# gets a quick start, because most members in a suite exit before early compilation pays off. chaos-tests/as-unit takes the quick start away.
 choose_launcher() {
   if [ -z "${RAFTKMS_LAUNCHER:-}" ]; then
     ensure_portable || return
-    export RAFTKMS_LAUNCHER=$portable/bin/raftkms RAFTKMS_JAVA_OPTS=${RAFTKMS_JAVA_OPTS--XX:TieredStopAtLevel=1 -XX:+UseSerialGC}
+    export RAFTKMS_LAUNCHER=$portable/bin/raftkms RAFTKMS_JAVA_OPTS=${RAFTKMS_JAVA_OPTS--XX:CompileThresholdScaling=25 -XX:+UseSerialGC}
   fi
   # shellcheck disable=SC2034 # for the suites
   raftkms=$RAFTKMS_LAUNCHER

@@ -46,8 +46,8 @@ copy_bare_debian() { # DIRECTORY PACKAGE
   [[ $package != */* ]] || { cp "$package" "$new/" && package=/${package##*/}; }
   unshare --pid --fork --mount-proc --root "$new" env -i PATH=/usr/sbin:/usr/bin apt-get install -y "$package" >>"$log" 2>&1 ||
     fail "$2 could not be installed"
-  # These members exit before the C2 compiler pays off, and all hosts share the processors.
-  printf '[Manager]\nDefaultEnvironment=RAFTKMS_JAVA_OPTS=-XX:TieredStopAtLevel=1\n' | install -D -m 644 /dev/stdin "$new/etc/systemd/system.conf.d/quick.conf"
+  # These members exit before early compilation pays off, and all hosts share the processors.
+  printf '[Manager]\nDefaultEnvironment=RAFTKMS_JAVA_OPTS=-XX:CompileThresholdScaling=25\n' | install -D -m 644 /dev/stdin "$new/etc/systemd/system.conf.d/quick.conf"
   mv "$new" "$1"
 }
 

@@ -503,8 +503,8 @@ public enum MessageCode implements ProblemCode {
             1714,
             ExitCode.WRONG_PLACE,
             "This relay can only be restarted",
-            "The relay cannot hand over to a new process. It runs an older release, runs under an older copy of the"
-                    + " systemd unit, or is the main process of a container. Nothing has changed.",
+            "The relay cannot hand over to a new process. It runs an older release, or its container, unit or"
+                    + " service manager is not known to follow a new process. Nothing has changed.",
             "Restart the relay: `systemctl restart raftkms-relay`, or replace its container. Its nodes get no"
                     + " signatures during the restart. If you have copied the unit, copy the current unit first."),
     RELAY_UPDATE_FAILED(

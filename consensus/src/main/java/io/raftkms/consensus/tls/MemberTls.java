@@ -46,6 +46,7 @@ import org.apache.ratis.thirdparty.io.netty.handler.ssl.ClientAuth;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContextBuilder;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslProvider;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.SupportedCipherSuiteFilter;
 
 /**
  * Creates the TLS contexts for a member's ports and channels from its checked TLS material. They always use mutual
@@ -55,6 +56,10 @@ import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslProvider;
  */
 public final class MemberTls implements MemberCertificates {
     private static final String PROTOCOL = "TLSv1.3";
+
+    /** Only the C2 compiler uses the processor's AES instructions. Without them, ChaCha20 is five times as fast. */
+    private static final List<String> CIPHERS =
+            List.of("TLS_CHACHA20_POLY1305_SHA256", "TLS_AES_128_GCM_SHA256", "TLS_AES_256_GCM_SHA384");
 
     /** The JDK issues no session tickets if they would be valid for longer than the seven days that TLS 1.3 allows. */
     private static final long NO_TICKETS_SECONDS = Duration.ofDays(8).toSeconds();
@@ -285,6 +290,7 @@ public final class MemberTls implements MemberCertificates {
                 .sessionTimeout(NO_TICKETS_SECONDS);
         return GrpcSslContexts.configure(builder, SslProvider.JDK)
                 .protocols(PROTOCOL)
+                .ciphers(CIPHERS, SupportedCipherSuiteFilter.INSTANCE)
                 .build();
     }
 
@@ -306,6 +312,7 @@ public final class MemberTls implements MemberCertificates {
                 SslContextBuilder.forClient().keyManager(keys).trustManager(trust);
         return GrpcSslContexts.configure(builder, SslProvider.JDK)
                 .protocols(PROTOCOL)
+                .ciphers(CIPHERS, SupportedCipherSuiteFilter.INSTANCE)
                 .build();
     }
 

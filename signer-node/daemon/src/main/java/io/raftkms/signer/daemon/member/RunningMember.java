@@ -17,6 +17,7 @@ import io.raftkms.signer.signing.leader.Rehearsal;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
@@ -49,8 +50,7 @@ public final class RunningMember implements AutoCloseable {
             SecureRandom random,
             Consumer<LogSettings> logLevel)
             throws MemberFaultException, KeyFaultException {
-        WarmUp.Amount warmUp =
-                configuration.warmUp() && !OwnProgram.isNative() ? WarmUp.Amount.STANDARD : WarmUp.Amount.NONE;
+        boolean warmUp = configuration.warmUp() && !OwnProgram.isNative();
         return start(configuration, version, failStop, clock, random, logLevel, warmUp);
     }
 
@@ -61,7 +61,7 @@ public final class RunningMember implements AutoCloseable {
             Clock clock,
             SecureRandom random,
             Consumer<LogSettings> logLevel,
-            WarmUp.Amount warmUp)
+            boolean warmUp)
             throws MemberFaultException, KeyFaultException {
         Startup startup =
                 new Startup(configuration, version, failStop, clock, random, new SignerMetrics(), new OpenParts());
@@ -73,7 +73,7 @@ public final class RunningMember implements AutoCloseable {
         }
     }
 
-    private RunningMember(Startup startup, Consumer<LogSettings> logLevel, WarmUp.Amount warmUp)
+    private RunningMember(Startup startup, Consumer<LogSettings> logLevel, boolean warmUp)
             throws MemberFaultException, KeyFaultException {
         open = startup.open();
         ClockWatch.awaitValidCertificate(startup.configuration(), startup.clock());
@@ -106,7 +106,11 @@ public final class RunningMember implements AutoCloseable {
         if (!startup.configuration().isKeyless()) {
             placement.watchKeysAndLinks(cluster);
             chains.watch(startup, cluster);
-            open.add(new WarmUp(cluster.member(), new Rehearsal(startup.random()), warmUp));
+            if (warmUp) {
+                // Until then, the cluster needs the processor for its election.
+                CompletableFuture<Void> unused =
+                        cluster.member().firstLeaderCommit().thenRunAsync(() -> Rehearsal.warmUp(startup.random()));
+            }
         }
         cluster.definitions().start();
         started = true;

@@ -514,7 +514,7 @@ class ChainMovesTest {
                     Clock.systemUTC(),
                     new SecureRandom(),
                     level -> {},
-                    WarmUp.Amount.NONE));
+                    /* warmUp= */ false));
         }
         soon().until(() ->
                 successors.stream().anyMatch(one -> one.member().leadership().ready())

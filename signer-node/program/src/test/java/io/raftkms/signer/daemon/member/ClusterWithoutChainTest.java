@@ -49,7 +49,7 @@ class ClusterWithoutChainTest {
                 Clock.systemUTC(),
                 new SecureRandom(),
                 level -> {},
-                WarmUp.Amount.NONE)) {
+                /* warmUp= */ false)) {
             StatusScene.soon().until(() -> member.member().leadership().ready());
             assertThat(run("chain list").out()).contains("The cluster has no chain");
 

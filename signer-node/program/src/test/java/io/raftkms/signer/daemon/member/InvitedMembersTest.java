@@ -125,7 +125,7 @@ class InvitedMembersTest {
                         Clock.systemUTC(),
                         new SecureRandom(),
                         level -> {},
-                        WarmUp.Amount.NONE));
+                        /* warmUp= */ false));
     }
 
     private void awaitMembers(int count) {

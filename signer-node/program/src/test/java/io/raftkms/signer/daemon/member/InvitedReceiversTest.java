@@ -239,7 +239,7 @@ class InvitedReceiversTest {
                         Clock.systemUTC(),
                         random,
                         level -> {},
-                        WarmUp.Amount.NONE));
+                        /* warmUp= */ false));
     }
 
     private Path file(String name) {

@@ -293,7 +293,7 @@ class KeyPushTest {
                 Clock.systemUTC(),
                 random,
                 level -> {},
-                WarmUp.Amount.NONE));
+                /* warmUp= */ false));
         return configuration.cluster().orElseThrow().self().id() + "=127.0.0.1:" + ports.get(0) + "," + ports.get(1);
     }
 

@@ -186,7 +186,7 @@ class RecoveryFromOldDataTest {
                     Clock.systemUTC(),
                     new SecureRandom(),
                     level -> {},
-                    WarmUp.Amount.NONE));
+                    /* warmUp= */ false));
         }
         soon().until(() ->
                 successors.stream().anyMatch(one -> one.member().leadership().ready())

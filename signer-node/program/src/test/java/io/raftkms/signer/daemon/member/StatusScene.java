@@ -160,7 +160,7 @@ final class StatusScene implements AutoCloseable {
                                 Clock.systemUTC(),
                                 random,
                                 level -> {},
-                                WarmUp.Amount.NONE));
+                                /* warmUp= */ false));
             }
         }
         soon().until(() -> names.stream().allMatch(name -> report(name).health().healthy()));

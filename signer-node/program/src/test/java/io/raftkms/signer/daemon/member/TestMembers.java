@@ -137,7 +137,7 @@ final class TestMembers implements AutoCloseable {
                             Clock.systemUTC(),
                             random,
                             level -> {},
-                            WarmUp.Amount.NONE));
+                            /* warmUp= */ false));
         }
     }
 

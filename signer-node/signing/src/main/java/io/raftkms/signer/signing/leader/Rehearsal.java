@@ -31,6 +31,9 @@ public final class Rehearsal implements AutoCloseable {
     private static final ByteString HASH = ByteString.copyFrom(new byte[HASH_BYTES]);
     private static final BlockId BLOCK = new BlockId(HASH, 1, HASH);
 
+    /** The launcher lets Java compile a method after eight calls. */
+    private static final int WARM_UP_SIGNATURES = 16;
+
     private final KeyId key;
     private final VerifiedKey signer;
     private final Release release;
@@ -45,6 +48,15 @@ public final class Rehearsal implements AutoCloseable {
                 asked -> asked.equals(key) ? Optional.of(signer) : Optional.empty(),
                 SignedHeightsRecord.NONE,
                 reason -> {});
+    }
+
+    /** Loads and compiles the signing code before a member first leads. Blocks. */
+    public static void warmUp(SecureRandom random) {
+        try (Rehearsal rehearsal = new Rehearsal(random)) {
+            for (int height = 1; height <= WARM_UP_SIGNATURES; height++) {
+                rehearsal.sign(height).join();
+            }
+        }
     }
 
     /**
